@@ -72,6 +72,14 @@ class SimCommandTest {
     }
 
     @Test
+    void simulatesEngine() throws IOException {
+        assertEquals(0, run("sim", "--world", "engine", "--seed", "2", "--seconds", "5", "--json"));
+        JsonNode root = new ObjectMapper().readTree(out.toString());
+        assertEquals("engine", root.get("world").asText());
+        assertTrue(root.get("coverage").get("allocation-placed").asLong() > 0, out.toString());
+    }
+
+    @Test
     void simulatesRegions() throws IOException {
         assertEquals(0, run("sim", "--world", "region", "--seed", "3", "--seconds", "5", "--json"));
         JsonNode root = new ObjectMapper().readTree(out.toString());

@@ -12,13 +12,15 @@ final class ArchitectureTest extends ArchitectureContract {
             model.retention model.rollout multiregion planner raft.api raft.api.machine raft.core raft.log
             raft.message raft.node raft.node.flight raft.quorum raft.snapshot
             raft.storage.memory rank region region.spi runtime server.planning state state.proposal
-            transport transport.memory keyvalue model.acl model.quota replication
+            transport transport.memory keyvalue model.acl model.quota replication model.condition model.refusal
+            raft.storage
             """).packages("""
             check.driver     | IO |
             check.scheduling | IO |
             fault            | IO |
             check            | IO | fault
             sim              | IO | check fault
+            sim.engine       | IO | check fault sim
             sim.region       | IO | check fault sim
             """);
     }

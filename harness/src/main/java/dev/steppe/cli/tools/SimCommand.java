@@ -6,6 +6,7 @@ import dev.steppe.console.Range;
 import dev.steppe.jobspec.Jackson;
 import dev.steppe.sim.MutantLoader;
 import dev.steppe.sim.Simulation;
+import dev.steppe.sim.engine.EngineSimulation;
 import dev.steppe.sim.region.RegionSimulation;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -42,7 +43,9 @@ public final class SimCommand implements Callable<Integer> {
         /** The servers of one region, with their disks and networks. */
         RAFT(Simulation.class, 8),
         /** Rollouts over several regions. */
-        REGION(RegionSimulation.class, 60);
+        REGION(RegionSimulation.class, 60),
+        /** The scheduling of one region, on three servers. */
+        ENGINE(EngineSimulation.class, 40);
 
         private final Class<?> simulation;
         private final double seconds;
@@ -57,6 +60,7 @@ public final class SimCommand implements Callable<Integer> {
             return switch (this) {
                 case RAFT -> Simulation.run(firstSeed, seeds, safetyNs, lines, narrator);
                 case REGION -> RegionSimulation.run(firstSeed, seeds, safetyNs, lines, narrator);
+                case ENGINE -> EngineSimulation.run(firstSeed, seeds, safetyNs, lines, narrator);
             };
         }
     }
@@ -78,7 +82,7 @@ public final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--seeds",
             paramLabel = "N",
-            description = "Number of seeds to run, from --seed on; 1 by default. The region world looks for a mutant"
+            description = "Number of seeds to run, from --seed on; 1 by default. Region and engine look for a mutant"
                     + " until the first failure, in up to 1000 seeds.")
     @Range
     private @Nullable Long seeds;
@@ -86,7 +90,7 @@ public final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--seconds",
             paramLabel = "S",
-            description = "Simulated duration of the fault phase of each seed: 8 for raft, 60 for region.")
+            description = "Simulated seconds of faults in each seed: 8 for raft, 60 for region, 40 for engine.")
     @Range(from = 0, isAbove = true, to = 3_600)
     private @Nullable Double seconds;
 
@@ -140,7 +144,7 @@ public final class SimCommand implements Callable<Integer> {
         if (seeds != null) {
             return seeds;
         }
-        return mutant != null && world == World.REGION ? -SEEDS_FOR_MUTANT : 1;
+        return mutant != null && world != World.RAFT ? -SEEDS_FOR_MUTANT : 1;
     }
 
     private double seconds() {

@@ -179,7 +179,8 @@ final class Clients {
     }
 
     private ProposeVerdict propose(SimMember target, ClientRequest.Command command, long id) {
-        ProposeVerdict verdict = target.node()
+        ProposeVerdict verdict = target.list()
+                .node()
                 .propose(payload, 0, fill(id, world.settings.limits().isLong(id)), command);
         if (verdict != ProposeVerdict.ACCEPTED) {
             world.clientChecker.lost(id);
@@ -190,7 +191,7 @@ final class Clients {
     private ProposeVerdict propose(SimMember target, ClientRequest.Session session, ClientRequest.Attempt attempt) {
         // The command is repeated until its outcome is known, so its length must be within the limits of every server.
         int length = fill(session.commandId(), false);
-        return target.node().propose(session.id(), session.sequence(), payload, 0, length, attempt);
+        return target.list().node().propose(session.id(), session.sequence(), payload, 0, length, attempt);
     }
 
     /** Writes the command. Its length and content follow from its id, so that a repetition is identical. */

@@ -9,7 +9,7 @@ import org.agrona.concurrent.NanoClock;
 final class DriftingClock implements NanoClock {
     private static final long MILLION = 1_000_000;
     /** Longer than any run; later times need not be exact. */
-    private static final long FAR_NS = 1_000_000_000_000L;
+    private static final long FAR_NS = 1L << 60;
 
     private static final long RUNS = Long.MIN_VALUE;
 
@@ -72,6 +72,7 @@ final class DriftingClock implements NanoClock {
         if (aheadNs <= 0) {
             return startNs;
         }
-        return startNs + Math.floorDiv(aheadNs * MILLION, MILLION + driftPpm) + 2;
+        long rate = MILLION + driftPpm;
+        return startNs + aheadNs / rate * MILLION + aheadNs % rate * MILLION / rate + 2;
     }
 }

@@ -20,8 +20,12 @@ final class FaultInjector {
     private final List<Nemesis> drawn = new ArrayList<>();
 
     FaultInjector(RaftWorld world) {
+        this(world, world.random.split());
+    }
+
+    FaultInjector(RaftWorld world, SeededRandom random) {
         this.world = world;
-        random = world.random.split();
+        this.random = random;
         for (Nemesis nemesis : world.swarm.nemeses()) {
             for (int i = 0; i < nemesis.weight(); i++) {
                 drawn.add(nemesis);
@@ -58,7 +62,7 @@ final class FaultInjector {
         return leading.isEmpty() || random.hits(500) ? random.of(alive) : random.of(leading);
     }
 
-    private void strike(Nemesis nemesis, SimMember member) {
+    void strike(Nemesis nemesis, SimMember member) {
         switch (nemesis) {
             case KILL -> kill(member);
             case POWER_LOSS -> losePower(member);

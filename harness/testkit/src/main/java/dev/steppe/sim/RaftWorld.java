@@ -12,7 +12,10 @@ import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.log.QuarantineReason;
 import dev.steppe.raft.node.NodeInspection;
+import dev.steppe.raft.node.NodeWorld;
+import dev.steppe.raft.node.RaftNode;
 import dev.steppe.raft.quorum.Membership;
+import dev.steppe.raft.storage.StorageDirectory;
 import dev.steppe.raft.storage.memory.PowerLossModel;
 import dev.steppe.raft.storage.memory.RandomPowerLoss;
 import dev.steppe.runtime.HaltSwitch;
@@ -26,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates one group and its environment, event by event: duty cycles, arriving packets and scheduled events. The next
@@ -56,8 +60,16 @@ final class RaftWorld {
     private final List<SimMember.Slot> ready = new ArrayList<>();
     private final List<Member> configured;
     private final int[][] cutCounts;
+    private final ServerProgram program;
 
+    /** A group that replicates a list. */
     RaftWorld(Swarm swarm, SeededRandom random, RandomSettings settings, Trace trace) {
+        this(swarm, random, settings, trace, null);
+    }
+
+    /** A group that runs {@code program}, or replicates a list if that is null. */
+    RaftWorld(Swarm swarm, SeededRandom random, RandomSettings settings, Trace trace, @Nullable ServerProgram program) {
+        this.program = program == null ? this::openList : program;
         this.swarm = swarm;
         this.settings = settings;
         this.random = random;
@@ -89,6 +101,13 @@ final class RaftWorld {
         if (swarm.mayReadStale()) {
             clientChecker.allowStaleReads();
         }
+    }
+
+    private AppendListProcess openList(RaftConfig config, StorageDirectory directory, NodeWorld machine)
+            throws OperatingFault {
+        AppendListMachine list = new AppendListMachine(
+                config.memberId(), clientChecker, settings.space().imageBytes(swarm));
+        return new AppendListProcess(RaftNode.open(config, directory, machine, list, list), list);
     }
 
     private static Member server(int memberId) {
@@ -184,10 +203,8 @@ final class RaftWorld {
         if (member.isUp() || member.isOut) {
             return;
         }
-        AppendListMachine machine =
-                new AppendListMachine(member.id, clientChecker, settings.space().imageBytes(swarm));
         try {
-            member.open(config(member), random.split().entropy(), network, machine, nowNs());
+            member.open(config(member), random.split().entropy(), network, program, nowNs());
         } catch (OperatingFault fault) {
             notOpened(member, String.valueOf(fault.getMessage()));
             return;
@@ -257,7 +274,7 @@ final class RaftWorld {
         }
         for (SimMember member : members) {
             trace.end(member.isUp() ? member.node().inspection().core().stateHash() : 0);
-            trace.end(member.isUp() ? member.machine().stateHash() : 0);
+            trace.end(member.isUp() ? member.process().stateHash() : 0);
         }
         trace.end(nowNs());
     }
@@ -333,7 +350,7 @@ final class RaftWorld {
             halted(member);
             return;
         }
-        if (checker.turned(member.id, member.node().inspection())) {
+        if (slot.isOfNode && checker.turned(member.id, member.node().inspection())) {
             tell(member, "counts again");
         }
         if (steps > 0 && random.hits(WRITE_BACK_PERMILLE)) {

@@ -24,31 +24,33 @@ final class RandomLimits {
 
     private final SeededRandom random;
     private final boolean areChanging;
+    private final Limits fixed;
 
-    private RandomLimits(SeededRandom random, boolean areChanging) {
+    private RandomLimits(SeededRandom random, boolean areChanging, Limits fixed) {
         this.random = random;
         this.areChanging = areChanging;
+        this.fixed = fixed;
     }
 
     /** The limits for the run with that seed. */
     static RandomLimits of(long seed) {
         SeededRandom random = new SeededRandom(seed ^ SALT);
-        return new RandomLimits(random, random.hits(CHANGING_PERMILLE));
+        return new RandomLimits(random, random.hits(CHANGING_PERMILLE), Limits.TINY);
     }
 
-    /** All servers use {@link Limits#TINY}. */
-    static RandomLimits unchanging() {
-        return new RandomLimits(new SeededRandom(SALT), false);
+    /** All servers use {@code limits}. */
+    static RandomLimits unchanging(Limits limits) {
+        return new RandomLimits(new SeededRandom(SALT), false, limits);
     }
 
     /** The limits for the next start of a server. */
     RaftConfig.Limits next() {
-        return areChanging ? random.of(DRAWN) : Limits.TINY;
+        return areChanging ? random.of(DRAWN) : fixed;
     }
 
     /** The highest limits that any server may have. */
     RaftConfig.Limits highest() {
-        return areChanging ? DRAWN.get(DRAWN.size() - 1) : Limits.TINY;
+        return areChanging ? DRAWN.get(DRAWN.size() - 1) : fixed;
     }
 
     /** Whether the command is a long one. */

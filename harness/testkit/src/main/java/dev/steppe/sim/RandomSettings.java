@@ -1,5 +1,7 @@
 package dev.steppe.sim;
 
+import dev.steppe.raft.api.RaftConfig;
+
 /** Settings of the servers in one run, which may change when a server restarts, and properties of their machines. */
 record RandomSettings(RandomLimits limits, RandomTimeouts times, RandomAddresses addresses, RandomDiskSpace space) {
     /** The settings for the run with that seed. */
@@ -10,8 +12,13 @@ record RandomSettings(RandomLimits limits, RandomTimeouts times, RandomAddresses
 
     /** All servers always have the same settings and sufficient disk space. */
     static RandomSettings unchanging() {
+        return unchanging(RaftConfig.Limits.TINY);
+    }
+
+    /** The same with other limits. */
+    static RandomSettings unchanging(RaftConfig.Limits limits) {
         return new RandomSettings(
-                RandomLimits.unchanging(),
+                RandomLimits.unchanging(limits),
                 RandomTimeouts.unchanging(),
                 RandomAddresses.unchanging(),
                 RandomDiskSpace.ample());

@@ -72,8 +72,8 @@ final class SimMember {
     /** The disk does not respond until then. */
     long diskStalledUntilNs;
 
-    private @Nullable RaftNode<Long> node;
-    private @Nullable AppendListMachine machine;
+    private ServerProgram.@Nullable ServerProcess process;
+    private @Nullable RaftNode<?> node;
     private @Nullable Transport transport;
     private HaltSwitch.Recorder halts = new HaltSwitch.Recorder();
     private long crashAtStep = NEVER;
@@ -88,6 +88,9 @@ final class SimMember {
         final SimMember member;
         final Agent agent;
         final int ordinal;
+        /** Whether the agent belongs to the log, and not to the program on top of it. */
+        final boolean isOfNode;
+
         boolean isAwake = true;
         long readyNs;
 
@@ -95,6 +98,7 @@ final class SimMember {
             this.member = member;
             this.agent = agent;
             this.ordinal = ordinal;
+            isOfNode = ordinal < member.node().agents().size();
             this.readyNs = readyNs;
         }
 
@@ -114,15 +118,15 @@ final class SimMember {
     }
 
     /** Starts the member and connects it to the network. */
-    void open(RaftConfig config, Entropy entropy, MemoryNetwork network, AppendListMachine newMachine, long nowNs)
+    void open(RaftConfig config, Entropy entropy, MemoryNetwork network, ServerProgram program, long nowNs)
             throws OperatingFault {
         halts = new HaltSwitch.Recorder();
         NodeWorld world =
                 new NodeWorld(clock, entropy, halts, self -> join(network, self), EntryWatch.NONE, clock.wallClock());
-        node = RaftNode.open(config, disk.hold(), world, newMachine, newMachine);
-        machine = newMachine;
+        process = program.open(config, disk.hold(), world);
+        node = process.node();
         int ordinal = 0;
-        for (Agent agent : node.agents()) {
+        for (Agent agent : process.agents()) {
             agent.onStart();
             slots.add(new Slot(this, agent, ordinal++, nowNs));
         }
@@ -139,8 +143,11 @@ final class SimMember {
     void end() {
         lastMembership = membership();
         lastMembershipIndex = membershipIndex();
+        if (process != null) {
+            process.ended();
+        }
+        process = null;
         node = null;
-        machine = null;
         slots.clear();
         crashAtStep = NEVER;
         expectsFault = false;
@@ -185,19 +192,26 @@ final class SimMember {
     }
 
     /** The running node. */
-    RaftNode<Long> node() {
-        if (node == null) {
-            throw new IllegalStateException("member " + id + " is dead");
-        }
-        return node;
+    RaftNode<?> node() {
+        return process().node();
     }
 
-    /** The running state machine. */
-    AppendListMachine machine() {
-        if (machine == null) {
+    /** The running process. */
+    ServerProgram.ServerProcess process() {
+        if (process == null) {
             throw new IllegalStateException("member " + id + " is dead");
         }
-        return machine;
+        return process;
+    }
+
+    /** The running process, in a group that replicates a list. */
+    AppendListProcess list() {
+        return (AppendListProcess) process();
+    }
+
+    /** Its state machine. */
+    AppendListMachine machine() {
+        return list().machine();
     }
 
     List<HaltSwitch.Halt> halts() {
@@ -228,7 +242,8 @@ final class SimMember {
     /** Wakes every agent. */
     void wake(long nowNs) {
         isDeadlineKnown = false;
-        for (int i = 0; i < slots.size(); i++) {
+        int agentCount = process == null ? 0 : process.activeAgentCount();
+        for (int i = 0; i < Math.min(agentCount, slots.size()); i++) {
             wake(slots.get(i), nowNs);
         }
     }

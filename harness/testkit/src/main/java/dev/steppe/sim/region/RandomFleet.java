@@ -2,6 +2,7 @@ package dev.steppe.sim.region;
 
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
+import dev.steppe.sim.Course;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package dev.steppe.sim.region;
 
 import dev.steppe.check.InvariantViolated;
+import dev.steppe.sim.Course;
 import dev.steppe.sim.Trace;
 import java.io.PrintWriter;
 import java.util.List;

@@ -1,9 +1,12 @@
 package dev.steppe.sim.region;
 
+import dev.steppe.sim.Course;
 import dev.steppe.sim.SeedOutcome;
 import dev.steppe.sim.SeedOutcome.Failure;
+import dev.steppe.sim.Shrinker;
 import dev.steppe.sim.Simulation;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The world of several regions, for {@link Simulation}. */
 public final class RegionSimulation {
+    private static final int SHRINKING_RUNS_MAX = 200;
+
     /** Creates the runs of one kind. */
     interface Scenario {
         SimRun create(Course course, Rates rates, long faultsMs, @Nullable PrintWriter lines);
@@ -71,10 +76,11 @@ public final class RegionSimulation {
     /** The failure with the steps of a shorter run that breaks the same rule. */
     private static Failure withSteps(
             Scenario scenario, Failure failure, SortedMap<String, Integer> deviations, long faultsMs) {
-        SortedMap<String, Integer> shortest = Shrinker.shrink(deviations, candidate -> {
-            Failure other = replay(scenario, candidate, faultsMs).play();
-            return other != null && other.invariant().equals(failure.invariant());
-        });
+        SortedMap<String, Integer> shortest =
+                Shrinker.shrink(deviations, List.of(Setting.REGIONS), SHRINKING_RUNS_MAX, candidate -> {
+                    Failure other = replay(scenario, candidate, faultsMs).play();
+                    return other != null && other.invariant().equals(failure.invariant());
+                });
         SimRun run = replay(scenario, shortest, faultsMs);
         run.play();
         return new Failure(

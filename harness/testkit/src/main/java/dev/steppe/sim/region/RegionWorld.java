@@ -6,6 +6,7 @@ import dev.steppe.command.Command;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.region.RegionMessage;
 import dev.steppe.region.RegionMessageCodec;
+import dev.steppe.sim.Course;
 import dev.steppe.sim.EventQueue;
 import dev.steppe.sim.Trace;
 import dev.steppe.state.StateView;

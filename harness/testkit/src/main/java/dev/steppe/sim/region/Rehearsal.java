@@ -14,6 +14,8 @@ import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.sim.Course;
+import dev.steppe.sim.QuietLog;
 import dev.steppe.sim.Trace;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -17,6 +17,7 @@ import dev.steppe.model.config.NodePool;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.replication.Authority;
+import dev.steppe.sim.Course;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;

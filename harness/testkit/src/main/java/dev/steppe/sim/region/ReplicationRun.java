@@ -2,6 +2,7 @@ package dev.steppe.sim.region;
 
 import dev.steppe.check.InvariantViolated;
 import dev.steppe.model.node.Node;
+import dev.steppe.sim.Course;
 import dev.steppe.sim.Trace;
 import java.io.PrintWriter;
 import java.util.Collections;

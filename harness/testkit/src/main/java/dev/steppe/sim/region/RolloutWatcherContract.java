@@ -2,6 +2,7 @@ package dev.steppe.sim.region;
 
 import dev.steppe.base.Api;
 import dev.steppe.region.spi.RolloutWatcherProvider;
+import dev.steppe.sim.Course;
 import dev.steppe.sim.SeedOutcome.Failure;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.steppe.sim.region;
 
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.RolloutStrategy;
+import dev.steppe.sim.Course;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

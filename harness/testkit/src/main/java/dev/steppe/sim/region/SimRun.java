@@ -2,6 +2,7 @@ package dev.steppe.sim.region;
 
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.check.InvariantViolated;
+import dev.steppe.sim.QuietLog;
 import dev.steppe.sim.SeedOutcome.Failure;
 import dev.steppe.sim.Trace;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package dev.steppe.sim.region;
 
+import dev.steppe.sim.Course;
 import dev.steppe.sim.SeedOutcome.Failure;
 import java.util.ArrayList;
 import java.util.List;

@@ -20,6 +20,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.replication.Authority;
+import dev.steppe.sim.Course;
 import dev.steppe.state.StateView;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;

@@ -12,6 +12,7 @@ import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Secrets;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.sim.Course;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -14,6 +14,7 @@ import dev.steppe.model.acl.Secrets;
 import dev.steppe.region.RegionMessage;
 import dev.steppe.replication.Publisher;
 import dev.steppe.replication.Replicator;
+import dev.steppe.sim.Course;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

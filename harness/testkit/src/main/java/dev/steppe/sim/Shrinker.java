@@ -1,4 +1,4 @@
-package dev.steppe.sim.region;
+package dev.steppe.sim;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,37 +8,45 @@ import java.util.function.Predicate;
 
 /**
  * Makes a failing run short: leaves out deviations, in ever smaller parts, as long as the run still fails (Zeller and
- * Hildebrandt, Simplifying and Isolating Failure-Inducing Input). Then tries it with fewer regions.
+ * Hildebrandt, Simplifying and Isolating Failure-Inducing Input). Then tries smaller choices where they are a size.
  */
-final class Shrinker {
-    private static final int RUNS_MAX = 200;
-
+public final class Shrinker {
+    private final int runsMax;
     private final Predicate<SortedMap<String, Integer>> fails;
     private SortedMap<String, Integer> shortest;
     private int runCount;
 
-    /** {@code fails}: whether the run with these deviations breaks the same rule. */
-    private Shrinker(SortedMap<String, Integer> deviations, Predicate<SortedMap<String, Integer>> fails) {
+    private Shrinker(SortedMap<String, Integer> deviations, int runsMax, Predicate<SortedMap<String, Integer>> fails) {
         this.shortest = deviations;
+        this.runsMax = runsMax;
         this.fails = fails;
     }
 
-    static SortedMap<String, Integer> shrink(
-            SortedMap<String, Integer> deviations, Predicate<SortedMap<String, Integer>> fails) {
-        Shrinker shrinker = new Shrinker(deviations, fails);
+    /**
+     * The fewest deviations that were found to fail in {@code runsMax} runs.
+     *
+     * @param sizePoints names of the points whose choice is a size, such as the number of regions
+     * @param fails whether the run with these deviations breaks the same rule
+     */
+    public static SortedMap<String, Integer> shrink(
+            SortedMap<String, Integer> deviations,
+            List<String> sizePoints,
+            int runsMax,
+            Predicate<SortedMap<String, Integer>> fails) {
+        Shrinker shrinker = new Shrinker(deviations, runsMax, fails);
         int sizeBefore;
         do {
             sizeBefore = shrinker.shortest.size();
             for (int partSize = Math.max(1, sizeBefore / 2); partSize > 0; partSize /= 2) {
                 shrinker.leaveOut(partSize);
             }
-            shrinker.leaveOutRegions();
-        } while (shrinker.shortest.size() < sizeBefore && shrinker.runCount < RUNS_MAX);
+            sizePoints.forEach(shrinker::reduce);
+        } while (shrinker.shortest.size() < sizeBefore && shrinker.runCount < runsMax);
         return shrinker.shortest;
     }
 
     private boolean isShorter(SortedMap<String, Integer> candidate) {
-        if (runCount >= RUNS_MAX) {
+        if (runCount >= runsMax) {
             return false;
         }
         runCount++;
@@ -60,11 +68,11 @@ final class Shrinker {
         }
     }
 
-    private void leaveOutRegions() {
-        int mostCount = shortest.getOrDefault(Setting.REGIONS, 0);
+    private void reduce(String point) {
+        int mostCount = shortest.getOrDefault(point, 0);
         for (int count = 1; count < mostCount; count++) {
             TreeMap<String, Integer> candidate = new TreeMap<>(shortest);
-            candidate.put(Setting.REGIONS, count);
+            candidate.put(point, count);
             if (isShorter(candidate)) {
                 return;
             }

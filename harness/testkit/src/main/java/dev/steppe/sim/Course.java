@@ -1,4 +1,4 @@
-package dev.steppe.sim.region;
+package dev.steppe.sim;
 
 import dev.steppe.fault.SeededRandom;
 import java.util.ArrayList;
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Points are counted within their stream, such as one direction of a link: leaving a deviation out moves few others.
  */
-final class Course {
+public final class Course {
     /** A point that a run has reached. */
-    record Point(String name, int choiceCount) {}
+    public record Point(String name, int choiceCount) {}
 
     private static final int PERMILLE = 1_000;
 
@@ -35,37 +35,37 @@ final class Course {
     }
 
     /** Draws and records the deviations. */
-    static Course random(long seed) {
+    public static Course random(long seed) {
         return new Course(new SeededRandom(seed), new TreeMap<>());
     }
 
     /** Deviates at these points only. */
-    static Course of(SortedMap<String, Integer> deviations) {
+    public static Course of(SortedMap<String, Integer> deviations) {
         return new Course(null, new TreeMap<>(deviations));
     }
 
     /** The deviations by the names of their points. */
-    SortedMap<String, Integer> deviations() {
+    public SortedMap<String, Integer> deviations() {
         return deviations;
     }
 
     /** Every point so far, in order. */
-    List<Point> reached() {
+    public List<Point> reached() {
         return reached;
     }
 
     /** Whether nothing deviates from now on; so it is at first. */
-    void calm(boolean newCalm) {
+    public void calm(boolean newCalm) {
         isCalm = newCalm;
     }
 
     /** A number from 0 to {@code choiceCount - 1}; all are equally likely. */
-    int draw(String stream, int choiceCount) {
+    public int draw(String stream, int choiceCount) {
         return choose(stream, PERMILLE * (choiceCount - 1) / choiceCount, choiceCount);
     }
 
     /** A number from 0 to {@code choiceCount - 1}, which is above 0 in {@code permille} of a thousand cases. */
-    int choose(String stream, int permille, int choiceCount) {
+    public int choose(String stream, int permille, int choiceCount) {
         if (isCalm || choiceCount < 2) {
             return 0;
         }

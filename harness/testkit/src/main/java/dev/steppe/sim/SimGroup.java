@@ -1,0 +1,110 @@
+package dev.steppe.sim;
+
+import dev.steppe.fault.Coverage;
+import dev.steppe.fault.Nemesis;
+import dev.steppe.fault.SeededRandom;
+import dev.steppe.fault.Swarm;
+import dev.steppe.raft.api.RaftConfig;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The machines, disks and network of the Raft simulation, for a world that runs another {@link ServerProgram} on them
+ * and decides about faults itself. The rules of the log are checked after every event. Members are numbered from 1.
+ */
+public final class SimGroup {
+    private static final long HEALTHY_DELAY_NS = 200_000;
+
+    private final RaftWorld world;
+
+    /** A group whose servers are not started yet. {@code random} orders the events that are possible at once. */
+    public SimGroup(Swarm swarm, RaftConfig.Limits limits, SeededRandom random, Trace trace, ServerProgram program) {
+        world = new RaftWorld(swarm, random, RandomSettings.unchanging(limits), trace, program);
+    }
+
+    public void start() {
+        world.openAll();
+    }
+
+    /** Whether every member votes. Before that, the loss of a member may stop the group for good. */
+    public boolean isFounded() {
+        return world.isFounded();
+    }
+
+    public long nowNs() {
+        return world.nowNs();
+    }
+
+    public Coverage coverage() {
+        return world.coverage;
+    }
+
+    /** Schedules {@code action} after the current event. */
+    public void after(long delayMs, Runnable action) {
+        world.events.at(world.nowNs() + TimeUnit.MILLISECONDS.toNanos(delayMs), action);
+    }
+
+    /** Runs events for {@code durationMs}, or until {@code isDone}, which is tested after each event. */
+    public void run(long durationMs, BooleanSupplier isDone) {
+        world.run(world.nowNs() + TimeUnit.MILLISECONDS.toNanos(durationMs), isDone);
+    }
+
+    /** Wakes the agents of a member that has received something from outside the group. */
+    public void wake(int memberId) {
+        world.member(memberId).wake(world.nowNs());
+    }
+
+    /** Injects a fault into a running member, or into the network; {@code random} draws its details. */
+    public void strike(Nemesis nemesis, int memberId, SeededRandom random) {
+        if (world.member(memberId).isUp()) {
+            new FaultInjector(world, random).strike(nemesis, world.member(memberId));
+        }
+    }
+
+    /** Cuts a member off in both directions. A leader goes on appending entries that no other member receives. */
+    public void isolate(int memberId, long durationMs) {
+        world.tell(world.member(memberId), "is isolated for " + durationMs + " ms");
+        cutOff(memberId, true);
+        after(durationMs, () -> cutOff(memberId, false));
+    }
+
+    private void cutOff(int memberId, boolean isCut) {
+        for (SimMember other : world.members) {
+            if (other.id != memberId) {
+                world.cut(other.id - 1, memberId - 1, isCut);
+                world.cut(memberId - 1, other.id - 1, isCut);
+            }
+        }
+    }
+
+    /** Pauses the thread of the agent with this role. */
+    public void stall(int memberId, String roleName, long durationMs) {
+        SimMember member = world.member(memberId);
+        for (SimMember.Slot slot : member.slots) {
+            if (slot.agent.roleName().equals(roleName)) {
+                world.tell(member, "has a thread that hangs for " + durationMs + " ms: " + roleName);
+                slot.readyNs = Math.max(slot.readyNs, world.nowNs() + TimeUnit.MILLISECONDS.toNanos(durationMs));
+                slot.isAwake = true;
+            }
+        }
+    }
+
+    /** Ends the faults of all machines and of the network, and starts the members that are down. */
+    public void heal() {
+        world.tell("all servers are healed");
+        world.packets.calm(HEALTHY_DELAY_NS);
+        world.healAll();
+        for (SimMember member : world.members) {
+            member.cancelDiskFaults();
+            member.pausedUntilNs = 0;
+            member.slots.forEach(slot -> slot.readyNs = world.nowNs());
+            member.wake(world.nowNs());
+            world.open(member);
+        }
+    }
+
+    /** Adds the final state to the trace. */
+    public void conclude() {
+        world.conclude();
+    }
+}

@@ -1,0 +1,45 @@
+package dev.steppe.sim.engine;
+
+/** An event that some runs should have. */
+enum EngineMark {
+    ALLOCATION_PLACED,
+    PORT_ASSIGNED,
+    CORE_ASSIGNED,
+    DEVICE_ASSIGNED,
+    CANARY_PLACED,
+    UPDATED_IN_PLACE,
+    UPDATED_DESTRUCTIVELY,
+    ALLOCATION_EVICTED,
+    ALLOCATION_LOST,
+    ALLOCATION_DISCONNECTED,
+    ALLOCATION_RESCHEDULED,
+    ALLOCATION_DRAINED,
+    ALLOCATION_COLLECTED,
+    /** A job found no node, and waited. */
+    EVALUATION_BLOCKED,
+    /** A job still waited for capacity at the end of the run. */
+    FLEET_FULL_AT_REST,
+    DEPLOYMENT_PROMOTED,
+    DEPLOYMENT_SUCCESSFUL,
+    DEPLOYMENT_FAILED,
+    /** The applier refused a part of a plan. */
+    PLAN_PARTIAL,
+    PLAN_REFUSED,
+    /** A leader lost its term with a plan in flight. */
+    PLAN_UNKNOWN,
+    /** Apply refused rows that the applier had accepted. */
+    PLAN_REFUSED_BY_APPLY,
+    /** Plans or conclusions were appended in a later term than their own. */
+    ENTRY_OF_OLD_TERM,
+    /** A planner hung for longer than a lease lasts. */
+    PLANNER_HUNG,
+    /** At least three in ten nodes failed at once. */
+    MASS_LOSS,
+    /** The leader set a silent node down or disconnected. */
+    NODE_EXPIRED,
+    NODE_COLLECTED,
+    /** A server loaded its state from a snapshot. */
+    STATE_RESTORED,
+    /** The region moved to the newest level while it had allocations. */
+    LEVEL_RAISED
+}

@@ -1,0 +1,96 @@
+package dev.steppe.sim.engine;
+
+import dev.steppe.base.InvariantBroken;
+import dev.steppe.check.InvariantViolated;
+import dev.steppe.fault.SeededRandom;
+import dev.steppe.sim.Course;
+import dev.steppe.sim.QuietLog;
+import dev.steppe.sim.SeedOutcome;
+import dev.steppe.sim.SeedOutcome.Failure;
+import dev.steppe.sim.Trace;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One run, from empty disks to a region at rest. */
+final class EngineRun {
+    /** The time to the next chance of an event: events may follow each other before the first has had its effect. */
+    private static final List<Long> GAPS_MS = List.of(400L, 0L, 3L, 30L);
+
+    private static final int SEED_COUNT = 1 << 30;
+
+    private final EngineWorld world;
+    private final SimFleet fleet;
+    private final JobOperator jobs;
+    private final RestPhase rest;
+
+    /** {@code lines} receives a line for each event; null for none. */
+    EngineRun(Setup setup, Course course, @Nullable PrintWriter lines) {
+        world = new EngineWorld(setup, course, new Trace(lines));
+        fleet = new SimFleet(world);
+        jobs = new JobOperator(world, fleet);
+        rest = new RestPhase(world, fleet, jobs);
+    }
+
+    /** Runs with random events for {@code faultsMs}, and then until the region is at rest. */
+    SeedOutcome play(long faultsMs) {
+        Setup.Rates rates = world.setup().rates();
+        return play(() -> {
+            repeat("job event", rates.job(), jobs::act);
+            repeat("node event", rates.node(), new NodeOperator(world, fleet)::act);
+            repeat("server fault", rates.server(), world.faults()::strike);
+            world.run(faultsMs);
+        });
+    }
+
+    /** Runs {@code faultPhase} once the nodes are registered, and then until the region is at rest. */
+    SeedOutcome play(Runnable faultPhase) {
+        Failure failure = null;
+        QuietLog quiet = new QuietLog();
+        try {
+            world.start();
+            fleet.start();
+            world.course().calm(false);
+            if (world.setup().isCalm()) {
+                rest.watchQueue();
+            }
+            faultPhase.run();
+            rest.run();
+        } catch (InvariantViolated violation) {
+            failure = world.failure(violation);
+        } catch (InvariantBroken broken) {
+            failure = world.failure(new InvariantViolated("P7", String.valueOf(broken.getMessage())));
+        } finally {
+            quiet.restore();
+        }
+        return world.outcome(failure);
+    }
+
+    EngineWorld world() {
+        return world;
+    }
+
+    JobOperator jobs() {
+        return jobs;
+    }
+
+    /** What has happened so far, a line each. */
+    List<String> steps() {
+        return world.steps();
+    }
+
+    /** The choice of the course is the seed of the event, so an event stays the same when others are left out. */
+    private void repeat(String stream, int permille, Consumer<SeededRandom> event) {
+        int choice = world.course().choose(stream, permille, SEED_COUNT);
+        long gapMs = GAPS_MS.get(0);
+        if (choice > 0) {
+            SeededRandom random = new SeededRandom(choice);
+            gapMs = random.of(GAPS_MS);
+            event.accept(random);
+        }
+        if (!world.isResting()) {
+            world.after(gapMs, () -> repeat(stream, permille, event));
+        }
+    }
+}

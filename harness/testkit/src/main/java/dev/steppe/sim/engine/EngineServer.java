@@ -1,0 +1,244 @@
+package dev.steppe.sim.engine;
+
+import dev.steppe.applier.ApplierConfig;
+import dev.steppe.applier.PlanAnswer;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.fsm.EngineFsm;
+import dev.steppe.fsm.HistorySink;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.leader.AgentWiring;
+import dev.steppe.leader.LeaderAgent;
+import dev.steppe.leader.LeaderMessage;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.planner.Planner;
+import dev.steppe.planner.PlannerConfig;
+import dev.steppe.raft.api.ChangeListener;
+import dev.steppe.raft.api.Member;
+import dev.steppe.raft.api.ProposeVerdict;
+import dev.steppe.raft.api.RaftConfig;
+import dev.steppe.raft.api.RoleListener;
+import dev.steppe.raft.node.NodeWorld;
+import dev.steppe.raft.node.RaftNode;
+import dev.steppe.raft.storage.StorageDirectory;
+import dev.steppe.rank.Shard;
+import dev.steppe.region.RegionDirectory;
+import dev.steppe.server.planning.ServerWatch;
+import dev.steppe.sim.ServerProgram;
+import dev.steppe.state.StateStore;
+import dev.steppe.state.StateView;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.EpochClock;
+
+/** One process of a server: the production log, state machine and agents, wired as in the engine, and observed. */
+final class EngineServer implements ServerProgram.ServerProcess {
+    private static final long WALL_CLOCK_ORIGIN_MS = 1_800_000_000_000L;
+
+    private final EngineWorld world;
+    private final int memberId;
+    private final AgentWiring wiring;
+    private final ObservedMachine machine;
+    private final RaftNode<CommandOutcome> node;
+    private final LeaderAgent leader;
+    private final List<Agent> agents;
+    private final SortedMap<Long, Consumer<Answer>> openRequests = new TreeMap<>();
+    private int activeAgentCount;
+    private long ledTerm;
+    private boolean isAlive = true;
+
+    /** Opens a server that supports the apply levels up to {@code level}. */
+    EngineServer(EngineWorld world, RaftConfig config, StorageDirectory directory, NodeWorld host, int level)
+            throws OperatingFault {
+        this.world = world;
+        memberId = config.memberId();
+        SortedMap<String, List<Integer>> members = new TreeMap<>();
+        members.put(config.region(), config.members().stream().map(Member::id).toList());
+        wiring = new AgentWiring(
+                new RegionDirectory(config.region(), memberId, members),
+                StateStore.ofEmptyLog().view(),
+                view -> {});
+        machine = new ObservedMachine(EngineFsm.ofLog(this::publish, HistorySink.NONE), world, level);
+        Watch watch = new Watch();
+        NodeWorld watched = new NodeWorld(
+                host.clock(), host.entropy(), host.haltSwitch(), host.transports(), watch, host.wallClock());
+        node = RaftNode.open(config, directory, watched, machine, new Roles());
+        EpochClock wallClock = () -> WALL_CLOCK_ORIGIN_MS + world.nowMs();
+        AgentWiring.Agents wired = wiring.wire(
+                node,
+                scheduling(world.setup().scheduling(), config.maxEntryBytes()),
+                null,
+                new AgentWiring.Environment(wallClock, watch, 0, host.entropy()));
+        wired.connect(null);
+        leader = wired.leader();
+        leader.beginEpochs(wallClock, host.entropy());
+        agents = Stream.concat(node.agents().stream(), wired.all().stream()).toList();
+        activeAgentCount = agents.indexOf(leader) + 1; // Planners and applier follow.
+    }
+
+    private static AgentWiring.Scheduling scheduling(Setup.Scheduling setup, int entryMaxBytes) {
+        PlannerConfig planning = new PlannerConfig(
+                        Shard.WHOLE, setup.planRowsMax(), PlannerConfig.DEFAULT.conditionSetsMax())
+                .withEntryBytes(entryMaxBytes);
+        List<Planner> planners = IntStream.range(0, setup.plannerCount())
+                .mapToObj(position -> new Planner(planning.at(position, setup.plannerCount())))
+                .toList();
+        return new AgentWiring.Scheduling(
+                planners, ApplierConfig.Closing.NEVER, entryMaxBytes, setup.heartbeatMs(), setup.retention());
+    }
+
+    private void publish(StateView view) {
+        world.reference().compare(memberId, view);
+        wiring.publish(view);
+        reached(Step.APPLIED);
+    }
+
+    private void reached(Step step) {
+        if (ledTerm > 0) {
+            world.faults().reached(step, this);
+        }
+    }
+
+    int memberId() {
+        return memberId;
+    }
+
+    /** The term that it leads, as far as it knows; 0 if it follows or is dead. */
+    long ledTerm() {
+        return ledTerm;
+    }
+
+    boolean isAlive() {
+        return isAlive;
+    }
+
+    EngineFsm fsm() {
+        return machine.fsm();
+    }
+
+    StateView view() {
+        return wiring.published().get();
+    }
+
+    /** Passes a request to the leader agent; {@code onResponse} is called once. */
+    void post(Ask request, Consumer<Answer> onResponse) {
+        long id = request.requestId();
+        openRequests.put(id, onResponse);
+        Consumer<Answer> respond = response -> {
+            world.findings().check(openRequests.remove(id) != null, "C2", "a second response", response);
+            world.leadership().responded(request, response, ledTerm, node.logTimeMs());
+            onResponse.accept(response);
+        };
+        if (!leader.post(new LeaderMessage.Request(request, false, respond))) {
+            respond.accept(new GatewayMessage.Busy(id));
+        }
+        world.group().wake(memberId);
+    }
+
+    void transferLeadership(int targetId) {
+        ProposeVerdict unused = node.transferLeadership(targetId, new ChangeListener() {
+            @Override
+            public void onDone() {}
+
+            @Override
+            public void onRefused(String reason) {}
+
+            @Override
+            public void onUnknown(String reason) {}
+        });
+        world.group().wake(memberId);
+    }
+
+    @Override
+    public RaftNode<?> node() {
+        return node;
+    }
+
+    @Override
+    public List<Agent> agents() {
+        return agents;
+    }
+
+    @Override
+    public int activeAgentCount() {
+        return activeAgentCount;
+    }
+
+    @Override
+    public long stateHash() {
+        return machine.stateHash();
+    }
+
+    @Override
+    public void ended() {
+        isAlive = false;
+        ledTerm = 0;
+        openRequests.forEach((id, onResponse) -> onResponse.accept(new GatewayMessage.Unknown(id, "the server died")));
+        openRequests.clear();
+    }
+
+    private final class Roles implements RoleListener {
+        @Override
+        public void onLeader(long term) {
+            ledTerm = term;
+            activeAgentCount = agents.size();
+            world.tell("server " + memberId, "leads term " + term);
+            world.leadership().began(term, node.logTimeMs());
+            wiring.onLeader(term);
+        }
+
+        @Override
+        public void onFollower(long term, int leaderId) {
+            ledTerm = 0;
+            wiring.onFollower(term, leaderId);
+        }
+    }
+
+    private final class Watch implements ServerWatch {
+        /** The jobs of the plans that the applier has taken and not responded to. Look-up only. */
+        private final Set<JobKey> plansInFlight = new HashSet<>();
+
+        @Override
+        public void reached(Station station, JobKey job) {
+            if (station == Station.TAKEN) {
+                world.leadership().planTaken(job, !plansInFlight.add(job));
+            } else if (station == Station.LEASED) {
+                world.write("server " + memberId, () -> "leases " + job);
+                world.leadership().leased(job);
+            }
+            EngineServer.this.reached(Step.valueOf(station.name()));
+        }
+
+        @Override
+        public void answered(JobKey job, PlanAnswer response) {
+            plansInFlight.remove(job);
+            world.write("server " + memberId, () -> "plan of " + job + ": " + response);
+            world.leadership().planResponded(job, response);
+            EngineServer.this.reached(Step.RESPONDED);
+        }
+
+        @Override
+        public void written(int writerId, long lastIndex, int byteCount) {
+            EngineServer.this.reached(Step.WRITTEN);
+        }
+
+        @Override
+        public void forced(int writerId, long tookNs) {
+            EngineServer.this.reached(Step.FORCED);
+        }
+
+        @Override
+        public void committed(int leaderId, long index) {
+            EngineServer.this.reached(Step.COMMITTED);
+        }
+    }
+}

@@ -1,0 +1,227 @@
+package dev.steppe.sim.engine;
+
+import dev.steppe.base.OperatingFault;
+import dev.steppe.check.InvariantViolated;
+import dev.steppe.command.Command;
+import dev.steppe.fault.CoverageMark;
+import dev.steppe.fault.SeededRandom;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.raft.api.RaftConfig;
+import dev.steppe.raft.node.NodeWorld;
+import dev.steppe.raft.storage.StorageDirectory;
+import dev.steppe.sim.Course;
+import dev.steppe.sim.SeedOutcome;
+import dev.steppe.sim.SeedOutcome.Failure;
+import dev.steppe.sim.SimGroup;
+import dev.steppe.sim.Trace;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The three servers of a region, the way to their leader, and the checkers that watch them. */
+final class EngineWorld {
+    private static final long LATENCY_MS = 1;
+    /** Several times the events of the busiest run that comes to rest. */
+    private static final long EVENTS_MAX = 15_000_000;
+
+    private static final List<CoverageMark> MARKS_OF_LOG = List.of(
+            CoverageMark.LEADER_ELECTED,
+            CoverageMark.CONFLICT_CUT,
+            CoverageMark.SNAPSHOT_INSTALLED,
+            CoverageMark.PROCESS_KILLED,
+            CoverageMark.POWER_LOST);
+
+    private final Setup setup;
+    private final Course course;
+    private final Trace trace;
+    private final SimGroup group;
+    private final SeededRandom random;
+    private final ServerFaults faults = new ServerFaults(this);
+    private final Findings findings = new Findings();
+    private final ReferenceReplica reference;
+    private final LeadershipChecker leadership;
+    /** The newest process of each machine, by member id. */
+    private final SortedMap<Integer, EngineServer> servers = new TreeMap<>();
+
+    private final List<String> steps = new ArrayList<>();
+    private long requestCount;
+    private long eventsLeft = EVENTS_MAX;
+    private boolean isResting;
+
+    EngineWorld(Setup setup, Course course, Trace trace) {
+        this.setup = setup;
+        this.course = course;
+        this.trace = trace;
+        random = new SeededRandom(setup.seed());
+        leadership = new LeadershipChecker(findings, setup.scheduling().heartbeatMs());
+        reference = new ReferenceReplica(this);
+        group = new SimGroup(setup.swarm(), Setup.LIMITS, random.split(), trace, this::open);
+        tell("world", setup.toString());
+    }
+
+    private EngineServer open(RaftConfig config, StorageDirectory directory, NodeWorld machine) throws OperatingFault {
+        int level = servers.containsKey(config.memberId()) ? ApplyRule.NEWEST_LEVEL : setup.firstLevel();
+        EngineServer server = new EngineServer(this, config, directory, machine, level);
+        servers.put(config.memberId(), server);
+        return server;
+    }
+
+    /** Starts the servers, and runs until one of them leads. */
+    void start() {
+        group.start();
+        if (!run(600 * setup.swarm().pace().heartbeatMs(), () -> group.isFounded() && leader() != null)) {
+            throw new InvariantViolated("LIVENESS", "the new region elects no leader");
+        }
+    }
+
+    Setup setup() {
+        return setup;
+    }
+
+    Course course() {
+        return course;
+    }
+
+    SimGroup group() {
+        return group;
+    }
+
+    ServerFaults faults() {
+        return faults;
+    }
+
+    Findings findings() {
+        return findings;
+    }
+
+    ReferenceReplica reference() {
+        return reference;
+    }
+
+    LeadershipChecker leadership() {
+        return leadership;
+    }
+
+    /** The state after the newest entry that any server has applied. */
+    StateView view() {
+        return reference.view();
+    }
+
+    Collection<EngineServer> servers() {
+        return servers.values();
+    }
+
+    /** The running server that leads the highest term, as far as it knows; null if none does. */
+    @Nullable
+    EngineServer leader() {
+        EngineServer leader = null;
+        for (EngineServer server : servers.values()) {
+            if (server.ledTerm() > (leader == null ? 0 : leader.ledTerm())) {
+                leader = server;
+            }
+        }
+        return leader;
+    }
+
+    /** Whether the phase with faults is over. */
+    boolean isResting() {
+        return isResting;
+    }
+
+    void endFaults() {
+        course.calm(true);
+        isResting = true;
+    }
+
+    long nowMs() {
+        return TimeUnit.NANOSECONDS.toMillis(group.nowNs());
+    }
+
+    void after(long delayMs, Runnable action) {
+        group.after(delayMs, action);
+    }
+
+    void run(long durationMs) {
+        run(durationMs, () -> false);
+    }
+
+    /** Runs events for {@code durationMs}, or until {@code isReached}; returns whether it was. */
+    boolean run(long durationMs, BooleanSupplier isReached) {
+        group.run(durationMs, () -> --eventsLeft < 0 || findings.hasViolation() || isReached.getAsBoolean());
+        findings.check(eventsLeft >= 0, "LIVENESS", "the run does not end within its limit of events", EVENTS_MAX);
+        findings.throwViolation();
+        return isReached.getAsBoolean();
+    }
+
+    /** Lets a very long run go on. At the limit of events, a run counts as a livelock. */
+    void resetEventLimit() {
+        eventsLeft = EVENTS_MAX;
+    }
+
+    /**
+     * Sends a request to a server that believes to lead, which may have been replaced. The response is {@code Unknown}
+     * if that server dies first.
+     */
+    void request(LongFunction<Ask> request, Consumer<Answer> onResponse) {
+        Ask message = request.apply(++requestCount);
+        Consumer<Answer> respond = response -> after(LATENCY_MS, () -> onResponse.accept(response));
+        List<EngineServer> leaders =
+                servers.values().stream().filter(server -> server.ledTerm() > 0).toList();
+        if (leaders.isEmpty()) {
+            respond.accept(new GatewayMessage.NotLeader(message.requestId(), -1));
+        } else {
+            random.of(leaders).post(message, respond);
+        }
+    }
+
+    /** Proposes a command once, and ignores the response. */
+    void propose(Command command) {
+        request(id -> new GatewayMessage.Propose(id, command), response -> {});
+    }
+
+    /** Something that belongs into a short report of the run. */
+    void tell(String who, String what) {
+        trace.tell(group.nowNs(), who, what);
+        steps.add(String.format(Locale.ROOT, "%8.3f s  %-10s %s", group.nowNs() / 1e9, who, what));
+    }
+
+    /** Writes a line that is not part of the hash, if lines are written at all. */
+    void write(String who, Supplier<String> what) {
+        if (trace.isRead()) {
+            trace.write(group.nowNs(), who, what.get());
+        }
+    }
+
+    List<String> steps() {
+        return steps;
+    }
+
+    /** Prefers what a checker has found, which may have caused {@code thrown}. */
+    Failure failure(InvariantViolated thrown) {
+        InvariantViolated violation = findings.violationOr(thrown);
+        tell("world", "violates " + violation.invariant() + ": " + violation.detail());
+        return new Failure(violation.invariant(), violation.detail(), trace.eventCount());
+    }
+
+    /** Ends the run. */
+    SeedOutcome outcome(@Nullable Failure failure) {
+        group.conclude();
+        SortedMap<String, Long> coverage = findings.coverage();
+        MARKS_OF_LOG.forEach(
+                mark -> coverage.put(Findings.label(mark), group.coverage().count(mark)));
+        return new SeedOutcome(setup.seed(), failure, trace.hash(), trace.eventCount(), group.nowNs(), coverage);
+    }
+}

@@ -1,0 +1,177 @@
+package dev.steppe.sim.engine;
+
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.state.StateView;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Compares a job with its allocations in one view, without the reconciler's code. */
+final class JobDemand {
+    private final StateView view;
+    private final @Nullable JobVersion job;
+    private final List<Allocation> allocations;
+    private final List<Allocation> live;
+    private final List<Evaluation> open;
+
+    JobDemand(StateView view, JobKey key) {
+        this.view = view;
+        job = view.job(key);
+        allocations = view.allocationsOfJob(key);
+        live = allocations.stream().filter(row -> !row.isTerminal()).toList();
+        open = view.evaluationsOfJob(key).stream()
+                .filter(row -> !row.status().isTerminal())
+                .toList();
+    }
+
+    static @Nullable JobVersion versionOf(Allocation row, StateView view) {
+        return view.jobVersion(
+                row.slot().job(), row.origin().jobCreateIndex(), row.origin().jobVersion());
+    }
+
+    /** Whether the latest deployment of the version is under way or has failed, and so holds allocations back. */
+    static boolean hasUnfinishedDeployment(StateView view, JobVersion job) {
+        Deployment.Version version = new Deployment.Version(job.indexes().createIndex(), job.version());
+        boolean isUnfinished = false;
+        for (Deployment deployment : view.deploymentsOfJob(job.key())) {
+            if (deployment.version().equals(version)) {
+                isUnfinished = deployment.status() != DeploymentStatus.SUCCESSFUL;
+            }
+        }
+        return isUnfinished;
+    }
+
+    List<Allocation> live() {
+        return live;
+    }
+
+    List<Evaluation> openEvaluations() {
+        return open;
+    }
+
+    List<Evaluation> blocked() {
+        return open.stream()
+                .filter(row -> row.status() == Evaluation.Status.BLOCKED)
+                .toList();
+    }
+
+    /** What a planner would have to change; empty if nothing. */
+    String problem() {
+        if (job == null || job.stopped()) {
+            return live.isEmpty() ? "" : "it is stopped, and has " + live.get(0);
+        }
+        if (job.spec().type().isOnEveryNode()) {
+            return "";
+        }
+        for (Allocation row : live) {
+            NodeRow node = view.node(row.nodeId());
+            if (node == null || node.status() == NodeStatus.DOWN) {
+                return "the node is down of " + row;
+            }
+        }
+        if (hasUnfinishedDeployment(view, job)) {
+            return "";
+        }
+        for (TaskGroup group : job.spec().groups()) {
+            String problem = problem(job, group);
+            if (!problem.isEmpty()) {
+                return problem;
+            }
+        }
+        return "";
+    }
+
+    private String problem(JobVersion current, TaskGroup group) {
+        Set<Integer> names = new HashSet<>(); // look-up only
+        for (Allocation row : NodeUsage.ofGroup(live, current.key(), group.name())) {
+            if (row.status().client() == ClientStatus.UNKNOWN) {
+                continue;
+            }
+            if (!names.add(row.slot().ordinal())) {
+                return "a name runs twice: " + row;
+            }
+            if (!current.equals(versionOf(row, view))) {
+                return "outdated: " + row;
+            }
+        }
+        if (names.size() > group.count()) {
+            return group.name() + " has " + names.size() + " allocations of " + group.count();
+        }
+        int missingCount = missingCount(group);
+        return missingCount > 0 ? group.name() + " lacks " + missingCount + " of " + group.count() : "";
+    }
+
+    /** How many allocations of a service or batch group are neither live nor over for good. */
+    int missingCount(TaskGroup group) {
+        int count = group.count();
+        for (Allocation row : allocations) {
+            if (row.slot().group().equals(group.name()) && (!row.isTerminal() || keepsItsName(row, group))) {
+                count--;
+            }
+        }
+        return count;
+    }
+
+    private boolean keepsItsName(Allocation row, TaskGroup group) {
+        boolean isBatch = job != null && job.spec().type().runsToCompletion();
+        boolean isDone = row.history().tasks().hasSucceeded()
+                || row.history().transition().migrateDisablePlacement();
+        boolean hasFailedForGood = row.status().client() == ClientStatus.FAILED
+                && !row.isServerTerminal()
+                && !group.policies().reschedule().unlimited();
+        return row.history().next() == null && ((isBatch && isDone) || hasFailedForGood);
+    }
+
+    /** A node on which a missing allocation would fit; null if there is none. */
+    @Nullable
+    String unusedNode() {
+        if (job == null || job.stopped() || job.spec().allAtOnce()) {
+            return null;
+        }
+        for (TaskGroup group : job.spec().groups()) {
+            if (isPlacing(job, group)) {
+                for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+                    if (NodeUsage.fits(view, ordinal, job.spec(), group) && !hasFailedOn(ordinal)) {
+                        return view.nodeAt(ordinal).node().id();
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Whether a planner would place an allocation of the group's current version, if it found a node. */
+    private boolean isPlacing(JobVersion current, TaskGroup group) {
+        if (current.spec().type().isOnEveryNode()) {
+            return group.count() > 0 && !hasUnfinishedDeployment(view, current);
+        }
+        boolean awaitsDelay = allocations.stream()
+                .anyMatch(row -> row.status().client() == ClientStatus.FAILED
+                        && row.history().next() == null);
+        Deployment active = view.activeDeployment(current);
+        boolean isRolling = active != null
+                && active.status() == DeploymentStatus.RUNNING
+                && active.groups().stream().noneMatch(state -> state.canaries().isWaiting());
+        return missingCount(group) > 0 && !awaitsDelay && (isRolling || !hasUnfinishedDeployment(view, current));
+    }
+
+    /** A system job does not return to a node on which it has failed. */
+    private boolean hasFailedOn(int ordinal) {
+        String nodeId = view.nodeAt(ordinal).node().id();
+        return job != null
+                && job.spec().type().isOnEveryNode()
+                && allocations.stream()
+                        .anyMatch(row ->
+                                row.nodeId().equals(nodeId) && row.status().client() == ClientStatus.FAILED);
+    }
+}

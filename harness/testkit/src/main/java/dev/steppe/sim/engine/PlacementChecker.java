@@ -1,0 +1,183 @@
+package dev.steppe.sim.engine;
+
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.DesiredStatus;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.state.StateView;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Checks the rules of placement for the nodes, allocations and jobs that an entry has changed. */
+final class PlacementChecker {
+    /** A new blocked evaluation replaces the one before, which is cancelled some entries later. */
+    private static final int BLOCKED_MAX = 4;
+    /** The priority of an allocation whose job is gone. */
+    private static final int PURGED_PRIORITY = 50;
+
+    private final Findings findings;
+
+    PlacementChecker(Findings findings) {
+        this.findings = findings;
+    }
+
+    void check(AppliedEntry entry) {
+        StateView view = entry.after();
+        SortedSet<JobKey> jobs = new TreeSet<>(view.journal().jobs());
+        Set<Integer> nodes = new TreeSet<>();
+        view.journal().forEachNode(nodes::add);
+        for (Allocation row : view.journal().allocationRows()) {
+            Allocation old = entry.before().allocation(row.id());
+            if (old == null) {
+                checkPlaced(entry, row);
+            } else {
+                checkChanged(entry, old, row);
+            }
+            jobs.add(row.slot().job());
+            NodeRow node = view.node(row.nodeId());
+            if (node != null && (old == null || old.isTerminal() != row.isTerminal())) {
+                findings.check(nodes.contains(node.ordinal()), "H5", "the journal omits the node of", row);
+            }
+        }
+        for (long id : view.journal().evaluations()) {
+            Evaluation row = Objects.requireNonNull(view.evaluation(id));
+            findings.metIf(row.status() == Evaluation.Status.BLOCKED, EngineMark.EVALUATION_BLOCKED);
+            jobs.add(row.job());
+        }
+        for (int ordinal : nodes) {
+            checkNode(view, ordinal);
+            if (view.nodeAt(ordinal).status() == NodeStatus.DOWN) {
+                view.liveAllocationsOn(ordinal)
+                        .forEach(row -> jobs.add(row.slot().job()));
+            }
+        }
+        jobs.forEach(key -> checkJob(entry, key));
+        findings.metIf(
+                view.level() > entry.before().level() && view.content().allocationCount() > 0, EngineMark.LEVEL_RAISED);
+    }
+
+    /** PL1 to PL3. */
+    private void checkNode(StateView view, int ordinal) {
+        Node node = view.nodeAt(ordinal).node();
+        List<Allocation> live = view.liveAllocationsOn(ordinal);
+        NodeUsage usage = new NodeUsage(node);
+        for (Allocation row : live) {
+            findings.check(usage.addPorts(row.held()), "PL2", "a port is taken or not offered", row);
+            findings.check(usage.addCoresAndDevices(row.held()), "PL3", "a core or device is taken or absent", row);
+            usage.addAmounts(row.resources());
+        }
+        findings.check(usage.hasFree(Resources.NONE), "PL1", "a node is overcommitted by", live);
+        List<Long> free = List.of(
+                (long) view.freeCpuMhz(ordinal), (long) view.freeMemoryMb(ordinal), (long) view.freeDiskMb(ordinal));
+        findings.check(
+                free.equals(usage.free()) && view.liveCountOn(ordinal) == live.size(),
+                "H5",
+                "the free capacity contradicts the allocations of",
+                node.id());
+    }
+
+    /** PL6 to PL8, and PL12. */
+    private void checkPlaced(AppliedEntry entry, Allocation row) {
+        StateView view = entry.after();
+        NodeRow node = entry.before().node(row.nodeId());
+        JobVersion current = view.job(row.slot().job());
+        JobVersion version = JobDemand.versionOf(row, view);
+        TaskGroup group = version == null
+                ? null
+                : version.spec().group(row.slot().group()).orElse(null);
+        if (node == null || !NodeUsage.acceptsWork(node)) {
+            findings.violate("PL7", "placed on a node that accepts no work: " + row + ", " + node);
+        } else if (current == null || current.stopped() || version == null || group == null) {
+            findings.violate("PL6", "placed for a job or version that is not desired: " + row);
+        } else {
+            boolean mayBeOlder = JobDemand.hasUnfinishedDeployment(view, current);
+            findings.check(version.equals(current) || mayBeOlder, "PL6", "placed for an old version", row);
+            findings.check(NodeUsage.admits(node.node(), version.spec(), group), "PL8", "breaks a constraint", row);
+            findings.check(NodeUsage.isAsRequested(row, group, node.node()), "PL8", "is not as requested", row);
+            if (NodeUsage.wantsDistinctHosts(group)) {
+                List<Allocation> siblings =
+                        NodeUsage.ofGroup(view.liveAllocationsOn(node.ordinal()), current.key(), group.name());
+                findings.check(siblings.size() <= 1, "PL8", "share a host", siblings);
+            }
+        }
+        Allocation previous = row.previous() == null ? null : view.allocation(row.previous());
+        if (previous != null) {
+            boolean isLinked = row.id().equals(previous.history().next())
+                    && previous.createIndex() < row.createIndex()
+                    && previous.slot().job().equals(row.slot().job());
+            findings.check(isLinked, "PL12", "is not linked to its replacement " + row.id(), previous);
+        }
+        findings.met(EngineMark.ALLOCATION_PLACED);
+        findings.metIf(!row.held().ports().isEmpty(), EngineMark.PORT_ASSIGNED);
+        findings.metIf(!row.held().cores().isEmpty(), EngineMark.CORE_ASSIGNED);
+        findings.metIf(!row.held().devices().isEmpty(), EngineMark.DEVICE_ASSIGNED);
+        findings.metIf(row.origin().canary(), EngineMark.CANARY_PLACED);
+        findings.metIf(!row.history().tracker().attempts().isEmpty(), EngineMark.ALLOCATION_RESCHEDULED);
+    }
+
+    /** PL11 and PL15. */
+    private void checkChanged(AppliedEntry entry, Allocation old, Allocation row) {
+        boolean isSame = old.slot().equals(row.slot())
+                && old.nodeId().equals(row.nodeId())
+                && old.resources().equals(row.resources())
+                && old.held().equals(row.held())
+                && old.createIndex() == row.createIndex()
+                && Objects.equals(old.previous(), row.previous());
+        findings.check(isSame, "PL15", "an allocation has become another", row);
+        findings.check(!old.isTerminal() || row.isTerminal(), "PL15", "an allocation is live again", row);
+        if (row.status().desired() == DesiredStatus.EVICT && old.status().desired() != DesiredStatus.EVICT) {
+            AllocationId winnerId = row.history().preemptedBy();
+            Allocation winner = winnerId == null ? null : entry.after().allocation(winnerId);
+            boolean isJustified = winner != null
+                    && winner.nodeId().equals(row.nodeId())
+                    && RandomJobs.priorityOf(winner.slot().job()) > priorityOfVictim(row, entry.before());
+            findings.check(isJustified, "PL11", "evicted for " + winner, row);
+            findings.met(EngineMark.ALLOCATION_EVICTED);
+        }
+        findings.metIf(old.origin().jobVersion() != row.origin().jobVersion(), EngineMark.UPDATED_IN_PLACE);
+        ClientStatus client = row.status().client();
+        findings.metIf(client != old.status().client() && client == ClientStatus.LOST, EngineMark.ALLOCATION_LOST);
+        findings.metIf(client == ClientStatus.UNKNOWN, EngineMark.ALLOCATION_DISCONNECTED);
+    }
+
+    private static int priorityOfVictim(Allocation row, StateView view) {
+        return JobDemand.versionOf(row, view) == null
+                ? PURGED_PRIORITY
+                : RandomJobs.priorityOf(row.slot().job());
+    }
+
+    /** PL4, PL6, PL12 and PL14. */
+    private void checkJob(AppliedEntry entry, JobKey key) {
+        JobVersion old = entry.before().job(key);
+        JobVersion job = entry.after().job(key);
+        if (old != null
+                && job != null
+                && old.indexes().createIndex() == job.indexes().createIndex()) {
+            findings.check(job.version() >= old.version(), "PL6", "the version went back", job);
+        }
+        JobDemand demand = new JobDemand(entry.after(), key);
+        Set<AllocationId> replaced = new HashSet<>(); // look-up only
+        for (Allocation row : demand.live()) {
+            AllocationId previous = row.previous();
+            findings.check(previous == null || replaced.add(previous), "PL12", "a second live replacement", row);
+        }
+        if (demand.openEvaluations().isEmpty()) {
+            String problem = demand.problem();
+            findings.check(problem.isEmpty(), "PL4", "no evaluation is open for " + key, problem);
+        } else {
+            findings.check(demand.blocked().size() <= BLOCKED_MAX, "PL14", "several are blocked", demand.blocked());
+        }
+    }
+}

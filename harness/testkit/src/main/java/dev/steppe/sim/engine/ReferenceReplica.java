@@ -1,0 +1,119 @@
+package dev.steppe.sim.engine;
+
+import dev.steppe.codec.CommandCodec;
+import dev.steppe.codec.MalformedBytes;
+import dev.steppe.command.Command;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.fsm.EngineFsm;
+import dev.steppe.fsm.HistorySink;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.raft.api.machine.EntryPosition;
+import dev.steppe.state.StateStore;
+import dev.steppe.state.StateView;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import org.agrona.DirectBuffer;
+
+/**
+ * A fourth replica, which applies each committed entry as soon as any server does. It publishes a view after every
+ * entry for the checkers, and never restarts. The servers apply in batches and restore snapshots, and must still have
+ * the same outcomes and records (H1, H2).
+ */
+final class ReferenceReplica {
+    /** A server that is further behind is compared when it has caught up. */
+    private static final int HISTORY_ENTRIES = 256;
+
+    private final EngineWorld world;
+    private final Findings findings;
+    private final CommandCodec codec = new CommandCodec();
+    private final EngineFsm fsm;
+    private final ReadsChecker reads;
+    private final PlacementChecker placement;
+    private final DeploymentChecker deployments;
+    private final TreeMap<Long, AppliedEntry> history = new TreeMap<>();
+    private StateView view = StateStore.ofEmptyLog().view();
+
+    ReferenceReplica(EngineWorld world) {
+        this.world = world;
+        findings = world.findings();
+        fsm = EngineFsm.ofLog(newer -> view = newer, HistorySink.NONE);
+        reads = new ReadsChecker(findings);
+        placement = new PlacementChecker(findings);
+        deployments = new DeploymentChecker(findings);
+    }
+
+    StateView view() {
+        return view;
+    }
+
+    /** A server has applied an entry, perhaps not as the first. */
+    void applied(EntryPosition at, DirectBuffer bytes, CommandOutcome outcome) {
+        if (at.index() > view.index()) {
+            apply(at, bytes);
+        }
+        AppliedEntry entry = history.get(at.index());
+        if (entry != null && !entry.outcome().equals(outcome)) {
+            findings.violate("H1", "entry " + at.index() + " has two outcomes: " + entry.outcome() + ", " + outcome);
+        }
+    }
+
+    private void apply(EntryPosition at, DirectBuffer bytes) {
+        Command command = decode(bytes);
+        StateView before = view;
+        CommandOutcome outcome = fsm.apply(at, bytes, 0, bytes.capacity());
+        fsm.applied(at.index(), at.logTimeMs());
+        AppliedEntry entry = new AppliedEntry(at.term(), command, outcome, before, view);
+        world.write("log", () -> "entry " + view.index() + " at " + view.logTimeMs() + " " + command + " " + outcome);
+        history.put(at.index(), entry);
+        if (history.size() > HISTORY_ENTRIES) {
+            history.pollFirstEntry();
+        }
+        reads.check(entry);
+        placement.check(entry);
+        deployments.check(entry);
+        world.leadership().check(entry);
+    }
+
+    private Command decode(DirectBuffer bytes) {
+        try {
+            return codec.decode(bytes, 0, bytes.capacity());
+        } catch (MalformedBytes e) {
+            throw new IllegalStateException("an applied entry cannot be decoded", e);
+        }
+    }
+
+    /** A server publishes a view. */
+    void compare(int memberId, StateView published) {
+        Map.Entry<Long, AppliedEntry> last = history.floorEntry(published.index());
+        if (last == null) {
+            return;
+        }
+        StateView expected = last.getValue().after();
+        long sinceIndex = published.journal().sinceIndex();
+        if (sinceIndex == published.index() || published.stateHash() != expected.stateHash()) {
+            compareAll(memberId, published, expected);
+            findings.check(published.stateHash() == expected.stateHash(), "H1", "another hash at", published.index());
+        }
+        for (Allocation row : published.journal().allocationRows()) {
+            findings.check(row.equals(expected.allocation(row.id())), "H1", "a server has another allocation", row);
+        }
+        Map.Entry<Long, AppliedEntry> first = history.floorEntry(sinceIndex);
+        if (first != null && first.getKey() < last.getKey()) {
+            Collection<AppliedEntry> batch =
+                    history.subMap(sinceIndex, false, published.index(), true).values();
+            reads.checkJournalOfBatch(published, first.getValue().after(), batch);
+        }
+    }
+
+    /** Compares all records of the servers, which have applied every entry. */
+    void compareAll(Collection<EngineServer> servers) {
+        reads.checkAll(view);
+        servers.forEach(server -> compareAll(server.memberId(), server.view(), view));
+    }
+
+    private void compareAll(int memberId, StateView published, StateView expected) {
+        String difference = ViewRecords.of(expected).differenceTo(ViewRecords.of(published));
+        findings.check(difference.isEmpty(), "H1", "server " + memberId + " at " + published.index(), difference);
+    }
+}

@@ -1,0 +1,221 @@
+package dev.steppe.sim.engine;
+
+import dev.steppe.check.InvariantViolated;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last phase of a run: the servers are healed, releases work, and the operator only promotes. The region must then
+ * come to rest, with each job complete or waiting for capacity that is not there (PL5, PL13).
+ */
+final class RestPhase {
+    /** The faults that were injected last have begun after this time. */
+    private static final long LAST_FAULTS_MS = 6_000;
+
+    private static final long CHECK_EVERY_MS = 1_000;
+    /** Longer than an expired lease and its redelivery take, or the retry after lost races. */
+    private static final long SILENCE_MAX_MS = 100_000;
+    /** Longer than the follow-up of a failed evaluation and the damping of a node that was often lost. */
+    private static final long REST_MAX_MS = 900_000;
+    /** How long capacity may stay unused while a job waits for it. */
+    private static final long IDLE_MAX_MS = 3_000;
+
+    private final EngineWorld world;
+    private final SimFleet fleet;
+    private final JobOperator operator;
+    /** Since when each waiting job has had a node. */
+    private SortedMap<JobKey, Idle> idle = new TreeMap<>();
+
+    private boolean isWatchingQueue;
+
+    private record Idle(String nodeId, long sinceMs) {}
+
+    /**
+     * Why the region is not at rest.
+     *
+     * @param mayTakeMinutes whether the log may be silent for minutes before this ends
+     */
+    private record Unrest(String rule, String detail, boolean mayTakeMinutes) {
+        Unrest(String rule, String detail) {
+            this(rule, detail, false);
+        }
+    }
+
+    RestPhase(EngineWorld world, SimFleet fleet, JobOperator operator) {
+        this.world = world;
+        this.fleet = fleet;
+        this.operator = operator;
+    }
+
+    void run() {
+        world.endFaults();
+        if (!world.setup().isCalm()) {
+            world.run(LAST_FAULTS_MS);
+            world.group().heal();
+            world.run(LAST_FAULTS_MS);
+        }
+        watchQueue();
+        long endMs = world.nowMs() + REST_MAX_MS;
+        long changedMs = world.nowMs();
+        for (Unrest unrest = unrest(); unrest != null; unrest = unrest()) {
+            boolean isStuck = !unrest.mayTakeMinutes() && world.nowMs() > changedMs + SILENCE_MAX_MS;
+            if (isStuck || world.nowMs() > endMs) {
+                throw new InvariantViolated(unrest.rule(), "the region does not come to rest: " + unrest.detail());
+            }
+            long hash = world.view().stateHash();
+            operator.releaseDeployments();
+            world.run(CHECK_EVERY_MS);
+            changedMs = world.view().stateHash() == hash && !unrest.mayTakeMinutes() ? changedMs : world.nowMs();
+        }
+        world.view().forEachOpenEvaluation(blocked -> world.findings().met(EngineMark.FLEET_FULL_AT_REST));
+        world.reference().compareAll(world.servers());
+        world.findings().throwViolation();
+    }
+
+    /** From now on no job may wait for long while a node has capacity for it. The servers must be healthy. */
+    void watchQueue() {
+        if (!isWatchingQueue) {
+            isWatchingQueue = true;
+            checkQueue();
+        }
+    }
+
+    private void checkQueue() {
+        StateView view = world.view();
+        SortedMap<JobKey, Idle> stillIdle = new TreeMap<>();
+        List<Evaluation> open = openEvaluations(view);
+        int highestPriority = open.stream().mapToInt(Evaluation::priority).max().orElse(0);
+        for (Evaluation blocked : open) {
+            // Nodes may be reserved for a more important job, and an evaluation that lost its races waits a minute.
+            boolean isDue = blocked.status() == Evaluation.Status.BLOCKED
+                    && blocked.priority() == highestPriority
+                    && blocked.trigger() != Evaluation.Trigger.MAX_PLAN_ATTEMPTS;
+            String nodeId = isDue ? new JobDemand(view, blocked.job()).unusedNode() : null;
+            if (nodeId != null) {
+                Idle known = idle.get(blocked.job());
+                Idle since = known != null && known.nodeId().equals(nodeId) ? known : new Idle(nodeId, world.nowMs());
+                stillIdle.put(blocked.job(), since);
+                boolean isInTime = world.nowMs() - since.sinceMs() <= IDLE_MAX_MS;
+                world.findings().check(isInTime, "PL13", nodeId + " has capacity for", blocked);
+            }
+        }
+        idle = stillIdle;
+        world.after(world.setup().scheduling().heartbeatMs(), this::checkQueue);
+    }
+
+    private static List<Evaluation> openEvaluations(StateView view) {
+        List<Evaluation> open = new ArrayList<>();
+        view.forEachOpenEvaluation(open::add);
+        return open;
+    }
+
+    private @Nullable Unrest unrest() {
+        StateView view = world.view();
+        return Stream.<Supplier<@Nullable Unrest>>of(
+                        () -> unrestOfNodes(view),
+                        () -> unrestOfEvaluations(view),
+                        () -> unrestOfJobs(view),
+                        () -> unrestOfClients(view),
+                        () -> unrestOfServers(view))
+                .map(Supplier::get)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private @Nullable Unrest unrestOfNodes(StateView view) {
+        for (SimClient client : fleet.clients()) {
+            NodeRow node = view.node(client.nodeId());
+            NodeStatus status = node == null ? NodeStatus.DOWN : node.status();
+            if (status != (client.isGone() ? NodeStatus.DOWN : NodeStatus.READY)
+                    || client.isSilent() != client.isGone()) {
+                return new Unrest("LD3", client.nodeId() + " stays " + status, true);
+            }
+            if (node != null && node.eligibility() == NodeRow.Eligibility.DRAINING) {
+                return new Unrest("PL5", "the drain does not end of " + node, true);
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Unrest unrestOfEvaluations(StateView view) {
+        for (Evaluation row : openEvaluations(view)) {
+            if (row.status() == Evaluation.Status.PENDING) {
+                return new Unrest("PL5", "nobody plans " + row, row.waitUntilMs() > view.logTimeMs());
+            }
+            if (row.failures().isEmpty()) {
+                return new Unrest("PL5", "blocked without a reason: " + row);
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Unrest unrestOfJobs(StateView view) {
+        List<JobVersion> jobs = new ArrayList<>();
+        view.forEachJob(jobs::add);
+        for (JobVersion job : jobs) {
+            JobDemand demand = new JobDemand(view, job.key());
+            Deployment deployment = view.activeDeployment(job);
+            if (deployment != null && demand.blocked().isEmpty()) {
+                return new Unrest("PL5", "the deployment does not end: " + deployment);
+            }
+            if (job.spec().type().runsToCompletion() && !demand.live().isEmpty()) {
+                return new Unrest(
+                        "PL5", "the batch job does not end: " + demand.live().get(0));
+            }
+            if (demand.blocked().size() > 1) {
+                return new Unrest("PL14", "several are blocked: " + demand.blocked());
+            }
+            String nodeId = demand.unusedNode();
+            if (nodeId != null) {
+                return new Unrest("PL13", nodeId + " has capacity for " + job.key());
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Unrest unrestOfClients(StateView view) {
+        for (SimClient client : fleet.clients()) {
+            NodeRow node = view.node(client.nodeId());
+            if (node == null || client.isGone()) {
+                continue;
+            }
+            List<Allocation> live = view.liveAllocationsOn(node.ordinal());
+            String difference =
+                    ViewRecords.difference(live.stream().map(Allocation::id).toList(), client.allocations());
+            if (!difference.isEmpty()) {
+                return new Unrest("PL5", client.nodeId() + " runs something else: " + difference);
+            }
+            for (Allocation row : live) {
+                if (row.status().client() != ClientStatus.RUNNING) {
+                    return new Unrest("PL5", "does not run: " + row);
+                }
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Unrest unrestOfServers(StateView view) {
+        for (EngineServer server : world.servers()) {
+            if (!server.isAlive() || server.view().index() < view.index()) {
+                return new Unrest("LIVENESS", "server " + server.memberId() + " stays behind");
+            }
+        }
+        return null;
+    }
+}

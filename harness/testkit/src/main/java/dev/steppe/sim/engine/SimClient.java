@@ -1,0 +1,287 @@
+package dev.steppe.sim.engine;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.fault.SeededRandom;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.gateway.GatewayMessage.Assignment;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.History;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+/**
+ * The client of a node, reduced to its protocol: it registers, sends heartbeats, watches its assignments and reports on
+ * them. The production client would make a fleet of hundreds too slow; {@code sim.region} simulates it.
+ */
+final class SimClient {
+    static final long FOR_EVER = Long.MAX_VALUE;
+
+    private static final long START_MAX_MS = 200;
+    private static final long STOP_MAX_MS = 800;
+
+    /** How the tasks of a release behave until the faults end. */
+    enum Fate {
+        WORKS,
+        UNHEALTHY,
+        CRASHES
+    }
+
+    /** An allocation that was assigned, until the servers know of its end. */
+    private static final class Run {
+        private final AllocationId id;
+        private ClientStatus status = ClientStatus.PENDING;
+        private Health health = Health.UNKNOWN;
+        private History.Tasks tasks = History.Tasks.UNHEARD;
+        private boolean isAssigned = true;
+
+        private Run(AllocationId id) {
+            this.id = id;
+        }
+
+        private Report report() {
+            return new Report(id, status, health, tasks);
+        }
+    }
+
+    private final EngineWorld world;
+    private final SeededRandom random;
+    private final long retryMs;
+    private final SortedMap<AllocationId, Run> runs = new TreeMap<>();
+    private final SortedSet<AllocationId> unreported = new TreeSet<>();
+    private Node node;
+    private long silentUntilMs;
+    private long assignedIndex;
+    private long ttlMs;
+    private boolean isReporting;
+
+    SimClient(EngineWorld world, Node node, SeededRandom random) {
+        this.world = world;
+        this.node = node;
+        this.random = random;
+        ttlMs = world.setup().scheduling().heartbeatMs();
+        retryMs = ttlMs / 2;
+    }
+
+    String nodeId() {
+        return node.id();
+    }
+
+    void start() {
+        world.after(1 + random.below((int) ttlMs), this::beat);
+        watch(0);
+    }
+
+    /** Registers the node in this rack. */
+    void moveTo(String rack) {
+        node = node.toBuilder().meta(new TreeMap<>(Map.of("rack", rack))).build();
+        register();
+    }
+
+    /** Loses all requests and responses for a while. */
+    void fallSilent(long durationMs, boolean losesTasks) {
+        silentUntilMs = Math.max(silentUntilMs, durationMs == FOR_EVER ? FOR_EVER : world.nowMs() + durationMs);
+        if (losesTasks) {
+            List.copyOf(runs.keySet()).forEach(this::crash);
+        }
+    }
+
+    boolean isSilent() {
+        return world.nowMs() < silentUntilMs;
+    }
+
+    boolean isGone() {
+        return silentUntilMs == FOR_EVER;
+    }
+
+    void crash(AllocationId id) {
+        Run run = runs.get(id);
+        if (run != null) {
+            end(run, ClientStatus.FAILED, false);
+        }
+    }
+
+    /** The allocations that it runs or has not finished with, ordered by id. */
+    List<AllocationId> allocations() {
+        return List.copyOf(runs.keySet());
+    }
+
+    private void register() {
+        send(id -> new GatewayMessage.Propose(id, new Command.RegisterNodes(List.of(node))), response -> {
+            if (!(response instanceof GatewayMessage.Accepted)) {
+                retry(this::register);
+            }
+        });
+    }
+
+    /** Heartbeats do not wait for each other, since a leader that hangs does not respond. */
+    private void beat() {
+        send(id -> new GatewayMessage.Renew(id, List.of(node.id())), response -> {
+            if (response instanceof GatewayMessage.Renewed renewed) {
+                ttlMs = renewed.ttlMs();
+                if (!renewed.unregisteredIds().isEmpty()) {
+                    register();
+                }
+            }
+        });
+        if (!isGone()) {
+            // The response sets the time, and may shorten it.
+            world.after(ttlMs * 3 / 4, this::beat);
+        }
+    }
+
+    private void watch(long sinceIndex) {
+        send(id -> new GatewayMessage.Watch(id, node.id(), sinceIndex), response -> {
+            if (response instanceof GatewayMessage.Assigned all && all.index() >= assignedIndex) {
+                assignAll(all.assignments());
+                assignedIndex = all.index();
+                watch(assignedIndex);
+            } else if (response instanceof GatewayMessage.AssignmentChanges changes
+                    && changes.sinceIndex() == assignedIndex) {
+                changes.assignments().forEach(this::assign);
+                changes.endedIds().forEach(this::withdraw);
+                assignedIndex = changes.index();
+                watch(assignedIndex);
+            } else {
+                retry(() -> watch(0));
+            }
+        });
+    }
+
+    /** The servers may have missed reports, or have set a status of their own: all are repeated. */
+    private void assignAll(List<Assignment> assignments) {
+        SortedSet<AllocationId> withdrawn = new TreeSet<>(runs.keySet());
+        assignments.forEach(assignment -> withdrawn.remove(assignment.id()));
+        withdrawn.forEach(this::withdraw);
+        List.copyOf(runs.values()).forEach(this::changed);
+        assignments.forEach(this::assign);
+    }
+
+    private void assign(Assignment assignment) {
+        Run run = new Run(assignment.id());
+        if (runs.putIfAbsent(run.id, run) == null) {
+            Allocation row = world.view().allocation(run.id);
+            JobVersion job = row == null ? null : JobDemand.versionOf(row, world.view());
+            if (job != null) {
+                later(run, 1 + random.below((int) START_MAX_MS), () -> begin(run, assignment, job.spec()));
+            }
+        }
+    }
+
+    private void begin(Run run, Assignment assignment, Job job) {
+        Map<String, String> env = job.group(assignment.slot().group())
+                .orElseThrow()
+                .tasks()
+                .get(0)
+                .env();
+        Fate fate = world.isResting() ? Fate.WORKS : Fate.valueOf(env.getOrDefault(RandomJobs.FATE, "WORKS"));
+        run.status = ClientStatus.RUNNING;
+        run.tasks = new History.Tasks(0, false, world.view().logTimeMs());
+        changed(run);
+        if (fate == Fate.CRASHES) {
+            later(run, START_MAX_MS, () -> end(run, ClientStatus.FAILED, false));
+        } else if (job.type().runsToCompletion()) {
+            long runMs = Long.parseLong(Objects.requireNonNull(env.get(RandomJobs.RUN_MS)));
+            later(run, runMs, () -> end(run, ClientStatus.COMPLETE, true));
+        } else {
+            later(run, assignment.minHealthyTimeMs(), () -> {
+                run.health = fate == Fate.WORKS ? Health.HEALTHY : Health.UNHEALTHY;
+                changed(run);
+            });
+        }
+    }
+
+    /** Takes the next step of an allocation, unless it has ended or was withdrawn meanwhile. */
+    private void later(Run run, long delayMs, Runnable step) {
+        world.after(delayMs, () -> {
+            if (run.isAssigned && !run.status.isTerminal()) {
+                step.run();
+            }
+        });
+    }
+
+    private void withdraw(AllocationId id) {
+        Run run = runs.get(id);
+        if (run != null && run.isAssigned) {
+            run.isAssigned = false;
+            world.after(random.skewed(STOP_MAX_MS), () -> end(run, ClientStatus.COMPLETE, false));
+            forgetIfDone(run);
+        }
+    }
+
+    private void end(Run run, ClientStatus status, boolean hasSucceeded) {
+        if (!run.status.isTerminal()) {
+            run.status = status;
+            run.tasks = new History.Tasks(world.view().logTimeMs(), hasSucceeded, 0);
+            changed(run);
+        }
+    }
+
+    private void forgetIfDone(Run run) {
+        if (!run.isAssigned && run.status.isTerminal() && !unreported.contains(run.id)) {
+            runs.remove(run.id);
+        }
+    }
+
+    private void changed(Run run) {
+        unreported.add(run.id);
+        if (!isReporting) {
+            isReporting = true;
+            world.after(random.skewed(START_MAX_MS), this::report);
+        }
+    }
+
+    private void report() {
+        List<Run> reported = unreported.stream()
+                .map(id -> Objects.requireNonNull(runs.get(id)))
+                .toList();
+        List<Report> reports = reported.stream().map(Run::report).toList();
+        send(id -> new GatewayMessage.Propose(id, new Command.ReportAllocations(node.id(), reports)), response -> {
+            if (!(response instanceof GatewayMessage.Accepted)) {
+                retry(this::report);
+                return;
+            }
+            for (int i = 0; i < reports.size(); i++) {
+                Run run = reported.get(i);
+                if (run.report().equals(reports.get(i))) {
+                    unreported.remove(run.id);
+                    forgetIfDone(run);
+                }
+            }
+            isReporting = !unreported.isEmpty();
+            if (isReporting) {
+                report();
+            }
+        });
+    }
+
+    private void retry(Runnable request) {
+        if (!isGone()) {
+            world.after(Math.max(retryMs, silentUntilMs - world.nowMs()), request);
+        }
+    }
+
+    private void send(LongFunction<Ask> request, Consumer<Answer> onResponse) {
+        Answer lost = new GatewayMessage.Unknown(0, "the node is cut off");
+        if (isSilent()) {
+            onResponse.accept(lost);
+        } else {
+            world.request(request, response -> onResponse.accept(isSilent() ? lost : response));
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package dev.steppe.sim.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import dev.steppe.sim.Course;
+import dev.steppe.sim.SeedOutcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A region schedules correctly, whatever happens to its servers, nodes and jobs. */
+class EngineSimulationTest {
+    private static final long FAULTS_MS = 40_000;
+    private static final long SHORT_FAULTS_MS = 5_000;
+
+    private static SeedOutcome play(long seed, long faultsMs) {
+        return new EngineRun(Setup.of(seed), Course.random(seed), null).play(faultsMs);
+    }
+
+    private static SortedMap<String, Long> playAll(long firstSeed, int count) {
+        SortedMap<String, Long> coverage = new TreeMap<>();
+        List<String> failures = new ArrayList<>();
+        for (long seed = firstSeed; seed < firstSeed + count; seed++) {
+            SeedOutcome outcome = play(seed, FAULTS_MS);
+            outcome.coverage().forEach((mark, met) -> coverage.merge(mark, met, Long::sum));
+            if (outcome.failure() != null) {
+                failures.add("seed " + seed + ": " + outcome.failure());
+            }
+        }
+        assertEquals(List.of(), failures);
+        return coverage;
+    }
+
+    @Test
+    void sameSeedGivesSameRun() {
+        SeedOutcome outcome = play(2, SHORT_FAULTS_MS);
+        assertEquals(null, outcome.failure());
+        assertEquals(outcome, play(2, SHORT_FAULTS_MS));
+        assertNotEquals(outcome.traceHash(), play(3, SHORT_FAULTS_MS).traceHash());
+    }
+
+    @Test
+    @Tag("campaign")
+    void keepsRulesForSomeSeeds() {
+        assertNotEquals(0L, playAll(1, 10).getOrDefault("allocation-placed", 0L));
+    }
+}

@@ -1,0 +1,93 @@
+package dev.steppe.sim.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.fault.SeededRandom;
+import dev.steppe.fault.Swarm;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.need.GroupNeeds;
+import dev.steppe.model.job.need.NetworkAsk;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.retention.Retention;
+import dev.steppe.sim.Course;
+import dev.steppe.sim.SeedOutcome;
+import dev.steppe.transport.memory.PacketModel.Nature;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The leader fails in each way after each single step of placing a service and updating it with a canary. */
+class LeaderFaultSweepTest {
+    private static final Setup SETUP = new Setup(
+            1,
+            Setup.swarm(List.of(), Nature.healthy(200_000), new Swarm.Pace(150, 20_000, 500_000, 0), 4 << 10),
+            new Setup.Scheduling(2, 2, 1_000, Retention.DEFAULT),
+            new Setup.Rates(0, 0, 0, 1),
+            3,
+            ApplyRule.NEWEST_LEVEL);
+
+    @Test
+    @Tag("extended")
+    void updateSucceedsWhereverTheLeaderFails() {
+        Course calm = Course.of(new TreeMap<>());
+        assertNull(play(calm).failure());
+        SortedMap<String, Long> coverage = new TreeMap<>();
+        for (Course.Point point : calm.reached()) {
+            for (int fault = 1; fault < point.choiceCount(); fault++) {
+                SeedOutcome outcome = play(Course.of(new TreeMap<>(Map.of(point.name(), fault))));
+                assertNull(outcome.failure(), ServerFaults.LeaderFault.ALL.get(fault) + " of the " + point.name());
+                outcome.coverage().forEach((mark, count) -> coverage.merge(mark, count, Long::sum));
+            }
+        }
+        for (Step step : Step.values()) {
+            assertTrue(coverage.getOrDefault("leader-failed-after-" + Findings.label(step), 0L) > 0, step.name());
+        }
+        assertTrue(coverage.getOrDefault("conflict-cut", 0L) > 0, "no log was truncated");
+    }
+
+    private static SeedOutcome play(Course course) {
+        EngineRun run = new EngineRun(SETUP, course, null);
+        return run.play(() -> {
+            release(run, 0);
+            release(run, 1);
+        });
+    }
+
+    /** Submits a release until it is stored, and runs until it is stable. */
+    private static void release(EngineRun run, int version) {
+        EngineWorld world = run.world();
+        Job job = service(version);
+        for (int attempt = 0; attempt < 30 && !isStable(world, job); attempt++) {
+            JobVersion stored = world.view().job(job.key());
+            if (stored == null || !stored.spec().equals(job)) {
+                run.jobs().submit(job);
+            }
+            world.run(1_000, () -> isStable(world, job));
+        }
+        JobVersion stable = world.view().stableVersion(job.key());
+        assertEquals(job, stable == null ? null : stable.spec(), () -> String.join("\n", run.steps()));
+    }
+
+    private static boolean isStable(EngineWorld world, Job job) {
+        JobVersion stable = world.view().stableVersion(job.key());
+        return stable != null && stable.spec().equals(job);
+    }
+
+    private static Job service(int version) {
+        Job job = new RandomJobs(new SeededRandom(1))
+                .plain(RandomJobs.key(JobType.SERVICE, 0), JobType.SERVICE, 3, 100 + version, 0);
+        NetworkAsk network = new NetworkAsk("", List.of(new NetworkAsk.Port("http", 0, 0, "", false)));
+        return job.withGroups(List.of(job.groups().get(0).toBuilder()
+                .update(new Update(2, 500, 5_000, 60_000, false).withCanary(1, true))
+                .needs(new GroupNeeds(network, List.of(), false, false))
+                .build()));
+    }
+}
