@@ -45,7 +45,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 keyvalue         | DETERMINISTIC | model.* command state
                 state.proposal   | DETERMINISTIC | model.* state
                 feasible         | DETERMINISTIC | pattern model.* capacity state state.proposal state.table
-                reconcile        | DETERMINISTIC | model.*
+                reconcile        | DETERMINISTIC | model.* state
                 verify           | DETERMINISTIC | model.* capacity feasible keyvalue reconcile state state.proposal
                 applier          | DETERMINISTIC | model.* command state verify
                 fsm              | DETERMINISTIC | model.* codec command keyvalue feasible raft.api.machine reconcile state verify
@@ -55,7 +55,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 rank.score       | DETERMINISTIC | model.* capacity state state.table
                 rank.fragment    | DETERMINISTIC | model.* capacity rank.score state state.proposal state.table
                 rank             | DETERMINISTIC | model.* capacity rank.fragment rank.score state state.proposal state.table
-                rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal
+                rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal state.table
                 planner          | DETERMINISTIC | model.* capacity feasible keyvalue rank rank.preempt rank.score reconcile state state.proposal state.table
                 queue            | DETERMINISTIC | model.* capacity feasible keyvalue planner rank.preempt rank.score state state.table
                 region.spi       | API           | model.job model.rollout

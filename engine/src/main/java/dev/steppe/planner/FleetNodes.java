@@ -40,7 +40,7 @@ final class FleetNodes implements SystemNodes {
 
     @Override
     public List<NodeRow> nodes() {
-        List<NodeRow> nodes = new ArrayList<>();
+        List<NodeRow> nodes = new ArrayList<>(view.nodeCount());
         for (int ordinal = 0; ordinal < view.nodes().nodeCount(); ordinal++) {
             nodes.add(view.nodeAt(ordinal));
         }

@@ -25,6 +25,7 @@ import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Scorer;
 import dev.steppe.rank.Wish;
 import dev.steppe.rank.preempt.PreemptionSearch;
+import dev.steppe.reconcile.JobAllocations;
 import dev.steppe.reconcile.ReconcileInput;
 import dev.steppe.reconcile.ReconcileResult;
 import dev.steppe.reconcile.Reconciler;
@@ -33,6 +34,7 @@ import dev.steppe.reconcile.SystemReconciler;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.PlanPlacements;
 import dev.steppe.state.proposal.ProposedState;
+import dev.steppe.state.proposal.RecordCache;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -54,6 +56,7 @@ public final class Planner {
     private final PlannerConfig config;
     private final List<Scorer> scorers;
     private final FeasibilityMemo memo;
+    private final @Nullable RecordCache records; // kept only for scorers, which may read every node for every plan
     private ConditionParser conditionParser = ConditionParser.NEWEST;
     private PlacementSearch search;
     private long visitedBefore; // by earlier searches
@@ -72,6 +75,7 @@ public final class Planner {
     public Planner(PlannerConfig config, List<Scorer> scorers) {
         this.config = config;
         this.scorers = scorers;
+        records = scorers.isEmpty() ? null : new RecordCache();
         search = newSearch();
         memo = new FeasibilityMemo(config.conditionSetsMax());
     }
@@ -148,7 +152,7 @@ public final class Planner {
         if (proposal != null && proposal.view() == view) {
             search.resume();
         } else {
-            proposal = new ProposedState(view);
+            proposal = new ProposedState(view, records);
             search.show(proposal);
             inFlight.settle(view);
             inFlight.placeAll(search, view);
@@ -416,8 +420,7 @@ public final class Planner {
                 return false;
             }
             SortedMap<String, Integer> live = new TreeMap<>();
-            proposal.liveOf(job.key())
-                    .forEach(allocation -> live.merge(allocation.slot().group(), 1, Integer::sum));
+            proposal.visitLive(job.key(), (group, origin, node, change) -> live.merge(group, change, Integer::sum));
             return job.spec().groups().stream().anyMatch(group -> live.getOrDefault(group.name(), 0) > group.count());
         }
 
@@ -464,7 +467,7 @@ public final class Planner {
                     view.stableVersion(key),
                     evaluation,
                     view.logTimeMs(),
-                    view.allocationsOfJob(key),
+                    new JobAllocations(view.cursorOfJob(key)),
                     view.deploymentsOfJob(key),
                     new KeptVersions(view, key, submitted),
                     this,

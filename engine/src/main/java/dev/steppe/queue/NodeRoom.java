@@ -73,30 +73,33 @@ final class NodeRoom {
 
     private NodeOffer parts(Demand.Needs needs) {
         GroupRequest parts = needs.parts();
-        return parts.isEverywhere() ? parts.everywhere() : parts.on(node, occupancy(), 0);
+        return parts.isEverywhere() ? parts.everywhere() : parts.on(node, this::mayBeHeld, this::occupancy, 0);
     }
 
-    /** A new one for each offer, which adds its ports to it. */
+    private boolean mayBeHeld(int port) {
+        boolean mayBeHeld = !taken.isEmpty() || !view.shuttingDownOn(ordinal).isEmpty();
+        for (AllocationCursor live = view.liveCursorOn(ordinal); !mayBeHeld && live.next(); ) {
+            mayBeHeld = live.holdsPort(port);
+        }
+        return mayBeHeld;
+    }
+
     private Occupancy occupancy() {
-        List<Allocation> holders = new ArrayList<>();
+        Set<AllocationId> goneIds = gone.stream().map(Allocation::id).collect(Collectors.toSet()); // look-up only
+        Occupancy occupancy = new Occupancy(node);
         for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
-            if (!live.held().isNone()) {
-                holders.add(live.record());
+            Held held = live.held();
+            if (!held.isNone() && !goneIds.contains(live.id())) {
+                occupancy.take(held);
             }
         }
-        Occupancy occupancy = Occupancy.of(node, staying(holders), staying(view.shuttingDownOn(ordinal)));
+        for (Allocation allocation : view.shuttingDownOn(ordinal)) {
+            if (!goneIds.contains(allocation.id())) {
+                occupancy.take(allocation.held());
+            }
+        }
         taken.forEach(occupancy::take);
         return occupancy;
-    }
-
-    private List<Allocation> staying(List<Allocation> allocations) {
-        if (gone.isEmpty()) {
-            return allocations;
-        }
-        Set<AllocationId> goneIds = gone.stream().map(Allocation::id).collect(Collectors.toSet()); // look-up only
-        return allocations.stream()
-                .filter(allocation -> !goneIds.contains(allocation.id()))
-                .toList();
     }
 
     private void add(Resources resources, int sign) {

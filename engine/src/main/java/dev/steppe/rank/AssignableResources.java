@@ -92,18 +92,31 @@ final class AssignableResources {
                 return result;
             }
         }
-        List<Held> live = attempt.proposal().heldOn(ordinal);
-        gone.forEach(victim -> live.remove(victim.held()));
         Node node = nodeAt(ordinal);
-        NodeOffer result = needs.on(node, occupancyOf(node, live, shuttingDown), seed(number));
+        NodeOffer result = needs.on(
+                node,
+                port -> mayBeHeld(ordinal, port, shuttingDown),
+                () -> occupancyOf(ordinal, gone, shuttingDown),
+                seed(number));
         boolean isStillHeld = result instanceof NodeOffer.Missing
                 && !shuttingDown.isEmpty()
-                && needs.on(node, occupancyOf(node, live, List.of()), seed(number)) instanceof NodeOffer.Given;
+                && needs.on(node, occupancyOf(ordinal, gone, List.of()), seed(number)) instanceof NodeOffer.Given;
         return isStillHeld ? new NodeOffer.Missing(((NodeOffer.Missing) result).what() + STILL_HELD) : result;
     }
 
-    private static Occupancy occupancyOf(Node node, List<Held> live, List<Allocation> shuttingDown) {
-        Occupancy occupancy = Occupancy.of(node, List.of(), shuttingDown);
+    private boolean mayBeHeld(int ordinal, int port, List<Allocation> shuttingDown) {
+        for (Allocation allocation : shuttingDown) {
+            if (allocation.held().hasPort(port)) {
+                return true;
+            }
+        }
+        return attempt.proposal().holdsPort(ordinal, port);
+    }
+
+    private Occupancy occupancyOf(int ordinal, List<Allocation> gone, List<Allocation> shuttingDown) {
+        List<Held> live = attempt.proposal().heldOn(ordinal);
+        gone.forEach(victim -> live.remove(victim.held()));
+        Occupancy occupancy = Occupancy.of(nodeAt(ordinal), List.of(), shuttingDown);
         live.forEach(occupancy::take);
         return occupancy;
     }

@@ -19,6 +19,7 @@ final class EquivalenceSearch {
     private final GroupTerms terms;
     private final NodeSearch nodes;
     private final EquivalentNodes[] all;
+    private final IntArrayList occupied = new IntArrayList(); // nodes that have, or had, allocations of the group
     private final IntArrayList penalised = new IntArrayList();
     private boolean isEntered;
     private int best;
@@ -39,16 +40,18 @@ final class EquivalenceSearch {
     void enter() {
         isEntered = true;
         forget();
-        for (EquivalentNodes equivalentNodes : all) {
-            equivalentNodes.occupied().forEachInt(nodes::setAside);
+        for (int i = 0; i < occupied.size(); i++) {
+            if (terms.hasAllocations(occupied.getInt(i))) {
+                nodes.setAside(occupied.getInt(i));
+            }
         }
     }
 
     /** Restores the index for other groups. */
     void leave() {
         isEntered = false;
-        for (EquivalentNodes equivalentNodes : all) {
-            equivalentNodes.occupied().forEachInt(nodes::takeBackIn);
+        for (int i = 0; i < occupied.size(); i++) {
+            nodes.takeBackIn(occupied.getInt(i));
         }
     }
 
@@ -77,7 +80,9 @@ final class EquivalenceSearch {
     void clearPenalised() {
         for (int i = 0; i < penalised.size(); i++) {
             int ordinal = penalised.getInt(i);
-            if (!terms.hasAllocations(ordinal)) {
+            if (terms.hasAllocations(ordinal)) {
+                change(ordinal, true); // It gets its rank back.
+            } else {
                 nodes.takeBackIn(ordinal);
             }
         }
@@ -98,6 +103,9 @@ final class EquivalenceSearch {
         }
         boolean now = terms.hasAllocations(ordinal);
         equivalentNodes.change(ordinal, before, now);
+        if (now && !before) {
+            occupied.addInt(ordinal);
+        }
         if (isEntered && now && !before) {
             nodes.setAside(ordinal);
         } else if (isEntered && before && !now) {

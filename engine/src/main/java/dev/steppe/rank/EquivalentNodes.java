@@ -21,7 +21,7 @@ final class EquivalentNodes implements CandidateEvaluator {
     private final NodeSearch nodes;
     private final ScoreClass scoreClass;
     private final int[] spreadValues;
-    private final IntArrayList occupied = new IntArrayList();
+    private final IntArrayList unranked = new IntArrayList(); // occupied nodes whose rank may have changed
     private final OccupiedNodes bestOccupied;
     private final CandidateCache near; // in the planner's own shard
     private final CandidateCache far;
@@ -54,17 +54,12 @@ final class EquivalentNodes implements CandidateEvaluator {
         return scoreClass.has(nodeClass);
     }
 
-    /** Nodes that have allocations of the group. */
-    IntArrayList occupied() {
-        return occupied;
-    }
-
     /** Invalidates all cached results, because availability may have changed without a change of the node itself. */
     void forget() {
         isCompared = false;
         near.forget();
         far.forget();
-        bestOccupied.forget();
+        bestOccupied.forgetRefusals(unranked);
     }
 
     /** Removes a node that turned out to be unavailable. */
@@ -80,11 +75,6 @@ final class EquivalentNodes implements CandidateEvaluator {
      */
     void change(int ordinal, boolean before, boolean now) {
         isCompared = false;
-        if (before && !now) {
-            occupied.removeInt(ordinal);
-        } else if (!before && now) {
-            occupied.addInt(ordinal);
-        }
         if (!now) {
             near.forget();
             far.forget();
@@ -93,7 +83,7 @@ final class EquivalentNodes implements CandidateEvaluator {
             far.drop(ordinal);
         }
         if (now) {
-            bestOccupied.offer(ordinal, rankOf(ordinal));
+            unranked.addInt(ordinal);
         }
     }
 
@@ -118,17 +108,21 @@ final class EquivalentNodes implements CandidateEvaluator {
         filter = admitted;
         best = NodeSearch.NONE;
         bestScore = NodeSearch.NO_OPTION;
-        if (bestOccupied.areForgotten()) {
-            bestOccupied.begin();
-            for (int i = 0; i < occupied.size(); i++) {
-                bestOccupied.offer(occupied.getInt(i), rankOf(occupied.getInt(i)));
-            }
-        }
-        offer(bestOccupied.best(this));
         boolean isNearOver = offer(near, true) == NodeSearch.NONE;
         if (asksFarAlways || isNearOver) {
             offer(far, false);
         }
+        if (bestScore <= terms.occupiedScoreMax()) {
+            offerOccupied();
+        }
+    }
+
+    private void offerOccupied() {
+        for (int i = 0; i < unranked.size(); i++) {
+            bestOccupied.offer(unranked.getInt(i), rankOf(unranked.getInt(i)));
+        }
+        unranked.clear();
+        offer(bestOccupied.best(this));
     }
 
     private int offer(CandidateCache candidateCache, boolean isNear) {
@@ -156,7 +150,8 @@ final class EquivalentNodes implements CandidateEvaluator {
     /** Ranks nodes that have allocations of the group, by their fullness and the number of these allocations. */
     int rankOf(int ordinal) {
         Resources requested = terms.requested();
-        boolean isOut = terms.isPenalised(ordinal)
+        boolean isOut = !terms.hasAllocations(ordinal)
+                || terms.isPenalised(ordinal)
                 || terms.isFull(ordinal)
                 || !nodes.isEligible(ordinal)
                 || nodes.check(ordinal, requested) != NodeFit.FITS;

@@ -4,7 +4,6 @@ import dev.steppe.model.config.SchedulerConfig.Algorithm;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.rank.score.FitScore;
 import dev.steppe.state.proposal.ProposedState;
 
@@ -40,12 +39,9 @@ public final class FitPolicy implements Scorer {
                 .mapToInt(needs -> needs.coreCount())
                 .sum();
         int coreMhz = node.node().equipment().cores().coreMhz();
-        int leftCpuMhz = capacity.cpuMhz() - requested.cpuMhz() - coreCount * coreMhz;
-        int leftMemoryMb = capacity.memoryMb() - requested.memoryMb();
-        for (Allocation allocation : proposal.liveOn(node.ordinal())) {
-            leftCpuMhz -= allocation.resources().cpuMhz();
-            leftMemoryMb -= allocation.resources().memoryMb();
-        }
+        Resources used = proposal.usedOn(node.ordinal());
+        int leftCpuMhz = capacity.cpuMhz() - used.cpuMhz() - requested.cpuMhz() - coreCount * coreMhz;
+        int leftMemoryMb = capacity.memoryMb() - used.memoryMb() - requested.memoryMb();
         return of(algorithm, FitScore.of(leftCpuMhz, capacity.cpuMhz(), leftMemoryMb, capacity.memoryMb()));
     }
 

@@ -71,6 +71,8 @@ final class GroupTerms implements NodeSearch.Judge {
     private final @Nullable EquivalenceSearch equivalenceSearch;
     private final @Nullable FragmentTerm fragments; // replaces the fullness term if the policy is fgd
     private Wish request;
+    private @Nullable NodeOffer lastOffer; // for that request: the best node is checked first, and then assigned
+    private int lastOfferOrdinal;
     private int liveCount; // allocations of the group in the current plan
 
     /** What all groups of one attempt share. */
@@ -242,6 +244,11 @@ final class GroupTerms implements NodeSearch.Judge {
         return FitPolicy.of(config.algorithm(), fullness) + antiAffinity(marks[ordinal] & ~PENALISED);
     }
 
+    /** An upper bound of the score of nodes that have allocations of the group: anti-affinity halves their mean. */
+    int occupiedScoreMax() {
+        return isFullnessAll ? Millionths.ONE / 2 : Integer.MAX_VALUE;
+    }
+
     private int antiAffinity(int there) {
         return -Millionths.of(there + 1L, Math.max(1, group.count()));
     }
@@ -266,11 +273,19 @@ final class GroupTerms implements NodeSearch.Judge {
      * what it lacks.
      */
     NodeOffer share(int ordinal, List<Allocation> gone) {
-        return assignable.on(ordinal, gone, request.ordinal());
+        if (!gone.isEmpty() || needs.isEverywhere()) {
+            return assignable.on(ordinal, gone, request.ordinal());
+        }
+        if (lastOffer == null || lastOfferOrdinal != ordinal) {
+            lastOffer = assignable.on(ordinal, gone, request.ordinal());
+            lastOfferOrdinal = ordinal;
+        }
+        return lastOffer;
     }
 
     /** Records that the plan adds an allocation of any group to the node (+1) or removes it (-1). */
     void change(JobKey job, String groupName, Allocation.Origin origin, int ordinal, int more) {
+        lastOffer = null;
         PreemptionSelector others = preemptionSelector;
         if (others != null) {
             others.forget(ordinal);
@@ -307,6 +322,7 @@ final class GroupTerms implements NodeSearch.Judge {
     /** Starts the search for this request. */
     void begin(Wish next) {
         request = next;
+        lastOffer = null;
         EquivalenceSearch search = equivalenceSearch;
         if (search != null && !group.needs().volumes().isEmpty()) {
             search.forget(); // Each allocation may have volumes of its own.

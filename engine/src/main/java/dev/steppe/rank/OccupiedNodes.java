@@ -1,42 +1,35 @@
 package dev.steppe.rank;
 
 import java.util.Arrays;
+import org.agrona.collections.IntArrayList;
 
 /**
  * Nodes that have allocations of the group, in a heap by rank. A node whose rank changes is inserted again; its
- * outdated entry is discarded when it reaches the top. Owned by one {@link EquivalentNodes}.
+ * outdated entry is discarded when it reaches the top. A node that the filter refuses waits outside the heap. Owned by
+ * one {@link EquivalentNodes}.
  */
 final class OccupiedNodes {
     private static final int[] EMPTY = {};
 
     private final NodeSearch nodes;
+    private final IntArrayList refused = new IntArrayList();
     private int[] ordinals = EMPTY;
     private int[] ranks = EMPTY;
     private int count;
-    private boolean areForgotten;
 
     OccupiedNodes(NodeSearch nodes) {
         this.nodes = nodes;
     }
 
-    /** Discards all entries; every node must be offered again. */
-    void forget() {
-        areForgotten = true;
-    }
-
-    boolean areForgotten() {
-        return areForgotten;
-    }
-
-    /** Empties the heap before all nodes are offered again. */
-    void begin() {
-        areForgotten = false;
-        count = 0;
+    /** Moves the nodes that the filter has refused to {@code outdated}, to be offered again. */
+    void forgetRefusals(IntArrayList outdated) {
+        refused.forEachInt(outdated::addInt);
+        refused.clear();
     }
 
     /** Inserts the node with its current rank; {@link NodeSearch#NO_OPTION} = it is not available. */
     void offer(int ordinal, int rank) {
-        if (rank == NodeSearch.NO_OPTION || areForgotten) {
+        if (rank == NodeSearch.NO_OPTION) {
             return;
         }
         if (count == ordinals.length) {
@@ -57,8 +50,11 @@ final class OccupiedNodes {
     int best(EquivalentNodes equivalentNodes) {
         while (count > 0) {
             int ordinal = ordinals[0];
-            if (equivalentNodes.rankOf(ordinal) == ranks[0] && equivalentNodes.isAdmitted(ordinal)) {
-                return ordinal;
+            if (equivalentNodes.rankOf(ordinal) == ranks[0]) {
+                if (equivalentNodes.isAdmitted(ordinal)) {
+                    return ordinal;
+                }
+                refused.addInt(ordinal);
             }
             removeFirst();
         }

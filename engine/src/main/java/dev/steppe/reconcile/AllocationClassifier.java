@@ -64,11 +64,30 @@ final class AllocationClassifier {
     Optional<TaskGroup> groupOf(Allocation allocation) {
         return groups.computeIfAbsent(
                 allocation.origin(),
-                unused -> groupIn(reconcileInput.versionOf(allocation)).or(() -> groupIn(reconcileInput.job())));
+                unused ->
+                        groupIn(reconcileInput.versionOf(allocation.origin())).or(() -> groupIn(reconcileInput.job())));
     }
 
     private Optional<TaskGroup> groupIn(@Nullable JobVersion version) {
         return version == null ? Optional.empty() : version.spec().group(group);
+    }
+
+    /**
+     * Whether the columns alone show that the allocation is untainted and is not rescheduled: nothing has happened to
+     * it, and it is live on a connected node or has done its work. False leaves that to {@link #of} and
+     * {@link RescheduleSplit}.
+     */
+    boolean isSteady(int position, boolean isBatch) {
+        JobAllocations allocations = reconcileInput.allocations();
+        if (!allocations.hasPlainHistory(position) || allocations.isServerTerminal(position)) {
+            return false;
+        }
+        ClientStatus client = allocations.status(position).client();
+        if (client != ClientStatus.RUNNING && client != ClientStatus.PENDING) {
+            return isBatch && client == ClientStatus.COMPLETE;
+        }
+        NodeRow node = reconcileInput.nodes().node(allocations.nodeId(position));
+        return node != null && node.status() != NodeStatus.DOWN && node.status() != NodeStatus.DISCONNECTED;
     }
 
     /** Classifies an allocation; the first matching rule applies. */

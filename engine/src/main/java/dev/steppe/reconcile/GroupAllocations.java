@@ -31,7 +31,9 @@ final class GroupAllocations {
                     (Allocation allocation) -> allocation.slot().ordinal())
             .thenComparing(Allocation::id);
 
-    final Map<AllocationId, Allocation> untainted;
+    /** Positions in the allocations of the job. */
+    final BitSet untainted = new BitSet();
+
     final Map<AllocationId, Allocation> migrating = new LinkedHashMap<>();
     final Map<AllocationId, Allocation> lost = new LinkedHashMap<>();
     final Map<AllocationId, Allocation> disconnecting = new LinkedHashMap<>();
@@ -43,9 +45,6 @@ final class GroupAllocations {
     final Map<AllocationId, Allocation> canaries = new LinkedHashMap<>();
     /** Positions of the follow-ups of stopped allocations. */
     final Map<AllocationId, Integer> followUps = new LinkedHashMap<>(); // never iterated
-
-    /** Allocations to stop after the promotion of the canaries, as the current version has a lower count. */
-    final Set<AllocationId> leaving = new HashSet<>(); // never iterated
 
     final DesiredUpdateCounts counts = new DesiredUpdateCounts();
     final AllocationSlots slots;
@@ -59,24 +58,24 @@ final class GroupAllocations {
     private final TaskGroup group;
     private final DeploymentContext deploymentContext;
     private final ReconcileDraft reconcileDraft;
-    private final List<Allocation> allocations;
+    private final JobAllocations allocations;
+    private final BitSet members;
     private final AllocationClassifier allocationClassifier;
     private final boolean isBatch;
     private final boolean isCanarying;
-    private final List<Allocation> relevant = new ArrayList<>();
     private final Map<AllocationId, Allocation> reconnecting = new LinkedHashMap<>();
-    private @Nullable Map<AllocationId, Allocation> relevantById; // replaces the list once canaries are looked up
+    private final Set<AllocationId> leaving = new HashSet<>(); // never iterated
     private @Nullable ServingVersion serving; // created on demand
     private @Nullable SpecDifference difference; // created on demand
 
-    /** {@code allocations}: all of the group. */
+    /** {@code members}: all allocations of the group. */
     GroupAllocations(
             ReconcileInput reconcileInput,
             JobVersion job,
             TaskGroup group,
             DeploymentContext deploymentContext,
             ReconcileDraft draft,
-            List<Allocation> allocations) {
+            BitSet members) {
         this.reconcileInput = reconcileInput;
         this.job = job;
         this.group = group;
@@ -87,23 +86,23 @@ final class GroupAllocations {
         Deployment.GroupState state = deploymentContext.groupState(group.name());
         isCanarying = state != null && state.canaries().isWaiting();
         slots = new AllocationSlots(group.count());
-        this.allocations = allocations;
-        untainted = new LinkedHashMap<>(2 * Math.min(allocations.size(), group.count()));
+        allocations = reconcileInput.allocations();
+        this.members = members;
     }
 
     /** Classifies all allocations of the group. */
     void classify() {
-        for (Allocation allocation : allocations) {
-            if (isRelevant(allocation)) {
-                relevant.add(allocation);
+        BitSet relevant = JobAllocations.where(members, this::isRelevant);
+        stopOldCanaries(relevant);
+        findCanaries(relevant);
+        List<Allocation> connected = new ArrayList<>();
+        for (int position = relevant.nextSetBit(0); position >= 0; position = relevant.nextSetBit(position + 1)) {
+            hasCurrent |= isCurrent(allocations.origin(position));
+            if (allocationClassifier.isSteady(position, isBatch)) {
+                untainted.set(position);
+            } else {
+                sort(allocations.record(position), connected);
             }
-        }
-        stopOldCanaries();
-        findCanaries();
-        List<Allocation> connected = new ArrayList<>(relevant.size());
-        for (Allocation allocation : relevantById == null ? relevant : relevantById.values()) {
-            hasCurrent |= isCurrent(allocation);
-            sort(allocation, connected);
         }
         Deployment active = deploymentContext.active();
         keep(split(active, connected, false));
@@ -122,7 +121,7 @@ final class GroupAllocations {
     ServingVersion serving() {
         ServingVersion known = serving;
         if (known == null) {
-            known = new ServingVersion(reconcileInput, job, group, deploymentContext, allocations);
+            known = new ServingVersion(reconcileInput, job, group, deploymentContext, members);
             serving = known;
         }
         return known;
@@ -138,28 +137,30 @@ final class GroupAllocations {
         return known;
     }
 
-    boolean isCurrent(Allocation allocation) {
-        return allocation.origin().jobVersion() == job.version() && isSameIncarnation(allocation);
+    private boolean isCurrent(Allocation.Origin origin) {
+        return origin.jobVersion() == job.version() && isSameIncarnation(origin);
     }
 
-    private boolean isSameIncarnation(Allocation allocation) {
-        return allocation.origin().jobCreateIndex() == job.indexes().createIndex();
+    private boolean isSameIncarnation(Allocation.Origin origin) {
+        return origin.jobCreateIndex() == job.indexes().createIndex();
     }
 
     /**
      * Filters out stopped allocations. For batch jobs, those that ended under another version stay only if they
      * succeeded, so that they are not run again.
      */
-    private boolean isRelevant(Allocation allocation) {
+    private boolean isRelevant(int position) {
         if (!isBatch) {
-            return !allocation.isServerTerminal();
+            return !allocations.isServerTerminal(position);
         }
-        if (allocation.isServerTerminal() && allocation.history().transition().reschedule()) {
+        if (allocations.isServerTerminal(position)
+                && allocations.transition(position).reschedule()) {
             return false;
         }
-        boolean isOver = allocation.isTerminal() && !isCurrent(allocation);
+        Allocation.Origin origin = allocations.origin(position);
+        boolean isOver = allocations.isTerminal(position) && !isCurrent(origin);
         boolean hasSucceeded =
-                isSameIncarnation(allocation) && allocation.status().client() == ClientStatus.COMPLETE;
+                isSameIncarnation(origin) && allocations.status(position).client() == ClientStatus.COMPLETE;
         if (isOver && !hasSucceeded) {
             counts.ignore++;
             return false;
@@ -168,21 +169,21 @@ final class GroupAllocations {
     }
 
     /** Stops the canaries of a failed version, and those of a version that was replaced before it was promoted. */
-    private void stopOldCanaries() {
-        deploymentContext.others().forEach(this::stopCanaries);
+    private void stopOldCanaries(BitSet relevant) {
+        deploymentContext.others().forEach(other -> stopCanaries(other, relevant));
         Deployment current = deploymentContext.current();
         if (current != null && deploymentContext.isFailed()) {
-            stopCanaries(current);
+            stopCanaries(current, relevant);
         }
     }
 
-    private void stopCanaries(Deployment givenUp) {
+    private void stopCanaries(Deployment givenUp, BitSet relevant) {
         for (Deployment.GroupState state : givenUp.groups()) {
             for (AllocationId id : state.canaries().placed()) {
-                Allocation allocation =
-                        state.canaries().promoted() ? null : relevantById().remove(id);
-                if (allocation != null) {
-                    reconcileDraft.stop(allocation, StopReason.CANARY, 0);
+                if (!state.canaries().promoted() && contains(relevant, id)) {
+                    int position = allocations.positionOf(id);
+                    relevant.clear(position);
+                    reconcileDraft.stop(allocations.record(position), StopReason.CANARY, 0);
                     counts.stop++;
                 }
             }
@@ -193,39 +194,35 @@ final class GroupAllocations {
      * Finds the canaries of the current deployment. Lost and migrating canaries are stopped, and replaced by new
      * canaries.
      */
-    private void findCanaries() {
+    private void findCanaries(BitSet relevant) {
         Deployment current = deploymentContext.current();
         if (current == null) {
             return;
         }
         for (Deployment.GroupState state : current.groups()) {
             for (AllocationId id : state.canaries().placed()) {
-                Allocation allocation = relevantById().get(id);
-                AllocationClassifier.Category category = allocation == null
-                        ? AllocationClassifier.Category.IGNORED
-                        : allocationClassifier.of(allocation);
-                if (allocation != null && category == AllocationClassifier.Category.UNTAINTED) {
-                    canaries.put(id, allocation);
-                } else if (allocation != null
-                        && (category == AllocationClassifier.Category.MIGRATING
-                                || category == AllocationClassifier.Category.LOST)) {
-                    reconcileDraft.stop(
-                            allocation,
-                            category == AllocationClassifier.Category.LOST ? StopReason.LOST : StopReason.MIGRATING,
-                            0);
-                    relevantById().remove(id);
+                if (contains(relevant, id)) {
+                    sortCanary(allocations.positionOf(id), relevant);
                 }
             }
         }
     }
 
-    private Map<AllocationId, Allocation> relevantById() {
-        if (relevantById == null) {
-            Map<AllocationId, Allocation> byId = new LinkedHashMap<>();
-            relevant.forEach(allocation -> byId.put(allocation.id(), allocation));
-            relevantById = byId;
+    private void sortCanary(int position, BitSet relevant) {
+        Allocation canary = allocations.record(position);
+        AllocationClassifier.Category category = allocationClassifier.of(canary);
+        boolean isLost = category == AllocationClassifier.Category.LOST;
+        if (category == AllocationClassifier.Category.UNTAINTED) {
+            canaries.put(canary.id(), canary);
+        } else if (isLost || category == AllocationClassifier.Category.MIGRATING) {
+            reconcileDraft.stop(canary, isLost ? StopReason.LOST : StopReason.MIGRATING, 0);
+            relevant.clear(position);
         }
-        return relevantById;
+    }
+
+    private boolean contains(BitSet positions, AllocationId id) {
+        int position = allocations.positionOf(id);
+        return position >= 0 && positions.get(position);
     }
 
     private void sort(Allocation allocation, List<Allocation> connected) {
@@ -251,26 +248,27 @@ final class GroupAllocations {
     }
 
     private void keep(List<Allocation> staying) {
-        staying.forEach(allocation -> untainted.put(allocation.id(), allocation));
+        staying.forEach(allocation -> untainted.set(allocations.positionOf(allocation.id())));
     }
 
     private void reconnect() {
         Map<AllocationId, Allocation> everything = new LinkedHashMap<>();
-        allocations.forEach(allocation -> everything.put(allocation.id(), allocation));
+        allocations.records(members).forEach(allocation -> everything.put(allocation.id(), allocation));
         Reconnection response = new Reconnection(everything, job, allocationClassifier).add(reconnecting.values());
         response.stopped.forEach((id, reason) -> {
             Allocation allocation = everything.get(id);
             if (allocation != null) {
                 reconcileDraft.stop(allocation, reason, 0);
                 counts.stop++;
+                untainted.clear(allocations.positionOf(id));
             }
             for (Map<AllocationId, ?> set :
-                    List.of(untainted, migrating, lost, disconnecting, rescheduledNow, rescheduledLater, canaries)) {
+                    List.of(migrating, lost, disconnecting, rescheduledNow, rescheduledLater, canaries)) {
                 set.remove(id);
             }
         });
         response.reconnected.forEach((id, allocation) -> {
-            untainted.put(id, allocation);
+            untainted.set(allocations.positionOf(id));
             if (allocation.status().client() == ClientStatus.RUNNING) {
                 reconcileDraft.marks.add(new Plan.Mark(id, MarkKind.RECONNECTED, 0));
                 counts.reconnect++;
@@ -345,23 +343,23 @@ final class GroupAllocations {
         counts.rescheduleLater = rescheduledLater.size();
     }
 
-    /** The untainted allocations and those of {@code others}, each once. The caller owns the list. */
-    List<Allocation> untaintedAnd(List<Map<AllocationId, Allocation>> others) {
-        Map<AllocationId, Allocation> rest = new LinkedHashMap<>();
-        others.forEach(rest::putAll);
-        rest.keySet().removeIf(untainted::containsKey);
-        List<Allocation> union = new ArrayList<>(untainted.values());
-        union.addAll(rest.values());
+    /** The untainted allocations and those of {@code others}. The caller owns the set. */
+    BitSet untaintedAnd(List<Map<AllocationId, Allocation>> others) {
+        BitSet union = (BitSet) untainted.clone();
+        for (Map<AllocationId, Allocation> other : others) {
+            other.forEach((id, allocation) -> union.set(allocations.positionOf(id)));
+        }
         return union;
     }
 
     /** Registers the names that are in use. */
     private void takeNames() {
-        for (Allocation allocation : untaintedAnd(List.of(migrating, rescheduledNow, lost))) {
-            if (isCanarying && isCanary(allocation)) {
-                slots.takeForCanary(allocation.slot().ordinal());
+        BitSet holders = untaintedAnd(List.of(migrating, rescheduledNow, lost));
+        for (int position = holders.nextSetBit(0); position >= 0; position = holders.nextSetBit(position + 1)) {
+            if (isCanarying && isCanary(position)) {
+                slots.takeForCanary(allocations.ordinal(position));
             } else {
-                slots.take(allocation.slot().ordinal());
+                slots.take(allocations.ordinal(position));
             }
         }
     }
@@ -370,19 +368,32 @@ final class GroupAllocations {
         return canaries.containsKey(allocation.id()) || allocation.origin().canary();
     }
 
+    boolean isCanary(int position) {
+        return allocations.origin(position).canary()
+                || (!canaries.isEmpty() && canaries.containsKey(allocations.id(position)));
+    }
+
+    /** Whether it is stopped after the promotion of the canaries, as the current version has a lower count. */
+    boolean isLeaving(int position) {
+        return !leaving.isEmpty() && leaving.contains(allocations.id(position));
+    }
+
     /** Stops lost allocations, then those beyond the group's count, the least useful first. */
     private void stopSurplus() {
         for (Allocation allocation : lost.values()) {
             reconcileDraft.stop(allocation, StopReason.LOST, followUps.getOrDefault(allocation.id(), 0));
             counts.stop++;
         }
-        List<Allocation> working = new ArrayList<>();
-        for (Allocation allocation : untainted.values()) {
-            boolean isApart = isCanarying && isCanary(allocation);
-            if (!isApart && allocation.status().client() != ClientStatus.UNKNOWN) {
-                working.add(allocation);
-            }
+        BitSet working = JobAllocations.where(
+                untainted,
+                position -> !(isCanarying && isCanary(position))
+                        && allocations.status(position).client() != ClientStatus.UNKNOWN);
+        if (working.cardinality() + migrating.size() + rescheduledNow.size() > group.count()) {
+            stopBeyondCount(allocations.records(working));
         }
+    }
+
+    private void stopBeyondCount(List<Allocation> working) {
         if (!isCanarying && !canaries.isEmpty()) {
             stopReplacedByCanaries(working);
         }
@@ -400,7 +411,7 @@ final class GroupAllocations {
         surplus = stopHighest(failed, surplus);
         working.removeIf(allocation -> allocation.status().client() == ClientStatus.FAILED);
         stopHighest(working, surplus);
-        working.removeIf(allocation -> !untainted.containsKey(allocation.id()));
+        working.removeIf(allocation -> !contains(untainted, allocation.id()));
         keepUntilPromotion(working, stayingCount);
     }
 
@@ -430,10 +441,9 @@ final class GroupAllocations {
         return isCanarying
                 || (mayTry
                         && !deploymentContext.isHalted()
-                        && untainted.values().stream()
-                                .filter(allocation -> !leaving.contains(allocation.id()))
-                                .anyMatch(allocation ->
-                                        difference().of(allocation) == SpecDifference.Verdict.DESTRUCTIVE));
+                        && untainted.stream()
+                                .filter(position -> !isLeaving(position))
+                                .anyMatch(position -> difference().of(position) == SpecDifference.Verdict.DESTRUCTIVE));
     }
 
     /**
@@ -454,7 +464,7 @@ final class GroupAllocations {
                 || canaries.containsKey(allocation.id())
                 || !promoted.get(allocation.slot().ordinal()));
         stopHighest(namesakes, Math.max(0, surplus));
-        working.removeIf(allocation -> !untainted.containsKey(allocation.id()));
+        working.removeIf(allocation -> !contains(untainted, allocation.id()));
     }
 
     /** Stops up to {@code surplus} candidates, the highest names first; returns the remaining surplus. */
@@ -464,7 +474,7 @@ final class GroupAllocations {
         for (Allocation allocation : candidates.subList(0, count)) {
             reconcileDraft.stop(allocation, StopReason.NOT_NEEDED, followUps.getOrDefault(allocation.id(), 0));
             counts.stop++;
-            untainted.remove(allocation.id());
+            untainted.clear(allocations.positionOf(allocation.id()));
             migrating.remove(allocation.id());
             canaries.remove(allocation.id());
             counts.rescheduleNow -= rescheduledNow.remove(allocation.id()) == null ? 0 : 1;

@@ -14,12 +14,12 @@ import dev.steppe.model.rollout.Deployment;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.agrona.collections.Int2IntHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,18 +28,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupReconciler {
     private static final int[] NO_NAMES = {};
+    private static final int NO_HOLDER = -1;
 
     private final ReconcileInput reconcileInput;
     private final JobVersion job;
     private final TaskGroup group;
     private final DeploymentContext deploymentContext;
     private final ReconcileDraft reconcileDraft;
-    private final List<Allocation> allocations;
+    private final JobAllocations allocations;
+    private final BitSet members;
     private final GroupAllocations groupAllocations;
     private final Deployment.@Nullable GroupState state;
     private final DesiredUpdateCounts counts;
-    private final List<Allocation> destructive = new ArrayList<>();
-    private final List<Allocation> inPlace = new ArrayList<>();
+    private final BitSet destructive = new BitSet();
+    private final List<AllocationId> inPlace = new ArrayList<>();
     private final List<Item> items = new ArrayList<>();
     private int desiredCanaries;
     private int extraCount; // items that only the serving version's higher count requires
@@ -61,21 +63,22 @@ final class GroupReconciler {
         }
     }
 
-    /** {@code allocations}: all of the group. */
+    /** {@code members}: all allocations of the group. */
     GroupReconciler(
             ReconcileInput reconcileInput,
             JobVersion job,
             TaskGroup group,
             DeploymentContext deploymentContext,
             ReconcileDraft draft,
-            List<Allocation> allocations) {
+            BitSet members) {
         this.reconcileInput = reconcileInput;
         this.job = job;
         this.group = group;
         this.deploymentContext = deploymentContext;
         this.reconcileDraft = draft;
-        this.allocations = allocations;
-        groupAllocations = new GroupAllocations(reconcileInput, job, group, deploymentContext, draft, allocations);
+        allocations = reconcileInput.allocations();
+        this.members = members;
+        groupAllocations = new GroupAllocations(reconcileInput, job, group, deploymentContext, draft, members);
         counts = groupAllocations.counts;
         state = deploymentContext.groupState(group.name());
         if (state != null) {
@@ -89,7 +92,7 @@ final class GroupReconciler {
         groupAllocations.classify();
         compareVersions();
         if (isCanarying) {
-            groupAllocations.untainted.values().removeIf(groupAllocations::isCanary);
+            removeCanaries(groupAllocations.untainted);
         }
         int missingCanaries = missingCanaries();
         int[] canaryNames = canaryNames(missingCanaries);
@@ -110,7 +113,7 @@ final class GroupReconciler {
         truncate(places);
         placeCanaries(canaryNames, places); // last, so that the serving version gets scarce capacity first
         reconcileDraft.places.addAll(places);
-        inPlace.forEach(allocation -> reconcileDraft.updates.add(new Plan.InPlace(allocation.id(), isCounted)));
+        inPlace.forEach(id -> reconcileDraft.updates.add(new Plan.InPlace(id, isCounted)));
         reconcileDraft.desiredUpdates.put(group.name(), counts.total());
         return missingCanaries == 0 && places.isEmpty() && isSettled();
     }
@@ -125,6 +128,10 @@ final class GroupReconciler {
         return items.size() - freshCount + reconcileInput.nodes().admittedByQuota(job, group, freshCount);
     }
 
+    private void removeCanaries(BitSet positions) {
+        positions.andNot(JobAllocations.where(positions, groupAllocations::isCanary));
+    }
+
     private boolean isHeld() {
         return deploymentContext.isPaused() || deploymentContext.isFailed();
     }
@@ -134,25 +141,21 @@ final class GroupReconciler {
      * more.
      */
     private void compareVersions() {
-        if (groupAllocations.untainted.isEmpty()) {
-            return;
-        }
-        for (Allocation allocation : groupAllocations.untainted.values()) {
+        BitSet untainted = groupAllocations.untainted;
+        for (int position = untainted.nextSetBit(0); position >= 0; position = untainted.nextSetBit(position + 1)) {
             // An unknown allocation with a running replacement is not updated: it will be stopped when it reconnects.
-            boolean isDoubled = allocation.status().client() == ClientStatus.UNKNOWN
-                    && allocation.history().next() != null;
-            boolean isLeft =
-                    deploymentContext.isHalted() || isDoubled || groupAllocations.leaving.contains(allocation.id());
+            boolean isDoubled = allocations.status(position).client() == ClientStatus.UNKNOWN
+                    && allocations.record(position).history().next() != null;
+            boolean isLeft = deploymentContext.isHalted() || isDoubled || groupAllocations.isLeaving(position);
             switch (isLeft
                     ? SpecDifference.Verdict.NONE
-                    : groupAllocations.difference().of(allocation)) {
+                    : groupAllocations.difference().of(position)) {
                 case NONE -> counts.ignore++;
-                case IN_PLACE -> inPlace.add(allocation);
-                case DESTRUCTIVE -> destructive.add(allocation);
+                case IN_PLACE -> inPlace.add(allocations.record(position).id());
+                case DESTRUCTIVE -> destructive.set(position);
             }
         }
         counts.inPlace = inPlace.size();
-        destructive.sort(GroupAllocations.BY_ORDINAL);
     }
 
     /**
@@ -198,12 +201,14 @@ final class GroupReconciler {
             return 0;
         }
         int waitingCount = 0;
-        for (Allocation allocation : groupAllocations.untainted.values()) {
-            if (allocation.origin().deploymentId() == current.id()) {
-                if (allocation.status().health() == Health.UNHEALTHY) {
+        BitSet untainted = groupAllocations.untainted;
+        for (int position = untainted.nextSetBit(0); position >= 0; position = untainted.nextSetBit(position + 1)) {
+            if (allocations.origin(position).deploymentId() == current.id()) {
+                Health health = allocations.status(position).health();
+                if (health == Health.UNHEALTHY) {
                     return 0;
                 }
-                waitingCount += allocation.status().health() == Health.HEALTHY ? 0 : 1;
+                waitingCount += health == Health.HEALTHY ? 0 : 1;
             }
         }
         return Math.max(0, group.update().maxParallel() - waitingCount);
@@ -211,12 +216,12 @@ final class GroupReconciler {
 
     /** Collects what to place: replacements for failed and lost allocations, then allocations for free names. */
     private void collectItems() {
-        List<Allocation> held =
+        BitSet held =
                 groupAllocations.untaintedAnd(List.of(groupAllocations.migrating, groupAllocations.rescheduledNow));
         if (isCanarying) {
-            held.removeIf(groupAllocations::isCanary);
+            removeCanaries(held);
         }
-        int heldCount = held.size();
+        int heldCount = held.cardinality();
         for (Allocation allocation : sorted(groupAllocations.rescheduledNow)) {
             items.add(new Item(nameOf(allocation), allocation, Cause.RESCHEDULED));
         }
@@ -226,7 +231,7 @@ final class GroupReconciler {
                 items.add(new Item(nameOf(allocation), allocation, Cause.LOST));
             }
         }
-        extraCount = Math.max(0, heldCount - Math.max(held.size(), group.count()));
+        extraCount = Math.max(0, heldCount - Math.max(held.cardinality(), group.count()));
         addMissing(heldCount);
     }
 
@@ -250,11 +255,15 @@ final class GroupReconciler {
                 && groupAllocations.serving().hasVersionFor(null);
         int servingCount = isBeside ? Math.min(groupAllocations.serving().count(), countMax(null)) : 0;
         int wantedCount = Math.max(group.count(), servingCount);
-        Map<Integer, Allocation> lastHolders = heldCount < wantedCount ? lastHolders() : Map.of();
+        if (heldCount >= wantedCount) {
+            return;
+        }
+        Int2IntHashMap lastHolders = lastHolders();
         for (int count = heldCount; count < wantedCount; count++) {
             boolean isExtra = count >= group.count();
             int ordinal = isExtra ? groupAllocations.slots.nextBeyond(servingCount) : groupAllocations.slots.next();
-            Allocation last = lastHolders.isEmpty() ? null : lastHolders.get(ordinal);
+            int position = lastHolders.get(ordinal);
+            Allocation last = position == NO_HOLDER ? null : allocations.record(position);
             boolean isLost = last != null && isLeftLost(last);
             if (last != null && isLost && groupAllocations.mayStillRun(last)) {
                 continue;
@@ -278,14 +287,19 @@ final class GroupReconciler {
                 && !allocation.origin().canary();
     }
 
-    /** The last allocation of each name, without those that an item replaces already, perhaps under another name. */
-    private Map<Integer, Allocation> lastHolders() {
-        Map<Integer, Allocation> last = new HashMap<>(); // never iterated
-        allocations.forEach(allocation -> last.put(allocation.slot().ordinal(), allocation));
+    /**
+     * The position of the last allocation of each name, without those that an item replaces already, perhaps under
+     * another name.
+     */
+    private Int2IntHashMap lastHolders() {
+        Int2IntHashMap last = new Int2IntHashMap(NO_HOLDER); // never iterated
+        for (int position = members.nextSetBit(0); position >= 0; position = members.nextSetBit(position + 1)) {
+            last.put(allocations.ordinal(position), position);
+        }
         for (Item item : items) {
             Allocation previous = item.previous();
-            if (previous != null) {
-                last.remove(previous.slot().ordinal(), previous);
+            if (previous != null && last.get(previous.slot().ordinal()) == allocations.positionOf(previous.id())) {
+                last.remove(previous.slot().ordinal());
             }
         }
         return last;
@@ -306,7 +320,7 @@ final class GroupReconciler {
 
     /** Whether the group needs a new deployment; adds its goal if so. */
     private boolean needsDeployment() {
-        int desiredTotal = destructive.size() + inPlace.size() + items.size() - extraCount;
+        int desiredTotal = destructive.cardinality() + inPlace.size() + items.size() - extraCount;
         boolean isUpdating = !destructive.isEmpty() || !inPlace.isEmpty();
         boolean isOver = deploymentContext.current() != null
                 || (deploymentContext.isDeployed() && job.spec().multiregion() != null);
@@ -323,7 +337,7 @@ final class GroupReconciler {
             return NO_NAMES;
         }
         BitSet replaced = new BitSet();
-        destructive.forEach(allocation -> replaced.set(allocation.slot().ordinal()));
+        destructive.stream().map(allocations::ordinal).forEach(replaced::set);
         BitSet lost = new BitSet(); // lost ones are replaced beside the canaries, and updated later
         groupAllocations
                 .lost
@@ -382,22 +396,24 @@ final class GroupReconciler {
      * freed for their replacements, which may find no node and must not block the others.
      */
     private void updateDestructively(int allowedCount) {
-        int count = Math.min(Math.min(allowedCount, group.count()), destructive.size());
-        for (Allocation allocation : firstOf(destructive, count)) {
-            Plan.Stop stop = new Plan.Stop(allocation.id(), false, StopReason.UPDATED);
-            reconcileDraft.destructive.add(new ReconcileResult.Placement(
-                    group.name(), nameOf(allocation), job, isCounted, allocation.id(), stop, false, false, ""));
+        int count = Math.min(Math.min(allowedCount, group.count()), destructive.cardinality());
+        for (int position : count == 0 ? List.<Integer>of() : firstOf(allocations.byOrdinal(destructive), count)) {
+            AllocationId id = allocations.id(position);
+            int ordinal = groupAllocations.slots.forReplacement(allocations.ordinal(position));
+            Plan.Stop stop = new Plan.Stop(id, false, StopReason.UPDATED);
+            reconcileDraft.destructive.add(
+                    new ReconcileResult.Placement(group.name(), ordinal, job, isCounted, id, stop, false, false, ""));
         }
         counts.destructive = count;
-        counts.ignore += destructive.size() - count;
+        counts.ignore += destructive.cardinality() - count;
     }
 
-    private List<Allocation> firstOf(List<Allocation> sorted, int count) {
-        List<Allocation> first = new ArrayList<>();
-        List<Allocation> last = new ArrayList<>();
-        for (int i = 0; i < sorted.size() && first.size() < count; i++) {
-            NodeRow node = reconcileInput.nodes().node(sorted.get(i).nodeId());
-            (node != null && node.isReady() ? first : last).add(sorted.get(i));
+    private List<Integer> firstOf(int[] sorted, int count) {
+        List<Integer> first = new ArrayList<>(count);
+        List<Integer> last = new ArrayList<>();
+        for (int i = 0; i < sorted.length && first.size() < count; i++) {
+            NodeRow node = reconcileInput.nodes().node(allocations.nodeId(sorted[i]));
+            (node != null && node.isReady() ? first : last).add(sorted[i]);
         }
         first.addAll(last.subList(0, Math.max(0, count - first.size())));
         return first;

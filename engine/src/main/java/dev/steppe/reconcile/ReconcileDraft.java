@@ -33,9 +33,15 @@ final class ReconcileDraft {
 
     /** Stops an allocation unless the draft already does; one that was stopped before can only be marked as lost. */
     void stop(Allocation allocation, StopReason reason, int followUp) {
-        boolean isLost = reason == StopReason.LOST;
-        if ((isLost || !allocation.isServerTerminal()) && stopped.add(allocation.id())) {
-            stops.add(new Plan.Stop(allocation.id(), isLost, reason, followUp));
+        if (reason == StopReason.LOST || !allocation.isServerTerminal()) {
+            stop(allocation.id(), reason, followUp);
+        }
+    }
+
+    /** The same for an allocation that was not stopped before. */
+    void stop(AllocationId id, StopReason reason, int followUp) {
+        if (stopped.add(id)) {
+            stops.add(new Plan.Stop(id, reason == StopReason.LOST, reason, followUp));
         }
     }
 

@@ -8,6 +8,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.state.AllocationCursor;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param stable the newest version marked stable; null if there is none
  * @param evaluation the evaluation that is processed
  * @param nowMs log time
- * @param allocations all of the job, including terminal ones and those of earlier incarnations, ordered by id
+ * @param allocations all of the job, including terminal ones and those of earlier incarnations
  * @param deployments all of the job, ordered by id
  * @param versions the stored versions of the job
  * @param nodes the state of nodes
@@ -31,18 +32,17 @@ public record ReconcileInput(
         @Nullable JobVersion stable,
         Evaluation evaluation,
         long nowMs,
-        List<Allocation> allocations,
+        JobAllocations allocations,
         List<Deployment> deployments,
         Versions versions,
         NodeState nodes,
         Predicate<ApplyRule> rules) {
-    /** Takes ordered copies. */
+    /** Takes an ordered copy. */
     public ReconcileInput {
-        allocations = List.copyOf(allocations);
         deployments = List.copyOf(deployments);
     }
 
-    /** Input for a region at the newest apply level. */
+    /** Input for a region at the newest apply level; {@code allocations} are ordered by id. */
     public ReconcileInput(
             JobKey key,
             @Nullable JobVersion job,
@@ -53,13 +53,22 @@ public record ReconcileInput(
             List<Deployment> deployments,
             Versions versions,
             NodeState nodes) {
-        this(key, job, stable, evaluation, nowMs, allocations, deployments, versions, nodes, unused -> true);
+        this(
+                key,
+                job,
+                stable,
+                evaluation,
+                nowMs,
+                new JobAllocations(AllocationCursor.of(List.copyOf(allocations))),
+                deployments,
+                versions,
+                nodes,
+                unused -> true);
     }
 
-    /** The version that an allocation runs; null if it is not stored. */
+    /** The version that allocations of this origin run; null if it is not stored. */
     @Nullable
-    JobVersion versionOf(Allocation allocation) {
-        Allocation.Origin origin = allocation.origin();
+    JobVersion versionOf(Allocation.Origin origin) {
         JobVersion row = versions.version(origin.jobVersion());
         return row != null && row.indexes().createIndex() == origin.jobCreateIndex()
                 ? row

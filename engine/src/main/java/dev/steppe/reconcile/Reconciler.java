@@ -12,10 +12,10 @@ import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +24,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Reconciler {
     private final ReconcileInput reconcileInput;
+    private final JobAllocations allocations;
     private final ReconcileDraft reconcileDraft = new ReconcileDraft();
 
     private Reconciler(ReconcileInput reconcileInput) {
         this.reconcileInput = reconcileInput;
+        allocations = reconcileInput.allocations();
     }
 
     /** The changes for the job. Equal inputs give equal results. */
@@ -65,7 +67,7 @@ public final class Reconciler {
     private ReconcileResult result() {
         JobVersion job = reconcileInput.job();
         DeploymentContext deploymentContext = DeploymentContext.of(job, deployments(job));
-        Map<String, List<Allocation>> byGroup = byGroup();
+        Map<String, BitSet> byGroup = allocations.byGroup();
         markStoppedAsLost();
         if (job == null || job.stopped()) {
             stopJob(job, byGroup);
@@ -73,19 +75,17 @@ public final class Reconciler {
         }
         boolean isComplete = true;
         for (TaskGroup group : job.spec().groups()) {
-            List<Allocation> allocations = byGroup.getOrDefault(group.name(), List.of());
+            BitSet members = byGroup.computeIfAbsent(group.name(), unused -> new BitSet());
             if (group.count() > 0) {
                 TaskGroup wanted = job.spec().type().runsToCompletion() ? group.withUpdate(Update.NONE) : group;
                 isComplete &= new GroupReconciler(
-                                reconcileInput, job, wanted, deploymentContext, reconcileDraft, allocations)
+                                reconcileInput, job, wanted, deploymentContext, reconcileDraft, members)
                         .add();
                 byGroup.remove(group.name());
-            } else {
-                byGroup.putIfAbsent(group.name(), allocations);
             }
         }
         boolean isBatch = job.spec().type().runsToCompletion();
-        byGroup.forEach((group, allocations) -> stopGroup(group, kept(allocations, isBatch), StopReason.NOT_NEEDED));
+        byGroup.forEach((group, members) -> stopGroup(group, kept(members, isBatch), StopReason.NOT_NEEDED));
         Deployment active = deploymentContext.active();
         boolean completes =
                 isComplete && active != null && active.status() == DeploymentStatus.RUNNING && !active.isBaking();
@@ -123,58 +123,50 @@ public final class Reconciler {
                 reconcileDraft.desiredUpdates);
     }
 
-    private Map<String, List<Allocation>> byGroup() {
-        TreeMap<String, List<Allocation>> byGroup = new TreeMap<>();
-        for (Allocation allocation : reconcileInput.allocations()) {
-            byGroup.computeIfAbsent(allocation.slot().group(), unused -> new ArrayList<>())
-                    .add(allocation);
-        }
-        return byGroup;
-    }
-
     /** Marks allocations as lost that were stopped but had not ended when their node went down. */
     private void markStoppedAsLost() {
-        for (Allocation allocation : reconcileInput.allocations()) {
-            ClientStatus client = allocation.status().client();
+        for (int position = 0; position < allocations.count(); position++) {
+            ClientStatus client = allocations.status(position).client();
             boolean hasNotEnded = client == ClientStatus.RUNNING || client == ClientStatus.PENDING;
-            if (allocation.isServerTerminal() && hasNotEnded) {
-                NodeRow node = reconcileInput.nodes().node(allocation.nodeId());
+            if (allocations.isServerTerminal(position) && hasNotEnded) {
+                NodeRow node = reconcileInput.nodes().node(allocations.nodeId(position));
                 if (node == null || node.status() == NodeStatus.DOWN) {
-                    reconcileDraft.stop(allocation, StopReason.LOST, 0);
+                    reconcileDraft.stop(allocations.record(position), StopReason.LOST, 0);
                 }
             }
         }
     }
 
     /** Stops all allocations of a stopped or purged job. */
-    private void stopJob(@Nullable JobVersion job, Map<String, List<Allocation>> byGroup) {
+    private void stopJob(@Nullable JobVersion job, Map<String, BitSet> byGroup) {
         if (job != null) {
-            job.spec().groups().forEach(group -> byGroup.putIfAbsent(group.name(), List.of()));
+            job.spec().groups().forEach(group -> byGroup.putIfAbsent(group.name(), new BitSet()));
         }
         StopReason reason = job == null ? StopReason.PURGED : StopReason.NOT_NEEDED;
-        byGroup.forEach((group, allocations) -> stopGroup(
-                group,
-                allocations.stream()
-                        .filter(allocation -> !allocation.isTerminal())
-                        .toList(),
-                reason));
+        byGroup.forEach((group, members) ->
+                stopGroup(group, JobAllocations.where(members, position -> !allocations.isTerminal(position)), reason));
     }
 
     /**
      * The allocations to stop if the group is no longer wanted; batch jobs include those that were stopped already,
      * unless they were stopped to be rescheduled.
      */
-    private static List<Allocation> kept(List<Allocation> allocations, boolean isBatch) {
-        return allocations.stream()
-                .filter(allocation -> !allocation.isServerTerminal()
-                        || (isBatch && !allocation.history().transition().reschedule()))
-                .toList();
+    private BitSet kept(BitSet members, boolean isBatch) {
+        return JobAllocations.where(
+                members,
+                position -> !allocations.isServerTerminal(position)
+                        || (isBatch && !allocations.transition(position).reschedule()));
     }
 
     /** Stops the allocations of a group that is no longer wanted. */
-    private void stopGroup(String group, List<Allocation> allocations, StopReason reason) {
+    private void stopGroup(String group, BitSet unwanted, StopReason reason) {
         AllocationClassifier allocationClassifier = new AllocationClassifier(reconcileInput, group);
-        for (Allocation allocation : allocations) {
+        for (int position = unwanted.nextSetBit(0); position >= 0; position = unwanted.nextSetBit(position + 1)) {
+            if (allocationClassifier.isSteady(position, false)) {
+                reconcileDraft.stop(allocations.id(position), reason, 0);
+                continue;
+            }
+            Allocation allocation = allocations.record(position);
             switch (allocationClassifier.of(allocation)) {
                 case UNTAINTED, MIGRATING, DISCONNECTING, RECONNECTING -> reconcileDraft.stop(allocation, reason, 0);
                 case LOST -> reconcileDraft.stop(allocation, StopReason.LOST, 0);
@@ -186,7 +178,7 @@ public final class Reconciler {
             }
         }
         DesiredUpdateCounts counts = new DesiredUpdateCounts();
-        counts.stop = allocations.size();
+        counts.stop = unwanted.cardinality();
         reconcileDraft.desiredUpdates.put(group, counts.total());
     }
 }

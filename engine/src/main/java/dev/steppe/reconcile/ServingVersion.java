@@ -6,6 +6,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,30 +23,33 @@ final class ServingVersion {
     private final JobVersion job;
     private final TaskGroup group;
     private final DeploymentContext deploymentContext;
-    private final List<Allocation> allocations;
+    private final List<Allocation.Origin> origins; // of all allocations of the group, each once
     private long released = Long.MIN_VALUE; // not computed yet
     private int count = -1;
 
-    /** The version beside {@code job}; {@code allocations}: all of the group. */
+    /** The version beside {@code job}; {@code members}: all allocations of the group. */
     ServingVersion(
             ReconcileInput reconcileInput,
             JobVersion job,
             TaskGroup group,
             DeploymentContext deploymentContext,
-            List<Allocation> allocations) {
+            BitSet members) {
         this.reconcileInput = reconcileInput;
         this.job = job;
         this.group = group;
         this.deploymentContext = deploymentContext;
-        this.allocations = allocations;
+        origins = members.stream()
+                .mapToObj(reconcileInput.allocations()::origin)
+                .distinct()
+                .toList();
     }
 
     /** The count of the serving version; that of the current version if no other one ran. */
     int count() {
         if (count < 0) {
             JobVersion newest = null;
-            for (Allocation allocation : allocations) {
-                JobVersion version = allocation.origin().canary() ? null : reconcileInput.versionOf(allocation);
+            for (Allocation.Origin origin : origins) {
+                JobVersion version = origin.canary() ? null : reconcileInput.versionOf(origin);
                 boolean isNewer = version != null
                         && !isSame(version, job)
                         && (newest == null || isAbove(version, newest))
@@ -163,13 +167,12 @@ final class ServingVersion {
     /** The newest version that has allocations and whose group was updated without a deployment. */
     private long lastWithoutDeployments() {
         long found = -1;
-        for (Allocation allocation : allocations) {
-            Allocation.Origin origin = allocation.origin();
+        for (Allocation.Origin origin : origins) {
             boolean mayServe = !origin.canary()
                     && origin.jobCreateIndex() == job.indexes().createIndex()
                     && origin.jobVersion() < job.version()
                     && origin.jobVersion() > found;
-            JobVersion version = mayServe ? reconcileInput.versionOf(allocation) : null;
+            JobVersion version = mayServe ? reconcileInput.versionOf(origin) : null;
             boolean isPlain = version != null
                     && version.spec()
                             .group(group.name())

@@ -25,6 +25,8 @@ public final class SpecDifference {
     private final JobVersion job;
     private final TaskGroup group;
     private final Map<Allocation.Origin, Verdict> verdicts = new HashMap<>(); // never iterated
+    private Allocation.@Nullable Origin lastOrigin; // neighbours mostly have the same
+    private Verdict lastVerdict = Verdict.NONE;
 
     /** The kinds of updates. */
     enum Verdict {
@@ -45,10 +47,7 @@ public final class SpecDifference {
 
     /** The update that this allocation needs. */
     Verdict of(Allocation allocation) {
-        boolean isDone =
-                job.spec().type() == JobType.BATCH && allocation.status().client() == ClientStatus.COMPLETE;
-        Verdict bySpec =
-                isDone ? Verdict.NONE : verdicts.computeIfAbsent(allocation.origin(), unused -> bySpec(allocation));
+        Verdict bySpec = bySpec(allocation.origin(), allocation.status());
         if (bySpec != Verdict.IN_PLACE) {
             return bySpec;
         }
@@ -60,24 +59,41 @@ public final class SpecDifference {
                 : Verdict.DESTRUCTIVE;
     }
 
+    /** The same for the allocation at this position; only an update in place needs its record. */
+    Verdict of(int position) {
+        JobAllocations allocations = reconcileInput.allocations();
+        Verdict bySpec = bySpec(allocations.origin(position), allocations.status(position));
+        return bySpec == Verdict.IN_PLACE ? of(allocations.record(position)) : bySpec;
+    }
+
     /**
      * Whether only its time limit changes, and its node is still in the datacenters and pool; then the node need not be
      * checked.
      */
     private boolean changesOnlyTimeLimit(Allocation allocation) {
-        JobVersion old = job.spec().type().runsToCompletion() ? reconcileInput.versionOf(allocation) : null;
+        JobVersion old = job.spec().type().runsToCompletion() ? reconcileInput.versionOf(allocation.origin()) : null;
         return old != null
                 && RunLimit.isOnlyRelevantChange(old.spec(), job.spec(), group.name())
                 && reconcileInput.nodes().node(allocation.nodeId()) != null;
     }
 
-    private Verdict bySpec(Allocation allocation) {
-        boolean isSameIncarnation =
-                allocation.origin().jobCreateIndex() == job.indexes().createIndex();
-        if (isSameIncarnation && allocation.origin().jobVersion() == job.version()) {
+    private Verdict bySpec(Allocation.Origin origin, Allocation.Status status) {
+        if (job.spec().type() == JobType.BATCH && status.client() == ClientStatus.COMPLETE) {
             return Verdict.NONE;
         }
-        JobVersion old = reconcileInput.versionOf(allocation);
+        if (!origin.equals(lastOrigin)) {
+            lastOrigin = origin;
+            lastVerdict = verdicts.computeIfAbsent(origin, this::compare);
+        }
+        return lastVerdict;
+    }
+
+    private Verdict compare(Allocation.Origin origin) {
+        boolean isSameIncarnation = origin.jobCreateIndex() == job.indexes().createIndex();
+        if (isSameIncarnation && origin.jobVersion() == job.version()) {
+            return Verdict.NONE;
+        }
+        JobVersion old = reconcileInput.versionOf(origin);
         if (old == null) {
             return Verdict.DESTRUCTIVE; // it is unknown what it runs
         }

@@ -107,7 +107,7 @@ final class SystemAllocationClassifier {
     }
 
     private GroupPolicies policiesOf(Allocation allocation) {
-        JobVersion own = reconcileInput.versionOf(allocation);
+        JobVersion own = reconcileInput.versionOf(allocation.origin());
         Optional<TaskGroup> group =
                 (own == null ? job : own).spec().group(allocation.slot().group());
         return group.map(TaskGroup::policies).orElse(GroupPolicies.OF_SERVICE);

@@ -42,7 +42,7 @@ final class SystemGroupReconciler {
     private record FreeSlot(
             NodeRow node, int ordinal, @Nullable Allocation last) {}
 
-    /** {@code isDeployable}: whether the existing nodes could complete a deployment of the job. */
+    /** {@code isDeployable}: whether the version may get a deployment, which the existing nodes could complete. */
     SystemGroupReconciler(
             ReconcileInput reconcileInput,
             JobVersion job,
@@ -157,7 +157,7 @@ final class SystemGroupReconciler {
      * Updates.
      */
     boolean needsDeployment() {
-        if (!hasDeployments() || !isDeployable || deploymentContext.isDeployed()) {
+        if (!hasDeployments() || !isDeployable) {
             return false;
         }
         return !inPlace.isEmpty()
@@ -284,7 +284,7 @@ final class SystemGroupReconciler {
     private boolean isCanarying() {
         Deployment.GroupState state = deploymentContext.groupState(group.name());
         boolean isPromoted = state != null && state.canaries().promoted();
-        boolean isDeployed = state != null || (isDeployable && !deploymentContext.isDeployed());
+        boolean isDeployed = state != null || isDeployable;
         return hasDeployments()
                 && group.update().canary() > 0
                 && isDeployed

@@ -37,9 +37,10 @@ public final class SystemReconciler {
             .thenComparing(Allocation::id);
 
     private final ReconcileInput reconcileInput;
+    private final List<Allocation> allocations;
     private final SystemReconcileDraft draft = new SystemReconcileDraft();
     private final SortedMap<String, DesiredUpdateCounts> countsByGroup = new TreeMap<>();
-    private final Set<Name> live = new HashSet<>(); // never iterated
+    private final Set<Name> live; // never iterated
     private final Map<Name, Allocation> ended = new HashMap<>(); // never iterated
 
     /** A name on a node. */
@@ -54,6 +55,8 @@ public final class SystemReconciler {
 
     private SystemReconciler(ReconcileInput reconcileInput) {
         this.reconcileInput = reconcileInput;
+        allocations = reconcileInput.allocations().records();
+        live = new HashSet<>(2 * allocations.size());
     }
 
     /**
@@ -74,7 +77,7 @@ public final class SystemReconciler {
         if (job != null) {
             job.spec().groups().forEach(group -> countsOf(group.name()));
         }
-        for (Allocation allocation : reconcileInput.allocations()) {
+        for (Allocation allocation : allocations) {
             if (allocation.isTerminal()) {
                 markStoppedAsLost(allocation);
             } else {
@@ -88,8 +91,14 @@ public final class SystemReconciler {
     private SystemReconcileResult compare(
             JobVersion job, DeploymentContext deploymentContext, SystemNodes systemNodes, NodeCheck check) {
         List<SystemGroupReconciler> reconcilers = new ArrayList<>();
-        boolean isDeployable = systemNodes.nodes().stream()
-                .allMatch(node -> !node.isReady() || !systemNodes.isCandidate(node) || systemNodes.tellsHealth(node));
+        List<NodeRow> nodes = systemNodes.nodes();
+        boolean wantsDeployment = !deploymentContext.isDeployed()
+                && job.spec().groups().stream()
+                        .anyMatch(group -> !group.update().isNone());
+        boolean isDeployable = wantsDeployment
+                && nodes.stream()
+                        .allMatch(node ->
+                                !node.isReady() || !systemNodes.isCandidate(node) || systemNodes.tellsHealth(node));
         for (TaskGroup group : job.spec().groups()) {
             SystemGroupReconciler reconciler =
                     new SystemGroupReconciler(reconcileInput, job, group, deploymentContext, isDeployable);
@@ -97,7 +106,7 @@ public final class SystemReconciler {
             reconcilers.add(reconciler);
         }
         sortAllocations(job, reconcilers, systemNodes);
-        for (NodeRow node : systemNodes.nodes()) {
+        for (NodeRow node : nodes) {
             if (node.isReady() && systemNodes.isCandidate(node)) {
                 reconcilers.forEach(reconciler -> findVacant(node, reconciler));
             }
@@ -114,7 +123,7 @@ public final class SystemReconciler {
         Map<String, SystemGroupReconciler> byGroup = new HashMap<>(); // never iterated
         reconcilers.forEach(reconciler -> byGroup.put(reconciler.group().name(), reconciler));
         SystemAllocationClassifier classifier = new SystemAllocationClassifier(reconcileInput, job, systemNodes);
-        for (Allocation allocation : reconcileInput.allocations()) {
+        for (Allocation allocation : allocations) {
             if (allocation.isTerminal()) {
                 markStoppedAsLost(allocation);
                 ended.merge(
@@ -208,7 +217,7 @@ public final class SystemReconciler {
 
     private boolean stopsAnyOf(Deployment deployment) {
         Set<AllocationId> stopped = draft.stopped();
-        return reconcileInput.allocations().stream()
+        return allocations.stream()
                 .anyMatch(allocation ->
                         allocation.origin().deploymentId() == deployment.id() && stopped.contains(allocation.id()));
     }

@@ -4,6 +4,7 @@ import static dev.steppe.rank.RankWorld.ALL;
 import static dev.steppe.rank.RankWorld.affinity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.model.condition.Affinity;
@@ -155,6 +156,23 @@ final class PlacementSearchTest {
         PlacementChoice near = search.choose(world.request(web), ALL);
         assertNotNull(near);
         assertEquals("b", near.node().node().id());
+    }
+
+    @Test
+    void returnsToAnOccupiedNodeThatWasRefusedOrPenalised() {
+        RankWorld world = new RankWorld().indexed(Shard.WHOLE).node("a", 1_000).node("full", 100);
+        world.live("web", "g", "a", 100, Held.NONE);
+        Allocation sibling = world.live("web", "g", "full", 100, Held.NONE);
+        JobVersion web = RankWorld.versionOf(Job.of("web", RankWorld.group(3, 200)));
+        PlacementSearch search = world.search();
+        NodeFilter afterStop = (ordinal, nodeClass) -> world.proposal().isStopped(sibling.id());
+        assertNull(search.choose(world.request(web), afterStop));
+
+        search.stop(sibling);
+
+        assertNotNull(search.choose(world.request(web), afterStop));
+        assertNotNull(search.choose(world.request(web, new Wish.Where("", "", Set.of("a")), false), afterStop));
+        assertNotNull(search.choose(world.request(web), afterStop));
     }
 
     @Test

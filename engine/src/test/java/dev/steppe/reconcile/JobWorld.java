@@ -56,15 +56,20 @@ final class JobWorld {
 
     /** Reconciles for a new evaluation, or for the earliest follow-up that is due. */
     ReconcileResult reconcile() {
+        return reconcile(UnaryOperator.identity());
+    }
+
+    /** The same, with each allocation as {@code disguise} shows it. */
+    ReconcileResult reconcile(UnaryOperator<Allocation> disguise) {
         long due = looks.entrySet().stream()
                 .filter(look -> look.getValue() <= nowMs)
                 .map(look -> look.getKey())
                 .findFirst()
                 .orElse(1L);
-        return Reconciler.reconcile(reconcileInput(due));
+        return Reconciler.reconcile(reconcileInput(due, disguise));
     }
 
-    private ReconcileInput reconcileInput(long evaluationId) {
+    private ReconcileInput reconcileInput(long evaluationId, UnaryOperator<Allocation> disguise) {
         Evaluation evaluation = new Evaluation(
                 evaluationId,
                 current().key(),
@@ -83,7 +88,7 @@ final class JobWorld {
                 null,
                 evaluation,
                 nowMs,
-                List.copyOf(allocations.values()),
+                allocations.values().stream().map(disguise).toList(),
                 List.copyOf(deployments.values()),
                 versions::get,
                 new ReconcileInput.NodeState() {

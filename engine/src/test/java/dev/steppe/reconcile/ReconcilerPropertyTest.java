@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.job.policy.GroupPolicies;
@@ -80,6 +81,33 @@ final class ReconcilerPropertyTest {
         for (Allocation allocation : world.live()) {
             assertEquals(world.current().version(), allocation.origin().jobVersion());
         }
+    }
+
+    @Property(tries = 200, seed = "20261226")
+    void decidesTheSameFromColumnsAsFromRecords(@ForAll long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        JobType type = random.nextBoolean() ? JobType.BATCH : JobType.SERVICE;
+        JobWorld world = new JobWorld().submit(randomJob(random).withType(type));
+        for (int step = 0; step < 30; step++) {
+            disturb(world, random);
+            if (world.current().spec().type() != type) {
+                world.submit(world.current().spec().withType(type));
+            }
+            ReconcileResult result = world.reconcile();
+            assertEquals(world.reconcile(ReconcilerPropertyTest::withHistory), result);
+            world.apply(result, wanted -> random.nextInt(4) != 0);
+        }
+        world.stopJob();
+        assertEquals(world.reconcile(ReconcilerPropertyTest::withHistory), world.reconcile());
+    }
+
+    /** With a field that the reconciler never reads, but that makes it read the record. */
+    private static Allocation withHistory(Allocation allocation) {
+        return allocation.toBuilder()
+                .history(allocation.history().toBuilder()
+                        .preemptedBy(allocation.id())
+                        .build())
+                .build();
     }
 
     private static Job randomJob(SplittableRandom random) {

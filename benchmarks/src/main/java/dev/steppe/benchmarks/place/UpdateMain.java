@@ -5,6 +5,8 @@ import dev.steppe.applier.PlanAnswer;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.GroupNeeds;
+import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -34,16 +36,27 @@ public final class UpdateMain {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final long SEED = 20_261_226;
     private static final int JOB_SIZE = 1_000;
+    private static final Update IN_TEN_STEPS =
+            Update.DEFAULT.toBuilder().maxParallel(JOB_SIZE / 10).build();
+    private static final GroupNeeds PORTS = new GroupNeeds(
+            new NetworkAsk(
+                    "",
+                    List.of(
+                            new NetworkAsk.Port("http", 0, 0, "", false),
+                            new NetworkAsk.Port("admin", 0, 0, "", false))),
+            List.of(),
+            false,
+            false);
 
     private final PlannedRegion region;
     private final Planner planner = new Planner(PlannerConfig.DEFAULT);
 
     private enum Kind {
+        UNCHANGED("nothing changed", Update.NONE),
         IN_PLACE("in place", Update.NONE),
         AT_ONCE("destructive, at once", Update.NONE),
-        ROLLING(
-                "destructive, in ten steps",
-                Update.DEFAULT.toBuilder().maxParallel(JOB_SIZE / 10).build());
+        ROLLING("destructive, in ten steps", IN_TEN_STEPS),
+        WITH_PORTS("the same with two ports", IN_TEN_STEPS);
 
         private final String text;
 
@@ -60,12 +73,18 @@ public final class UpdateMain {
         }
 
         Job second(String id) {
-            return this == IN_PLACE ? first(id).withPriority(60) : job(id, 320);
+            return switch (this) {
+                case UNCHANGED -> first(id);
+                case IN_PLACE -> first(id).withPriority(60);
+                case AT_ONCE, ROLLING, WITH_PORTS -> job(id, 320);
+            };
         }
 
         private Job job(String id, int memoryMb) {
             Task task = Task.of("run", "exec", 250, memoryMb);
-            return Job.of(id, TaskGroup.of("work", JOB_SIZE, task).withUpdate(policy));
+            TaskGroup group = TaskGroup.of("work", JOB_SIZE, task).withUpdate(policy);
+            return Job.of(
+                    id, this == WITH_PORTS ? group.toBuilder().needs(PORTS).build() : group);
         }
     }
 

@@ -31,7 +31,7 @@ final class PlacementTablesTest {
     void updatesEveryAllocationInEachWay() throws Exception {
         List<String> lines = rows(Printed.by(() -> UpdateMain.main(new String[] {"1", "100"})));
 
-        assertEquals(2 + 3, lines.size(), lines::toString);
+        assertEquals(2 + 5, lines.size(), lines::toString);
     }
 
     /** The figures are those of the last release. A change that is meant to place differently must pack as well. */

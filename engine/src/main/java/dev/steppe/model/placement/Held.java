@@ -26,6 +26,16 @@ public record Held(List<Port> ports, List<Integer> cores, List<Device> devices, 
         return ports.isEmpty() && cores.isEmpty() && devices.isEmpty() && memoryMaxMb == 0;
     }
 
+    /** Whether it contains a port with this number, on any address. */
+    public boolean hasPort(int number) {
+        for (int i = 0; i < ports.size(); i++) {
+            if (ports.get(i).number() == number) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Whether both contain the same port, core or device. */
     public boolean sharesPartWith(Held other) {
         return hasPortOf(other, true) || !Collections.disjoint(cores, other.cores) || hasDeviceOf(other, true);

@@ -3,6 +3,7 @@ package dev.steppe.rank.fragment;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Held;
 import dev.steppe.rank.score.CapacityScore;
 import dev.steppe.rank.score.DeviceCapacity;
 import dev.steppe.state.proposal.ProposedState;
@@ -184,7 +185,10 @@ final class FleetCapacity {
 
     private void read(int ordinal, ProposedState proposal) {
         NodeCapacity capacity = at(ordinal);
-        if (!capacity.update(proposal.liveOn(ordinal), proposal.shuttingDownOn(ordinal))) {
+        List<Held> held = proposal.heldOn(ordinal);
+        proposal.shuttingDownOn(ordinal).forEach(allocation -> held.add(allocation.held()));
+        held.removeIf(parts -> parts.devices().isEmpty());
+        if (!capacity.update(proposal.usedOn(ordinal), held)) {
             return; // The placement of the plan has been committed.
         }
         free.put(ordinal, capacity);

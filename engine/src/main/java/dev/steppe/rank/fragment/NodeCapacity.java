@@ -2,7 +2,7 @@ package dev.steppe.rank.fragment;
 
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
-import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Held;
 import dev.steppe.rank.score.DeviceCapacity;
 import java.util.List;
 
@@ -11,72 +11,35 @@ final class NodeCapacity {
     private final Node node;
     private final DeviceCapacity devices;
     private final DeviceCapacity scratch;
-    private List<Allocation> held = List.of();
-    private List<Allocation> shuttingDown = List.of();
+    private List<Held> held = List.of();
+    private Resources used = Resources.NONE;
     private boolean isRead;
-    private int freeCpuMhz;
-    private int freeMemoryMb;
 
     NodeCapacity(Node node, int[] kinds) {
         this.node = node;
         devices = DeviceCapacity.of(node, kinds);
         scratch = DeviceCapacity.of(node, kinds);
-        empty();
-    }
-
-    private void empty() {
         devices.clear();
-        freeCpuMhz = node.capacity().cpuMhz();
-        freeMemoryMb = node.capacity().memoryMb();
     }
 
     /**
-     * Sets the allocations of the node that are live and those that are shutting down, of which only the devices count;
-     * returns whether they changed. Reads only the added ones, unless an allocation was removed or holds other
-     * resources now.
+     * Sets the resources of the live allocations, and the devices of those and of allocations that are shutting down;
+     * returns whether they changed. Reads only the added devices, unless some were freed.
      */
-    boolean update(List<Allocation> live, List<Allocation> shuttingDownNow) {
-        int known = held.size();
-        boolean isNew = !isRead || live.size() != known;
-        if (!startsWithHeld(live) || !shuttingDownNow.equals(shuttingDown)) {
-            empty();
-            shuttingDown = shuttingDownNow;
-            shuttingDownNow.forEach(devices::take);
-            known = 0;
-            isNew = true;
+    boolean update(Resources usedNow, List<Held> heldNow) {
+        boolean isExtended =
+                heldNow.size() >= held.size() && heldNow.subList(0, held.size()).equals(held);
+        boolean isNew = !isRead || !isExtended || heldNow.size() > held.size() || !usedNow.equals(used);
+        if (!isExtended) {
+            devices.clear();
+        }
+        for (int i = isExtended ? held.size() : 0; i < heldNow.size(); i++) {
+            devices.take(heldNow.get(i));
         }
         isRead = true;
-        held = live;
-        for (int i = known; i < live.size(); i++) {
-            Allocation allocation = live.get(i);
-            Resources amount = allocation.resources();
-            freeCpuMhz -= amount.cpuMhz();
-            freeMemoryMb -= amount.memoryMb();
-            devices.take(allocation);
-        }
+        held = heldNow;
+        used = usedNow;
         return isNew;
-    }
-
-    private boolean startsWithHeld(List<Allocation> live) {
-        if (live.size() < held.size()) {
-            return false;
-        }
-        for (int i = 0; i < held.size(); i++) {
-            if (!hasSameResources(live.get(i), held.get(i))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /**
-     * Compares resources, as an allocation is replaced by another object when it is committed or its client reports.
-     */
-    @SuppressWarnings("ReferenceEquality") // Most are the same object.
-    private static boolean hasSameResources(Allocation left, Allocation right) {
-        return left == right
-                || (left.resources().equals(right.resources())
-                        && left.held().devices().equals(right.held().devices()));
     }
 
     Node node() {
@@ -94,10 +57,10 @@ final class NodeCapacity {
     }
 
     int freeCpuMhz() {
-        return freeCpuMhz;
+        return node.capacity().cpuMhz() - used.cpuMhz();
     }
 
     int freeMemoryMb() {
-        return freeMemoryMb;
+        return node.capacity().memoryMb() - used.memoryMb();
     }
 }

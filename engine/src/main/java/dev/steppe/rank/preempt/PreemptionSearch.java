@@ -61,7 +61,7 @@ public final class PreemptionSearch implements VictimSearch {
         }
         RankedAllocations known = ranked[ordinal];
         if (known == null || !known.isValidFor(proposal.view(), ordinal, node)) {
-            known = new RankedAllocations(node, proposal.view().liveAllocationsOn(ordinal), neighboursIn(proposal));
+            known = new RankedAllocations(proposal.view(), ordinal, neighboursIn(proposal));
             ranked[ordinal] = known;
         }
         return known;

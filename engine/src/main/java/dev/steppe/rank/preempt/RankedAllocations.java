@@ -5,18 +5,21 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.rank.PreemptionLoss;
 import dev.steppe.rank.score.DeviceCapacity;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
+import dev.steppe.state.table.NodeColumns;
 import java.util.List;
 
 /**
  * The allocations of one node in a view, the least important first, as numbers from which a lower bound of the loss is
- * computed. Valid as long as the node has the same rows.
+ * computed. Valid as long as the node has the same allocations, of the same versions.
  */
 final class RankedAllocations {
     private static final int MEASURES = GroupNeed.MEASURES;
 
     private final Node node;
-    private final Allocation[] live; // in the order of the view
+    private final Object live; // see NodeColumns.Page.live
+    private final Allocation.Origin[] origins; // in the order of the view
     private final boolean isLongRunning;
     private final int[] priorities;
     private final long[] amounts;
@@ -25,11 +28,13 @@ final class RankedAllocations {
     private final int freeCores;
     private final int freeDevices;
 
-    RankedAllocations(Node node, List<Allocation> live, ProposedNeighbours neighbours) {
-        this.node = node;
-        this.live = live.toArray(new Allocation[0]);
-        isLongRunning = live.stream().allMatch(neighbours::isVersionKept);
-        List<Victim> ranked = live.stream()
+    RankedAllocations(StateView view, int nodeOrdinal, ProposedNeighbours neighbours) {
+        List<Allocation> records = view.liveAllocationsOn(nodeOrdinal);
+        node = view.nodeAt(nodeOrdinal).node();
+        live = liveIn(view, nodeOrdinal);
+        origins = records.stream().map(Allocation::origin).toArray(Allocation.Origin[]::new);
+        isLongRunning = records.stream().allMatch(neighbours::isVersionKept);
+        List<Victim> ranked = records.stream()
                 .map(allocation -> Victim.of(allocation, neighbours))
                 .sorted(Victim.LEAST_IMPORTANT)
                 .toList();
@@ -46,7 +51,7 @@ final class RankedAllocations {
         }
         boolean hasParts = !node.equipment().devices().isEmpty()
                 || !node.equipment().cores().ids().isEmpty();
-        Occupancy taken = hasParts ? Occupancy.of(node, live, List.of()) : new Occupancy(node);
+        Occupancy taken = hasParts ? Occupancy.of(node, records, List.of()) : new Occupancy(node);
         freeCores = GroupNeed.freeCores(node, taken);
         freeDevices = DeviceCapacity.of(node, taken).wholeCount();
     }
@@ -54,7 +59,17 @@ final class RankedAllocations {
     /** Whether it is still valid; an allocation whose version was deleted may have another priority now. */
     @SuppressWarnings("ReferenceEquality") // A node that was registered again is another object.
     boolean isValidFor(StateView view, int nodeOrdinal, Node now) {
-        return isLongRunning && node == now && view.areLiveOn(nodeOrdinal, live);
+        boolean isValid = isLongRunning && node == now && live == liveIn(view, nodeOrdinal);
+        for (AllocationCursor cursor = view.liveCursorOn(nodeOrdinal); isValid && cursor.next(); ) {
+            isValid = cursor.origin().equals(origins[cursor.position()]);
+        }
+        return isValid;
+    }
+
+    private static Object liveIn(StateView view, int nodeOrdinal) {
+        return view.nodes()
+                .page(nodeOrdinal >>> NodeColumns.PAGE_SHIFT)
+                .live(nodeOrdinal & (NodeColumns.PAGE_ROWS - 1));
     }
 
     /** Unreserved cores. */
@@ -69,7 +84,7 @@ final class RankedAllocations {
 
     /** The number of allocations. */
     int count() {
-        return live.length;
+        return origins.length;
     }
 
     /**

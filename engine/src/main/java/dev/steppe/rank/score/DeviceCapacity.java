@@ -4,7 +4,6 @@ import dev.steppe.capacity.DeviceAssigner;
 import dev.steppe.capacity.Occupancy;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Node;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
 import java.util.Arrays;
 import java.util.List;
@@ -78,9 +77,9 @@ public final class DeviceCapacity {
         }
     }
 
-    /** Takes the devices of the allocation; ignores devices that the node does not have. */
-    public void take(Allocation live) {
-        for (Held.Device device : live.held().devices()) {
+    /** Takes the devices of an allocation; ignores devices that the node does not have. */
+    public void take(Held held) {
+        for (Held.Device device : held.devices()) {
             int group = groupOf(device.group());
             for (int i = 0; group >= 0 && i < device.instances().size(); i++) {
                 int instance = instanceOf(group, device.instances().get(i));

@@ -9,6 +9,8 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Held;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 
 /**
  * What one group needs besides CPU, memory and disk, read once and matched against one node after another: network
@@ -81,15 +83,28 @@ public final class GroupRequest {
     /**
      * What the node offers.
      *
-     * @param taken what is taken on the node; the offered ports are added to it, even if something else is missing
+     * @param taken what is taken on the node
      * @param seed where the search for dynamic ports begins; any number
      */
     public NodeOffer on(Node node, Occupancy taken, int seed) {
+        return on(node, unused -> true, () -> taken, seed);
+    }
+
+    /**
+     * The same for a caller that has no {@link Occupancy} yet. Ports need one only if they collide, which is rare.
+     *
+     * @param mayBeHeld false only if no allocation holds a port with this number, on any address
+     */
+    public NodeOffer on(Node node, IntPredicate mayBeHeld, Supplier<Occupancy> occupancy, int seed) {
         List<Held.Port> ports = new ArrayList<>();
-        String missing = new PortAssigner(node, taken, reader).pick(network.ports(), seed, ports);
+        String missing = new PortAssigner(node, mayBeHeld, occupancy, reader).pick(network.ports(), seed, ports);
         if (missing != null) {
             return new NodeOffer.Missing("network: " + missing);
         }
+        if (!requestsParts()) {
+            return new NodeOffer.Given(new Held(ports, List.of(), List.of(), memoryMaxMb), 0);
+        }
+        Occupancy taken = occupancy.get();
         DeviceCapacity capacity = requestsDevices() ? DeviceCapacity.of(node, taken) : DeviceCapacity.NOTHING;
         if (!devices.find(capacity)) {
             return MISSING_DEVICES;

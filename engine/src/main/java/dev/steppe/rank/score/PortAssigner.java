@@ -6,6 +6,8 @@ import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Held;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +19,16 @@ final class PortAssigner {
     private static final int SAME_AS_HOST = -1;
 
     private final Node node;
-    private final Occupancy taken;
+    private final IntPredicate mayBeHeld;
+    private final Supplier<Occupancy> occupancy;
     private final NodeReader reader;
+    private @Nullable Occupancy taken; // created at the first port that may be in use
 
-    PortAssigner(Node node, Occupancy taken, NodeReader reader) {
+    /** The arguments are those of {@link GroupRequest#on(Node, IntPredicate, Supplier, int)}. */
+    PortAssigner(Node node, IntPredicate mayBeHeld, Supplier<Occupancy> occupancy, NodeReader reader) {
         this.node = node;
-        this.taken = taken;
+        this.mayBeHeld = mayBeHeld;
+        this.occupancy = occupancy;
         this.reader = reader;
     }
 
@@ -37,23 +43,26 @@ final class PortAssigner {
             if (addresses.isEmpty()) {
                 return "no address called " + HostAddresses.alias(request, node, reader);
             }
-            Held.Port port =
-                    request.isStatic() ? staticPort(request, addresses) : dynamicPort(request, addresses, seed, into);
+            Held.Port port = request.isStatic()
+                    ? staticPort(request, addresses, into)
+                    : dynamicPort(request, addresses, seed, into);
             if (port == null) {
                 return request.isStatic()
                         ? "reserved port collision " + request.label() + "=" + request.staticPort()
                         : "no free dynamic port";
             }
             into.add(port);
-            taken.take(new Held(List.of(port), List.of(), List.of(), 0));
         }
         return null;
     }
 
-    private Held.@Nullable Port staticPort(NetworkAsk.Port request, List<String> addresses) {
+    private Held.@Nullable Port staticPort(NetworkAsk.Port request, List<String> addresses, List<Held.Port> own) {
+        int number = request.staticPort();
         for (String address : addresses) {
-            if (taken.isPortFree(address, request.staticPort(), request.ignoreCollision())) {
-                return held(request, request.staticPort(), address);
+            if (request.ignoreCollision()
+                    || (!has(own, number, address)
+                            && (isUnused(number) || taken().isPortFree(address, number, false)))) {
+                return held(request, number, address);
             }
         }
         return null;
@@ -80,15 +89,40 @@ final class PortAssigner {
 
     /** The first free port that this allocation has on no address. */
     private int freePort(String address, int first, int last, List<Held.Port> own) {
-        int number = taken.freePort(address, first, last);
-        while (number != Occupancy.NO_PORT && has(own, number)) {
-            number = taken.freePort(address, number + 1, last);
+        int number = first;
+        while (has(own, number, null)) {
+            number++;
+        }
+        if (number <= last && isUnused(number)) {
+            return number;
+        }
+        number = taken().freePort(address, number, last);
+        while (number != Occupancy.NO_PORT && has(own, number, null)) {
+            number = taken().freePort(address, number + 1, last);
         }
         return number;
     }
 
-    private static boolean has(List<Held.Port> own, int number) {
-        return own.stream().anyMatch(port -> port.number() == number);
+    /** Whether the port is certainly free on every address. */
+    private boolean isUnused(int number) {
+        return taken == null && !mayBeHeld.test(number) && Occupancy.isAssignable(node, number);
+    }
+
+    private Occupancy taken() {
+        if (taken == null) {
+            taken = occupancy.get();
+        }
+        return taken;
+    }
+
+    /** {@code address}: null = any. */
+    private static boolean has(List<Held.Port> own, int number, @Nullable String address) {
+        for (Held.Port port : own) {
+            if (port.number() == number && (address == null || address.equals(port.address()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static Held.Port held(NetworkAsk.Port request, int number, String address) {

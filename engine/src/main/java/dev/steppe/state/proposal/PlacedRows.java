@@ -2,6 +2,7 @@ package dev.steppe.state.proposal;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
@@ -73,6 +74,10 @@ final class PlacedRows {
     private record Link(Range range, int offset, @Nullable Link before) {
         boolean isPlaced() {
             return range.has(offset);
+        }
+
+        Held held() {
+            return range.source.held(range.firstRow + offset);
         }
     }
 
@@ -184,12 +189,36 @@ final class PlacedRows {
 
     /** Appends the ports, cores and devices of the allocations on the node that have any. */
     void addHeldOn(int nodeOrdinal, List<Held> all) {
+        int from = all.size();
         for (Link link = lastOn(nodeOrdinal); link != null; link = link.before()) {
-            Held held = link.range().source.held(link.range().firstRow + link.offset());
+            Held held = link.held();
             if (link.isPlaced() && !held.isNone()) {
-                all.add(held);
+                all.add(from, held);
             }
         }
+    }
+
+    boolean holdsPort(int nodeOrdinal, int number) {
+        for (Link link = lastOn(nodeOrdinal); link != null; link = link.before()) {
+            if (link.isPlaced() && link.held().hasPort(number)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The sum of the resources of the allocations on the node. */
+    Resources usedOn(int nodeOrdinal) {
+        Resources sum = Resources.NONE;
+        for (Link link = lastOn(nodeOrdinal); link != null; link = link.before()) {
+            if (link.isPlaced()) {
+                sum = sum.plus(link.range()
+                        .source
+                        .kind(link.range().firstRow + link.offset())
+                        .resources());
+            }
+        }
+        return sum;
     }
 
     /** Appends the allocations of the job to {@code live}. */

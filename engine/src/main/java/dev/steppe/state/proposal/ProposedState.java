@@ -2,6 +2,7 @@ package dev.steppe.state.proposal;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -23,6 +24,7 @@ public final class ProposedState implements ProposedRows {
     private final StateView view;
     private final PlacedRows placed = new PlacedRows();
     private @Nullable StoppedRows stopped; // null until the first stop
+    private @Nullable RecordCache records; // null until the first is read
     private long lastSequence;
 
     /** Reports how the live allocations of one job change, so that counts need not be computed again. */
@@ -54,7 +56,13 @@ public final class ProposedState implements ProposedRows {
 
     /** The view without changes. */
     public ProposedState(StateView view) {
+        this(view, null);
+    }
+
+    /** The same, with the records that were read from earlier views; null = none are kept. */
+    public ProposedState(StateView view, @Nullable RecordCache records) {
         this.view = view;
+        this.records = records;
     }
 
     @Override
@@ -163,7 +171,7 @@ public final class ProposedState implements ProposedRows {
 
     @Override
     public List<Allocation> liveOn(int nodeOrdinal) {
-        List<Allocation> live = remaining(view.liveCursorOn(nodeOrdinal));
+        List<Allocation> live = remaining(records().liveOn(nodeOrdinal, view));
         placed.addOn(nodeOrdinal, live);
         return live;
     }
@@ -181,19 +189,43 @@ public final class ProposedState implements ProposedRows {
         return all;
     }
 
+    /** Whether an allocation of {@link #liveOn} holds a port with this number, on any address. */
+    public boolean holdsPort(int nodeOrdinal, int number) {
+        for (AllocationCursor cursor = view.liveCursorOn(nodeOrdinal); cursor.next(); ) {
+            if (cursor.holdsPort(number) && !isStopped(cursor)) {
+                return true;
+            }
+        }
+        return placed.holdsPort(nodeOrdinal, number);
+    }
+
+    /** The sum of the resources of the allocations of {@link #liveOn}. */
+    public Resources usedOn(int nodeOrdinal) {
+        Resources sum = placed.usedOn(nodeOrdinal);
+        for (AllocationCursor cursor = view.liveCursorOn(nodeOrdinal); cursor.next(); ) {
+            sum = isStopped(cursor) ? sum : sum.plus(cursor.resources());
+        }
+        return sum;
+    }
+
     @Override
     public List<Allocation> liveOf(JobKey job) {
-        List<Allocation> live = remaining(view.cursorOfJob(job));
+        List<Allocation> live = remaining(records().liveOf(job, view));
         placed.addOf(job, live);
         return live;
     }
 
-    private List<Allocation> remaining(AllocationCursor cursor) {
-        List<Allocation> live = new ArrayList<>();
-        while (cursor.next()) {
-            if (!cursor.isTerminal() && !isStopped(cursor)) {
-                live.add(cursor.record());
-            }
+    private RecordCache records() {
+        if (records == null) {
+            records = new RecordCache();
+        }
+        return records;
+    }
+
+    private List<Allocation> remaining(List<Allocation> stored) {
+        List<Allocation> live = new ArrayList<>(stored);
+        if (stopped != null) {
+            live.removeIf(allocation -> isStopped(allocation.id()));
         }
         return live;
     }

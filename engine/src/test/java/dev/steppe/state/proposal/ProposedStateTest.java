@@ -83,7 +83,8 @@ final class ProposedStateTest {
             PlanPlacements plan = plans.get(job);
             PlanPlacements.Kind kind = kindOf(JOBS.get(job));
             int ordinal = (int) ++sequence;
-            Held held = holdsCore ? new Held(List.of(), List.of(ordinal), List.of(), 0) : Held.NONE;
+            Held.Port port = new Held.Port("http", ordinal, 0, "", false);
+            Held held = holdsCore ? new Held(List.of(port), List.of(ordinal), List.of(), 0) : Held.NONE;
             Plan.Place place = new Plan.Place("web", ordinal, "n" + node, 1, 0, false, null, 7, held, false, false);
             int row = !holdsCore && plan.takesPlain(kind)
                     ? plan.addPlain(kind, node, ordinal, place.nodeId(), 1, 7)
@@ -117,8 +118,12 @@ final class ProposedStateTest {
                     live.stream().flatMap(each -> each.held().cores().stream()).toList(),
                     proposal.heldOn(node).stream()
                             .map(held -> held.cores().get(0))
-                            .sorted()
                             .toList());
+            assertEquals(
+                    live.stream().map(Allocation::resources).reduce(Resources.NONE, Resources::plus),
+                    proposal.usedOn(node));
+            int port = random.nextInt((int) sequence + 1);
+            assertEquals(live.stream().anyMatch(each -> each.held().hasPort(port)), proposal.holdsPort(node, port));
         }
 
         void checkFirstJob() {

@@ -1,0 +1,168 @@
+package dev.steppe.reconcile;
+
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.History;
+import dev.steppe.state.AllocationCursor;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All allocations of one job by position, in the order of their ids; a set of them is a {@link BitSet} of positions.
+ * Most allocations stay as they are, which a few columns show. A record is created only for the others, and only once.
+ * Used by one thread.
+ */
+public final class JobAllocations {
+    private final AllocationCursor cursor;
+    private final Allocation.Origin[] origins;
+    private final Allocation.Status[] statuses;
+    private final int[] ordinals;
+    private final String[] nodeIds;
+    private final BitSet plain;
+    private final @Nullable Allocation[] records;
+    private final SortedMap<String, BitSet> byGroup = new TreeMap<>();
+
+    /** Reads the columns of {@code cursor}, which must have no other user from now on. */
+    public JobAllocations(AllocationCursor cursor) {
+        this.cursor = cursor;
+        int count = cursor.count();
+        origins = new Allocation.Origin[count];
+        statuses = new Allocation.Status[count];
+        ordinals = new int[count];
+        nodeIds = new String[count];
+        plain = new BitSet(count);
+        records = new Allocation[count];
+        String group = null;
+        BitSet members = null;
+        for (int position = 0; position < count; position++) {
+            cursor.moveTo(position);
+            origins[position] = cursor.origin();
+            statuses[position] = cursor.status();
+            ordinals[position] = cursor.ordinal();
+            nodeIds[position] = cursor.nodeId();
+            plain.set(position, cursor.hasPlainHistory());
+            if (members == null || !cursor.group().equals(group)) {
+                group = cursor.group();
+                members = byGroup.computeIfAbsent(group, unused -> new BitSet());
+            }
+            members.set(position);
+        }
+    }
+
+    int count() {
+        return records.length;
+    }
+
+    /** The allocations of each group that has any. The caller owns the map, but not the sets. */
+    SortedMap<String, BitSet> byGroup() {
+        return new TreeMap<>(byGroup);
+    }
+
+    /** Negative if the job has no such allocation. */
+    int positionOf(AllocationId id) {
+        int from = 0;
+        int to = count();
+        while (from < to) {
+            int middle = (from + to) >>> 1;
+            if (id(middle).compareTo(id) < 0) {
+                from = middle + 1;
+            } else {
+                to = middle;
+            }
+        }
+        return from < count() && id(from).equals(id) ? from : -1;
+    }
+
+    AllocationId id(int position) {
+        cursor.moveTo(position);
+        return cursor.id();
+    }
+
+    Allocation.Origin origin(int position) {
+        return origins[position];
+    }
+
+    Allocation.Status status(int position) {
+        return statuses[position];
+    }
+
+    /** The number in its name. */
+    int ordinal(int position) {
+        return ordinals[position];
+    }
+
+    String nodeId(int position) {
+        return nodeIds[position];
+    }
+
+    /** See {@link AllocationCursor#hasPlainHistory()}. */
+    boolean hasPlainHistory(int position) {
+        return plain.get(position);
+    }
+
+    History.Transition transition(int position) {
+        cursor.moveTo(position);
+        return cursor.transition();
+    }
+
+    /** See {@link Allocation#isServerTerminal()}. */
+    boolean isServerTerminal(int position) {
+        return statuses[position].desired() != Allocation.DesiredStatus.RUN;
+    }
+
+    /** See {@link Allocation#isTerminal()}. */
+    boolean isTerminal(int position) {
+        return isServerTerminal(position) || statuses[position].client().isTerminal();
+    }
+
+    Allocation record(int position) {
+        Allocation record = records[position];
+        if (record == null) {
+            cursor.moveTo(position);
+            record = cursor.record();
+            records[position] = record;
+        }
+        return record;
+    }
+
+    /** All records, ordered by id. */
+    List<Allocation> records() {
+        BitSet all = new BitSet();
+        all.set(0, count());
+        return records(all);
+    }
+
+    /** The records of these allocations, ordered by id. The caller owns the list. */
+    List<Allocation> records(BitSet positions) {
+        List<Allocation> all = new ArrayList<>(positions.cardinality());
+        for (int position = positions.nextSetBit(0); position >= 0; position = positions.nextSetBit(position + 1)) {
+            all.add(record(position));
+        }
+        return all;
+    }
+
+    /** Those of {@code positions} that {@code filter} accepts, which is called in the order of ids. */
+    static BitSet where(BitSet positions, IntPredicate filter) {
+        BitSet accepted = new BitSet(positions.length());
+        for (int position = positions.nextSetBit(0); position >= 0; position = positions.nextSetBit(position + 1)) {
+            if (filter.test(position)) {
+                accepted.set(position);
+            }
+        }
+        return accepted;
+    }
+
+    /** These positions in the order of {@link GroupAllocations#BY_ORDINAL}. */
+    int[] byOrdinal(BitSet positions) {
+        return positions.stream()
+                .mapToLong(position -> (long) ordinals[position] << Integer.SIZE | position)
+                .sorted()
+                .mapToInt(key -> (int) key)
+                .toArray();
+    }
+}

@@ -1,0 +1,55 @@
+package dev.steppe.state.proposal;
+
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.state.StateView;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of the live allocations that a planner has read. A scorer or a volume may read them for every node and
+ * placement, and a view would create them anew each time. Those of a node are kept for as long as later views have the
+ * same. Owned by one planner.
+ */
+public final class RecordCache {
+    private final Int2ObjectHashMap<OfNode> byNode = new Int2ObjectHashMap<>(); // never iterated
+    private final Map<JobKey, List<Allocation>> byJob = new HashMap<>(); // of the latest view; never iterated
+    private @Nullable StateView latest;
+    private long viewCount;
+
+    /** The records of a node, and the number of the view in which they were last compared. */
+    private static final class OfNode {
+        private Allocation[] records = {};
+        private long viewNumber;
+    }
+
+    /** See {@link StateView#liveAllocationsOn}; the list must not be modified. */
+    List<Allocation> liveOn(int nodeOrdinal, StateView view) {
+        show(view);
+        OfNode node = byNode.computeIfAbsent(nodeOrdinal, (int unused) -> new OfNode());
+        if (node.viewNumber != viewCount && !view.areLiveOn(nodeOrdinal, node.records)) {
+            node.records = view.liveAllocationsOn(nodeOrdinal).toArray(Allocation[]::new);
+        }
+        node.viewNumber = viewCount;
+        return Arrays.asList(node.records);
+    }
+
+    /** The live allocations of the job, ordered by id; the list must not be modified. */
+    List<Allocation> liveOf(JobKey job, StateView view) {
+        show(view);
+        return byJob.computeIfAbsent(job, unused -> view.cursorOfJob(job).records(row -> !row.isTerminal()));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Another object only costs another comparison.
+    private void show(StateView view) {
+        if (view != latest) {
+            latest = view;
+            viewCount++;
+            byJob.clear();
+        }
+    }
+}
