@@ -53,6 +53,7 @@ final class PlanDraft {
     private String fullNodeId = "";
     private boolean hasMore;
     private boolean hasUnplaced;
+    private boolean hasReschedules;
     private long sizeBytes;
     private String lastGroup = "";
     private boolean needsLessThanRequested;
@@ -340,37 +341,15 @@ final class PlanDraft {
             evictions.add(new Plan.Eviction(victim.id(), placed.count()));
             tallyOf(wanted.group()).preemptedCount++;
         }
-        search.place(placed, append(placed, wanted, ordinal, choice));
-    }
-
-    /** Returns the row. */
-    private int append(PlanPlacements placed, Placement wanted, int ordinal, PlacementChoice choice) {
-        PlanPlacements.Kind kind = kindOf(wanted, choice.resources());
         int node = choice.nodeOrdinal();
-        boolean isPlain = !wanted.inDeployment()
-                && wanted.previous() == null
-                && !wanted.canary()
-                && !wanted.rescheduled()
-                && choice.held().isNone();
-        if (isPlain && placed.takesPlain(kind)) {
-            return placed.addPlain(
-                    kind, node, ordinal, search.nodeId(node), search.nodeSpecIndex(node), choice.score());
-        }
-        return placed.add(
-                kind,
-                node,
-                new Plan.Place(
-                        wanted.group(),
-                        ordinal,
-                        search.nodeId(node),
-                        search.nodeSpecIndex(node),
-                        wanted.version().version(),
-                        wanted.inDeployment(),
-                        wanted.previous(),
-                        choice.score(),
-                        choice.held(),
-                        wanted.canary(),
-                        wanted.rescheduled()));
+        PlanPlacements.Kind kind = kindOf(wanted, choice.resources());
+        placed.add(kind, node, ordinal, search.nodeId(node), search.nodeSpecIndex(node), choice.score())
+                .inDeployment(wanted.inDeployment())
+                .previous(wanted.previous())
+                .held(choice.held())
+                .rescheduled(wanted.rescheduled());
+        hasReschedules |= wanted.rescheduled();
+        search.place(placed, placed.count() - 1);
     }
 
     private PlanPlacements.Kind kindOf(Placement wanted, Resources resources) {
@@ -466,6 +445,7 @@ final class PlanDraft {
             tallyOf(placements.kind(row).group()).droppedCount++;
         }
         placements = null;
+        hasReschedules = false;
         sizeBytes = 0;
         evictions.clear();
         tallies.values().forEach(tally -> tally.preemptedCount = 0);
@@ -521,6 +501,11 @@ final class PlanDraft {
 
     boolean hasMore() {
         return hasMore;
+    }
+
+    /** Whether some placements replace failed allocations. */
+    boolean hasReschedules() {
+        return hasReschedules;
     }
 
     /** Null if the plan places nothing. */

@@ -14,6 +14,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.PlanSize;
 import dev.steppe.model.placement.Waiting;
@@ -25,7 +26,7 @@ import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Scorer;
 import dev.steppe.rank.Wish;
 import dev.steppe.rank.preempt.PreemptionSearch;
-import dev.steppe.reconcile.JobAllocations;
+import dev.steppe.reconcile.AllocationColumns;
 import dev.steppe.reconcile.ReconcileInput;
 import dev.steppe.reconcile.ReconcileResult;
 import dev.steppe.reconcile.Reconciler;
@@ -403,10 +404,8 @@ public final class Planner {
          * will cause an evaluation, so the next attempt has to complete it.
          */
         private boolean mayComplete(JobVersion job, Plan plan) {
-            List<Plan.Place> places = plan.places();
-            if (plan.basis().deploymentId() == 0
-                    || places.isEmpty()
-                    || places.get(0).inDeployment()) {
+            PlaceColumns places = PlaceColumns.of(plan.places());
+            if (plan.basis().deploymentId() == 0 || places.isEmpty() || places.inDeployment(0)) {
                 return false;
             }
             Deployment active = view.activeDeployment(job);
@@ -415,8 +414,7 @@ public final class Planner {
 
         /** Whether rescheduled allocations exceed the count of their group; the next attempt stops the surplus. */
         private boolean exceedsCounts(JobVersion job, PlanDraft draft) {
-            PlanPlacements placed = draft.placements();
-            if (placed == null || !placed.hasReschedules()) {
+            if (!draft.hasReschedules()) {
                 return false;
             }
             SortedMap<String, Integer> live = new TreeMap<>();
@@ -467,7 +465,7 @@ public final class Planner {
                     view.stableVersion(key),
                     evaluation,
                     view.logTimeMs(),
-                    new JobAllocations(view.cursorOfJob(key)),
+                    new AllocationColumns(view.cursorOfJob(key)),
                     view.deploymentsOfJob(key),
                     new KeptVersions(view, key, submitted),
                     this,

@@ -78,7 +78,7 @@ final class AllocationClassifier {
      * {@link RescheduleSplit}.
      */
     boolean isSteady(int position, boolean isBatch) {
-        JobAllocations allocations = reconcileInput.allocations();
+        AllocationColumns allocations = reconcileInput.allocations();
         if (!allocations.hasPlainHistory(position) || allocations.isServerTerminal(position)) {
             return false;
         }

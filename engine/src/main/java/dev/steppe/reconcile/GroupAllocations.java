@@ -58,7 +58,7 @@ final class GroupAllocations {
     private final TaskGroup group;
     private final DeploymentContext deploymentContext;
     private final ReconcileDraft reconcileDraft;
-    private final JobAllocations allocations;
+    private final AllocationColumns allocations;
     private final BitSet members;
     private final AllocationClassifier allocationClassifier;
     private final boolean isBatch;
@@ -92,7 +92,7 @@ final class GroupAllocations {
 
     /** Classifies all allocations of the group. */
     void classify() {
-        BitSet relevant = JobAllocations.where(members, this::isRelevant);
+        BitSet relevant = AllocationColumns.where(members, this::isRelevant);
         stopOldCanaries(relevant);
         findCanaries(relevant);
         List<Allocation> connected = new ArrayList<>();
@@ -384,7 +384,7 @@ final class GroupAllocations {
             reconcileDraft.stop(allocation, StopReason.LOST, followUps.getOrDefault(allocation.id(), 0));
             counts.stop++;
         }
-        BitSet working = JobAllocations.where(
+        BitSet working = AllocationColumns.where(
                 untainted,
                 position -> !(isCanarying && isCanary(position))
                         && allocations.status(position).client() != ClientStatus.UNKNOWN);

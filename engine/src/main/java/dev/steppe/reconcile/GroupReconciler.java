@@ -35,7 +35,7 @@ final class GroupReconciler {
     private final TaskGroup group;
     private final DeploymentContext deploymentContext;
     private final ReconcileDraft reconcileDraft;
-    private final JobAllocations allocations;
+    private final AllocationColumns allocations;
     private final BitSet members;
     private final GroupAllocations groupAllocations;
     private final Deployment.@Nullable GroupState state;
@@ -129,7 +129,7 @@ final class GroupReconciler {
     }
 
     private void removeCanaries(BitSet positions) {
-        positions.andNot(JobAllocations.where(positions, groupAllocations::isCanary));
+        positions.andNot(AllocationColumns.where(positions, groupAllocations::isCanary));
     }
 
     private boolean isHeld() {

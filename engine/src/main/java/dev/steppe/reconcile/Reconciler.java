@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Reconciler {
     private final ReconcileInput reconcileInput;
-    private final JobAllocations allocations;
+    private final AllocationColumns allocations;
     private final ReconcileDraft reconcileDraft = new ReconcileDraft();
 
     private Reconciler(ReconcileInput reconcileInput) {
@@ -143,8 +143,8 @@ public final class Reconciler {
             job.spec().groups().forEach(group -> byGroup.putIfAbsent(group.name(), new BitSet()));
         }
         StopReason reason = job == null ? StopReason.PURGED : StopReason.NOT_NEEDED;
-        byGroup.forEach((group, members) ->
-                stopGroup(group, JobAllocations.where(members, position -> !allocations.isTerminal(position)), reason));
+        byGroup.forEach((group, members) -> stopGroup(
+                group, AllocationColumns.where(members, position -> !allocations.isTerminal(position)), reason));
     }
 
     /**
@@ -152,7 +152,7 @@ public final class Reconciler {
      * unless they were stopped to be rescheduled.
      */
     private BitSet kept(BitSet members, boolean isBatch) {
-        return JobAllocations.where(
+        return AllocationColumns.where(
                 members,
                 position -> !allocations.isServerTerminal(position)
                         || (isBatch && !allocations.transition(position).reschedule()));

@@ -61,7 +61,7 @@ public final class SpecDifference {
 
     /** The same for the allocation at this position; only an update in place needs its record. */
     Verdict of(int position) {
-        JobAllocations allocations = reconcileInput.allocations();
+        AllocationColumns allocations = reconcileInput.allocations();
         Verdict bySpec = bySpec(allocations.origin(position), allocations.status(position));
         return bySpec == Verdict.IN_PLACE ? of(allocations.record(position)) : bySpec;
     }

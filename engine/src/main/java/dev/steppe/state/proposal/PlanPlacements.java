@@ -8,11 +8,8 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.PlaceColumns;
-import dev.steppe.model.placement.Plan;
 import dev.steppe.state.StateView;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +20,8 @@ public final class PlanPlacements {
     /** In place of an ordinal: the node was removed after the placement. */
     public static final int NO_NODE = -1;
 
-    private final long jobVersion;
     private final PlaceColumns.Builder columns;
-    private @Nullable List<Plan.Place> records; // replace the columns from the first placement that is not plain
+    private @Nullable PlaceColumns built; // outdated if it has fewer rows
     private Kind[] kinds;
     private int[] nodeOrdinals;
     private int count;
@@ -36,7 +32,6 @@ public final class PlanPlacements {
 
     /** Empty columns for a plan of {@code jobVersion} on {@code view}; they grow beyond {@code expectedCount}. */
     public PlanPlacements(StateView view, long jobVersion, int expectedCount) {
-        this.jobVersion = jobVersion;
         columns = new PlaceColumns.Builder(jobVersion, expectedCount);
         kinds = new Kind[expectedCount];
         nodeOrdinals = new int[expectedCount];
@@ -48,53 +43,36 @@ public final class PlanPlacements {
         Allocation.Slot slot = allocation.slot();
         Allocation.Origin origin = allocation.origin();
         PlanPlacements single = new PlanPlacements(view, origin.jobVersion(), 1);
+        Kind kind = new Kind(slot.job(), slot.group(), origin, allocation.resources());
         single.add(
-                new Kind(slot.job(), slot.group(), origin, allocation.resources()),
-                nodeOrdinal,
-                new Plan.Place(
-                        slot.group(),
+                        kind,
+                        nodeOrdinal,
                         slot.ordinal(),
                         allocation.nodeId(),
                         view.nodeAt(nodeOrdinal).specIndex(),
-                        origin.jobVersion(),
-                        false,
-                        allocation.previous(),
-                        allocation.score(),
-                        allocation.held(),
-                        origin.canary(),
-                        false));
+                        allocation.score())
+                .previous(allocation.previous())
+                .held(allocation.held());
         return single;
     }
 
-    /** Whether {@link #addPlain} accepts a placement of this kind that is plain as in {@link PlaceColumns}. */
-    public boolean takesPlain(Kind kind) {
-        return records == null && kind.origin().jobVersion() == jobVersion;
-    }
-
-    /** Appends a plain placement without creating an object; returns its row. */
-    public int addPlain(Kind kind, int nodeOrdinal, int ordinal, String nodeId, long nodeSpecIndex, int score) {
-        columns.add(kind.group(), ordinal, nodeId, nodeSpecIndex, score);
-        return append(kind, nodeOrdinal);
-    }
-
-    /** Appends any placement; returns its row. */
-    public int add(Kind kind, int nodeOrdinal, Plan.Place place) {
-        if (records == null) {
-            records = new ArrayList<>(kinds.length);
-            records.addAll(columns.build());
-        }
-        records.add(place);
-        return append(kind, nodeOrdinal);
-    }
-
-    private int append(Kind kind, int nodeOrdinal) {
+    /** Appends a placement without creating an object. The caller completes it at once with the result. */
+    public PlaceColumns.Builder add(
+            Kind kind, int nodeOrdinal, int ordinal, String nodeId, long nodeSpecIndex, int score) {
         if (count == kinds.length) {
             kinds = Arrays.copyOf(kinds, Math.max(1, 2 * count));
             nodeOrdinals = Arrays.copyOf(nodeOrdinals, kinds.length);
         }
         kinds[count] = kind;
-        nodeOrdinals[count] = nodeOrdinal;
-        return count++;
+        nodeOrdinals[count++] = nodeOrdinal;
+        return columns.add(
+                        kind.group(),
+                        ordinal,
+                        nodeId,
+                        nodeSpecIndex,
+                        kind.origin().jobVersion(),
+                        score)
+                .canary(kind.origin().canary());
     }
 
     /** The number of placements. */
@@ -103,13 +81,11 @@ public final class PlanPlacements {
     }
 
     /** The placements so far, for the plan. */
-    public List<Plan.Place> places() {
-        return records == null ? columns.build() : records;
-    }
-
-    /** Whether some placements replace failed allocations. */
-    public boolean hasReschedules() {
-        return records != null && records.stream().anyMatch(Plan.Place::rescheduled);
+    public PlaceColumns places() {
+        if (built == null || built.size() < count) {
+            built = columns.build();
+        }
+        return built;
     }
 
     public Kind kind(int row) {
@@ -123,7 +99,7 @@ public final class PlanPlacements {
 
     /** The ports, cores and devices of the row. */
     public Held held(int row) {
-        return records == null ? Held.NONE : records.get(row).held();
+        return places().held(row);
     }
 
     /** Makes the ordinals those of {@code view}. Costs nothing unless a node was added, changed or removed. */
@@ -132,9 +108,9 @@ public final class PlanPlacements {
             return;
         }
         nodeHash = view.nodeHash();
-        List<Plan.Place> places = places();
+        PlaceColumns places = places();
         for (int row = 0; row < count; row++) {
-            NodeRow node = view.node(places.get(row).nodeId());
+            NodeRow node = view.node(places.nodeId(row));
             nodeOrdinals[row] = node == null ? NO_NODE : node.ordinal();
         }
     }
@@ -142,19 +118,19 @@ public final class PlanPlacements {
     /** Creates the allocation that the row would become. */
     Allocation allocation(int row, AllocationId id) {
         Kind kind = kinds[row];
-        Plan.Place place = places().get(row);
+        PlaceColumns places = places();
         return new Allocation(
                 id,
-                new Allocation.Slot(kind.job(), kind.group(), place.ordinal()),
-                place.nodeId(),
+                new Allocation.Slot(kind.job(), kind.group(), places.ordinal(row)),
+                places.nodeId(row),
                 kind.origin(),
                 kind.resources(),
-                place.previous(),
-                place.score(),
+                places.previous(row),
+                places.score(row),
                 Allocation.Status.PENDING,
                 0,
                 0,
-                place.held(),
+                places.held(row),
                 History.NONE);
     }
 }

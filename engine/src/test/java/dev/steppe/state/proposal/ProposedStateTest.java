@@ -1,7 +1,6 @@
 package dev.steppe.state.proposal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.steppe.feasible.FeasibleWorld;
 import dev.steppe.model.job.Job;
@@ -11,7 +10,6 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
-import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
@@ -86,9 +84,8 @@ final class ProposedStateTest {
             Held.Port port = new Held.Port("http", ordinal, 0, "", false);
             Held held = holdsCore ? new Held(List.of(port), List.of(ordinal), List.of(), 0) : Held.NONE;
             Plan.Place place = new Plan.Place("web", ordinal, "n" + node, 1, 0, false, null, 7, held, false, false);
-            int row = !holdsCore && plan.takesPlain(kind)
-                    ? plan.addPlain(kind, node, ordinal, place.nodeId(), 1, 7)
-                    : plan.add(kind, node, place);
+            int row = plan.count();
+            plan.add(kind, node, ordinal, place.nodeId(), 1, 7).held(held);
             assertEquals(place, plan.places().get(row));
             proposal.place(plan, row);
             placed.add(new Allocation(
@@ -185,8 +182,8 @@ final class ProposedStateTest {
         }
         StateView before = store.commit(1, 1);
         PlanPlacements plan = new PlanPlacements(before, 0, 2);
-        plan.addPlain(kindOf(JOBS.get(0)), 0, 0, "n0", 1, 0);
-        plan.addPlain(kindOf(JOBS.get(0)), 3, 1, "n3", 1, 0);
+        plan.add(kindOf(JOBS.get(0)), 0, 0, "n0", 1, 0);
+        plan.add(kindOf(JOBS.get(0)), 3, 1, "n3", 1, 0);
         store.tx().removeNode(before.nodeAt(0));
         StateView after = store.commit(2, 2);
 
@@ -194,6 +191,5 @@ final class ProposedStateTest {
 
         assertEquals(PlanPlacements.NO_NODE, plan.nodeOrdinal(0));
         assertEquals("n3", after.nodeAt(plan.nodeOrdinal(1)).node().id());
-        assertInstanceOf(PlaceColumns.class, plan.places());
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Most allocations stay as they are, which a few columns show. A record is created only for the others, and only once.
  * Used by one thread.
  */
-public final class JobAllocations {
+public final class AllocationColumns {
     private final AllocationCursor cursor;
     private final Allocation.Origin[] origins;
     private final Allocation.Status[] statuses;
@@ -28,7 +28,7 @@ public final class JobAllocations {
     private final SortedMap<String, BitSet> byGroup = new TreeMap<>();
 
     /** Reads the columns of {@code cursor}, which must have no other user from now on. */
-    public JobAllocations(AllocationCursor cursor) {
+    public AllocationColumns(AllocationCursor cursor) {
         this.cursor = cursor;
         int count = cursor.count();
         origins = new Allocation.Origin[count];
@@ -65,17 +65,7 @@ public final class JobAllocations {
 
     /** Negative if the job has no such allocation. */
     int positionOf(AllocationId id) {
-        int from = 0;
-        int to = count();
-        while (from < to) {
-            int middle = (from + to) >>> 1;
-            if (id(middle).compareTo(id) < 0) {
-                from = middle + 1;
-            } else {
-                to = middle;
-            }
-        }
-        return from < count() && id(from).equals(id) ? from : -1;
+        return cursor.positionOf(id);
     }
 
     AllocationId id(int position) {
