@@ -6,98 +6,120 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.Plan;
+import dev.steppe.state.AllocationEdit;
+import dev.steppe.state.table.AllocationDraft;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Builds the changed rows of allocations that one entry stops, disconnects or reconnects
+ * Writes the allocations that one entry stops, disconnects or reconnects
  * ({@code engine/docs/reference/allocations.md#client-reports}).
  */
 final class AllocationRows {
     private AllocationRows() {}
 
-    /** The row with that id, which must exist because a verified plan refers to it. */
-    static Allocation named(EntryTx entry, AllocationId id) {
-        Allocation row = entry.state().allocation(id);
+    /** The row with that id, which must exist because a verified plan or the state itself refers to it. */
+    static AllocationEdit named(EntryTx entry, AllocationId id) {
+        AllocationEdit row = entry.state().editAllocation(id);
         if (row == null) {
             throw Invariant.broken("a verified plan names an allocation that is not there", id.toString());
         }
         return row;
     }
 
-    /** The stopped allocation; {@code isLost} if its node is down, so that its client cannot report how it ended. */
-    static Allocation ended(
-            EntryTx entry,
-            Allocation row,
-            DesiredStatus desired,
-            String description,
-            boolean isLost,
-            long followUpEvalId) {
+    /** Writes the draft of {@code row}, and releases the volumes that the allocation no longer uses. */
+    static void write(EntryTx entry, AllocationEdit row) {
+        boolean usedVolumes = VolumeClaims.usesVolumes(entry, row);
+        row.write();
+        if (usedVolumes && !VolumeClaims.usesVolumes(entry, row)) {
+            VolumeClaims.release(entry, row);
+        }
+    }
+
+    /** Stops the allocation for the reason of {@code stop}; {@code followUpEvalId}: 0 = none. */
+    static void stop(EntryTx entry, AllocationEdit row, Plan.Stop stop, long followUpEvalId) {
         Allocation.Status before = row.status();
-        boolean isLostNow = isLost && !before.client().isTerminal();
-        Allocation.Status status = Allocation.Status.of(
-                desired, isLostNow ? ClientStatus.LOST : before.client(), before.health(), description);
-        History history = row.history()
-                .withStates(
-                        isLostNow
-                                ? withServerState(entry, row, ClientStatus.LOST)
-                                : row.history().states(),
-                        followUpEvalId == 0 ? row.history().followUpEvalId() : followUpEvalId);
+        // Its node is down, so that its client cannot report how it ended.
+        boolean isLostNow = stop.lost() && !before.client().isTerminal();
+        AllocationDraft draft = row.draft(entry.index());
+        if (isLostNow || followUpEvalId != 0) {
+            History history = row.history();
+            draft.history(history.withStates(
+                    isLostNow ? withServerState(entry, history, ClientStatus.LOST) : history.states(),
+                    followUpEvalId == 0 ? history.followUpEvalId() : followUpEvalId));
+        }
         // The modify time of a failed allocation stays: the delay of its replacement depends on it.
-        History after = before.client().isTerminal() ? history : touched(history, entry.nowMs());
-        return row.with(row.origin(), status, after, entry.index());
+        if (!before.client().isTerminal()) {
+            draft.modifyTimeMs(entry.nowMs());
+        }
+        // An allocation that was already stopped and is now lost keeps its first reason: it is not replaced.
+        draft.status(Allocation.Status.of(
+                row.isServerTerminal() ? before.desired() : DesiredStatus.STOP,
+                isLostNow ? ClientStatus.LOST : before.client(),
+                before.health(),
+                row.isServerTerminal() ? before.description() : stop.reason().text()));
+        write(entry, row);
+    }
+
+    /** Evicts a live allocation for the placement {@code by}. */
+    static void evict(EntryTx entry, AllocationEdit row, AllocationId by, String description) {
+        History history = row.history();
+        row.draft(entry.index())
+                .history(history.withSuccessor(history.next(), by))
+                .modifyTimeMs(entry.nowMs())
+                .status(Allocation.Status.of(
+                        DesiredStatus.EVICT, row.status().client(), row.status().health(), description));
+        write(entry, row);
     }
 
     /**
      * Ends an allocation that is shutting down although its client has not reported its end, and frees what it holds.
      */
-    static void endShutdown(EntryTx entry, Allocation row, ClientStatus client) {
-        History history = client == ClientStatus.LOST
-                ? row.history()
-                        .withStates(
-                                withServerState(entry, row, client),
-                                row.history().followUpEvalId())
-                : row.history();
-        Allocation ended = row.with(
-                row.origin(), withClient(row.status(), client), touched(history, entry.nowMs()), entry.index());
-        entry.state().putAllocation(ended);
-        VolumeClaims.releaseAfter(entry, row, ended);
+    static void endShutdown(EntryTx entry, Allocation record, ClientStatus client) {
+        AllocationEdit row = named(entry, record.id());
+        AllocationDraft draft = row.draft(entry.index());
+        if (client == ClientStatus.LOST) {
+            History history = record.history();
+            draft.history(history.withStates(withServerState(entry, history, client), history.followUpEvalId()));
+        }
+        draft.status(withClient(row.status(), client)).modifyTimeMs(entry.nowMs());
+        write(entry, row);
     }
 
-    /** The allocation on a disconnected node: unknown until it reconnects or is lost. */
-    static Allocation disconnected(EntryTx entry, Allocation row, long followUpEvalId) {
-        History history = row.history().withStates(withServerState(entry, row, ClientStatus.UNKNOWN), followUpEvalId);
-        return row.with(
-                row.origin(),
-                withClient(row.status(), ClientStatus.UNKNOWN),
-                touched(history, entry.nowMs()),
-                entry.index());
+    /**
+     * Records a client status that the server sets: unknown while the node is disconnected, and the client's own status
+     * once it has reconnected.
+     */
+    static void putServerState(EntryTx entry, AllocationEdit row, ClientStatus client, long followUpEvalId) {
+        History history = row.history();
+        row.draft(entry.index())
+                .history(history.withStates(withServerState(entry, history, client), followUpEvalId))
+                .modifyTimeMs(entry.nowMs())
+                .status(withClient(row.status(), client));
+        row.write();
     }
 
-    /** The allocation after its node reconnected: its status is again the one that the client reports. */
-    static Allocation reconnected(EntryTx entry, Allocation row) {
-        History history = row.history()
-                .withStates(withServerState(entry, row, row.status().client()), 0);
-        return row.with(row.origin(), row.status(), touched(history, entry.nowMs()), entry.index());
+    /** Writes another history; status and time of a failure stay. */
+    static void putHistory(EntryTx entry, AllocationEdit row, History history) {
+        row.draft(entry.index()).history(history);
+        row.write();
     }
 
-    /** The same with another history; status and time of a failure stay. */
-    static Allocation with(EntryTx entry, Allocation row, History history) {
-        return row.with(row.origin(), row.status(), history, entry.index());
+    /** Adds {@code transition} to what is requested for the allocation. */
+    static void request(EntryTx entry, AllocationEdit row, History.Transition transition) {
+        History.Transition requested = row.transition().and(transition);
+        if (!requested.equals(row.transition())) {
+            putHistory(entry, row, row.history().withTransition(requested));
+        }
     }
 
-    /** The same history with {@code nowMs} as its modify time. */
-    static History touched(History history, long nowMs) {
-        return history.withTasks(history.tasks(), nowMs);
-    }
-
-    /** The same status with another client status. */
-    static Allocation.Status withClient(Allocation.Status status, ClientStatus client) {
+    private static Allocation.Status withClient(Allocation.Status status, ClientStatus client) {
         return Allocation.Status.of(status.desired(), client, status.health(), status.description());
     }
 
-    private static List<History.ServerState> withServerState(EntryTx entry, Allocation row, ClientStatus client) {
-        List<History.ServerState> states = new ArrayList<>(row.history().states());
+    private static List<History.ServerState> withServerState(EntryTx entry, History history, ClientStatus client) {
+        List<History.ServerState> states = new ArrayList<>(history.states());
         states.add(new History.ServerState(client, entry.nowMs()));
         return states;
     }

@@ -1,15 +1,16 @@
 package dev.steppe.fsm;
 
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.Deployment.Canaries;
+import dev.steppe.state.AllocationCursor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects changes to the counters of deployments during one command, and writes them once at its end. An allocation
@@ -18,6 +19,11 @@ import java.util.TreeMap;
  */
 final class DeploymentDeltas {
     private final TreeMap<Long, TreeMap<String, Delta>> deltas = new TreeMap<>();
+
+    // The delta that was used last: most commands concern one group.
+    private long latestId;
+    private String latestGroup = "";
+    private @Nullable Delta latest;
 
     private static final class Delta {
         private int placed;
@@ -45,13 +51,13 @@ final class DeploymentDeltas {
     }
 
     /** Records a change of health; {@code after} is UNKNOWN if the allocation was stopped. */
-    void health(Allocation before, Health after) {
+    void health(AllocationCursor before, Health after) {
         long deploymentId = before.origin().deploymentId();
         Health health = before.status().health();
         if (deploymentId == 0 || health == after) {
             return;
         }
-        Delta delta = of(deploymentId, before.slot().group());
+        Delta delta = of(deploymentId, before.group());
         delta.healthy += count(after, Health.HEALTHY) - count(health, Health.HEALTHY);
         delta.unhealthy += count(after, Health.UNHEALTHY) - count(health, Health.UNHEALTHY);
         delta.hasProgress |= after == Health.HEALTHY;
@@ -69,6 +75,9 @@ final class DeploymentDeltas {
 
     /** Writes the collected changes. */
     void flush(EntryTx entry) {
+        if (latest == null) {
+            return;
+        }
         for (Map.Entry<Long, TreeMap<String, Delta>> noted : deltas.entrySet()) {
             Deployment deployment = entry.state().deployment(noted.getKey());
             if (deployment != null && !deployment.status().isTerminal()) {
@@ -120,7 +129,13 @@ final class DeploymentDeltas {
     }
 
     private Delta of(long deploymentId, String group) {
-        return deltas.computeIfAbsent(deploymentId, id -> new TreeMap<>()).computeIfAbsent(group, name -> new Delta());
+        if (latest == null || latestId != deploymentId || !latestGroup.equals(group)) {
+            latestId = deploymentId;
+            latestGroup = group;
+            latest = deltas.computeIfAbsent(deploymentId, id -> new TreeMap<>())
+                    .computeIfAbsent(group, name -> new Delta());
+        }
+        return latest;
     }
 
     private static int count(Health health, Health counted) {

@@ -135,7 +135,7 @@ final class JobCommands {
         if (command.noShutdownDelay() && entry.state().job(key) != null) {
             for (Allocation row : entry.state().allocationsOfJob(key)) {
                 if (!row.status().client().isTerminal()) {
-                    ReportCommands.mark(entry, row, NO_SHUTDOWN_DELAY);
+                    AllocationRows.request(entry, AllocationRows.named(entry, row.id()), NO_SHUTDOWN_DELAY);
                 }
             }
         }

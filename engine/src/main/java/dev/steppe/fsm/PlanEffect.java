@@ -5,10 +5,10 @@ import dev.steppe.fsm.EntryTx.EvaluationRequest;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
@@ -21,8 +21,12 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.reconcile.Rescheduling;
+import dev.steppe.state.AllocationEdit;
+import dev.steppe.state.table.AllocationDraft;
 import dev.steppe.verify.PlanVerdict;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -37,17 +41,25 @@ final class PlanEffect {
     private final PlanVerdict verdict;
     private final @Nullable JobVersion job;
     private final DeploymentDeltas deltas = new DeploymentDeltas();
-    private final TreeSet<JobKey> preemptedJobs = new TreeSet<>();
+    private final PlaceColumns places;
+    private final SortedSet<JobKey> preemptedJobs;
     private final long[] followUps;
     private long deploymentId;
     private boolean hasChangedAllocations;
-    private @Nullable SharedValues latest;
+
+    /** The place with which the draft began its group, and that group; null before the first. */
+    private int begunRow;
+
+    private @Nullable TaskGroup begunGroup;
+    private long begunDeploymentId;
 
     PlanEffect(EntryTx entry, Plan plan, PlanVerdict verdict) {
         this.entry = entry;
         this.plan = plan;
         this.verdict = verdict;
         job = entry.state().job(plan.job());
+        places = PlaceColumns.of(plan.places());
+        preemptedJobs = plan.evictions().isEmpty() ? Collections.emptySortedSet() : new TreeSet<>();
         deploymentId = plan.basis().deploymentId();
         followUps = new long[plan.followUps().size() + 1];
     }
@@ -67,14 +79,18 @@ final class PlanEffect {
         if (hasChangedAllocations) {
             updatePlacementIndex(plan.job());
         }
-        for (JobKey key : preemptedJobs) {
-            JobVersion victim = entry.state().job(key);
-            if (victim != null) {
-                updatePlacementIndex(key);
-                entry.createEvaluation(victim, Trigger.PREEMPTION, 0, 0);
-            }
+        if (!plan.evictions().isEmpty()) {
+            preemptedJobs.forEach(this::evaluatePreempted);
         }
         return placedCount;
+    }
+
+    private void evaluatePreempted(JobKey key) {
+        JobVersion victim = entry.state().job(key);
+        if (victim != null) {
+            updatePlacementIndex(key);
+            entry.createEvaluation(victim, Trigger.PREEMPTION, 0, 0);
+        }
     }
 
     /** Invalidates plans that were made on an older state of the job's allocations. */
@@ -128,29 +144,12 @@ final class PlanEffect {
         for (int i = 0; i < stops.size(); i++) {
             if (verdict.holdsStop(i)) {
                 Plan.Stop stop = stops.get(i);
-                Allocation row = AllocationRows.named(entry, stop.id());
-                DesiredStatus desired =
-                        row.status().desired() == DesiredStatus.EVICT ? DesiredStatus.EVICT : DesiredStatus.STOP;
-                end(
-                        row,
-                        AllocationRows.ended(
-                                entry, row, desired, reasonOf(stop, row), stop.lost(), followUps[stop.followUp()]));
+                AllocationEdit row = AllocationRows.named(entry, stop.id());
+                deltas.health(row, Health.UNKNOWN);
+                AllocationRows.stop(entry, row, stop, followUps[stop.followUp()]);
+                hasChangedAllocations = true;
             }
         }
-    }
-
-    /** An allocation that was already stopped and is now lost keeps its first reason: it is not replaced. */
-    private static String reasonOf(Plan.Stop stop, Allocation row) {
-        return row.isServerTerminal()
-                ? row.status().description()
-                : stop.reason().text();
-    }
-
-    private void end(Allocation before, Allocation after) {
-        deltas.health(before, Health.UNKNOWN);
-        entry.state().putAllocation(after);
-        VolumeClaims.releaseAfter(entry, before, after);
-        hasChangedAllocations = true;
     }
 
     private void updates() {
@@ -164,19 +163,20 @@ final class PlanEffect {
 
     /** Moves the allocation to the current version and its deployment; it keeps the health that its client reported. */
     private void update(Plan.InPlace update) {
-        Allocation row = AllocationRows.named(entry, update.id());
+        AllocationEdit row = AllocationRows.named(entry, update.id());
         Allocation.Origin origin = origin(current().version(), update.inDeployment(), false);
         boolean isMoved = origin.deploymentId() != row.origin().deploymentId()
                 || origin.jobVersion() != row.origin().jobVersion();
         Allocation.Status status = row.status();
         if (isMoved) {
             deltas.health(row, Health.UNKNOWN);
-            deltas.placed(origin.deploymentId(), row.slot().group());
+            deltas.placed(origin.deploymentId(), row.group());
             Health health = entry.state().follows(ApplyRule.HEALTH_STAYS_IN_PLACE) ? status.health() : Health.UNKNOWN;
-            deltas.updatedInPlace(origin.deploymentId(), row.slot().group(), health);
+            deltas.updatedInPlace(origin.deploymentId(), row.group(), health);
             status = Allocation.Status.of(DesiredStatus.RUN, status.client(), health, "");
         }
-        entry.state().putAllocation(row.withOrigin(origin, status, entry.index()));
+        row.draft(entry.index()).origin(origin).status(status);
+        row.write();
         hasChangedAllocations = true;
     }
 
@@ -191,178 +191,123 @@ final class PlanEffect {
     }
 
     private void mark(Plan.Mark mark) {
-        Allocation row = AllocationRows.named(entry, mark.id());
-        History history = row.history();
+        AllocationEdit row = AllocationRows.named(entry, mark.id());
         long followUpEvalId = followUps[mark.followUp()];
-        entry.state()
-                .putAllocation(
-                        switch (mark.kind()) {
-                            case FOLLOW_UP ->
-                                AllocationRows.with(entry, row, history.withStates(history.states(), followUpEvalId));
-                            case DISCONNECTED -> AllocationRows.disconnected(entry, row, followUpEvalId);
-                            case RECONNECTED -> AllocationRows.reconnected(entry, row);
-                            case FOUND_NO_NODE ->
-                                AllocationRows.with(entry, row, withLast(history, History.Last.FOUND_NO_NODE));
-                        });
+        History history = row.history();
+        switch (mark.kind()) {
+            case FOLLOW_UP ->
+                AllocationRows.putHistory(entry, row, history.withStates(history.states(), followUpEvalId));
+            case DISCONNECTED -> AllocationRows.putServerState(entry, row, ClientStatus.UNKNOWN, followUpEvalId);
+            case RECONNECTED ->
+                AllocationRows.putServerState(entry, row, row.status().client(), 0);
+            case FOUND_NO_NODE ->
+                AllocationRows.putHistory(
+                        entry, row, history.withTracker(withLast(history, History.Last.FOUND_NO_NODE)));
+        }
     }
 
     private int places(long sequence) {
-        List<Plan.Place> places = plan.places();
-        int placedCount = 0;
-        int eviction = 0;
+        long firstSequence = AllocationId.of(entry.term(), sequence, 0).sequence();
         List<Plan.Eviction> evictions = plan.evictions();
-        int i = 0;
-        while (i < places.size()) {
-            AllocationId id = AllocationId.of(entry.term(), sequence, i);
-            for (; eviction < evictions.size() && evictions.get(eviction).place() == i; eviction++) {
-                if (verdict.holdsPlace(i)) {
-                    evict(evictions.get(eviction).id(), id);
+        int eviction = 0;
+        int placedCount = 0;
+        for (int row = 0; row < places.size(); row++) {
+            for (; eviction < evictions.size() && evictions.get(eviction).place() == row; eviction++) {
+                if (verdict.holdsPlace(row)) {
+                    evict(evictions.get(eviction).id(), idOf(firstSequence + row));
                 }
             }
-            int end = i + 1;
-            if (verdict.holdsPlace(i)) {
-                Plan.Place place = places.get(i);
-                Allocation first = place(id, place, verdict.nodeOf(i), verdict.amountOf(i));
-                if (places instanceof PlaceColumns columns
-                        && columns.arePlain(place.jobVersion())
-                        && evictions.isEmpty()) {
-                    end = placeSiblings(first, columns, end, sharedValues(place).group());
-                }
-                placedCount += end - i;
+            if (verdict.holdsPlace(row)) {
+                place(row, firstSequence + row);
+                placedCount++;
             }
-            i = end;
         }
+        hasChangedAllocations |= placedCount > 0;
         return placedCount;
     }
 
-    /** Writes the places from {@code from} on that are like {@code first} from their columns; returns their end. */
-    private int placeSiblings(Allocation first, PlaceColumns places, int from, TaskGroup group) {
-        if (!group.needs().volumes().isEmpty() || first.origin().deploymentId() != 0) {
-            return from; // Each claims volumes, or counts in a deployment.
-        }
-        int to = from;
-        while (to < places.size()
-                && verdict.holdsPlace(to)
-                && places.group(to).equals(group.name())
-                && verdict.amountOf(to).equals(first.resources())) {
-            to++;
-        }
-        if (to > from) {
-            entry.state().placeSiblings(first, places, from, to, verdict::nodeOf);
-        }
-        return to;
+    /** Most placements need no such object. */
+    private AllocationId idOf(long sequence) {
+        return new AllocationId(entry.term(), sequence);
     }
 
-    private void evict(AllocationId victim, AllocationId id) {
-        Allocation row = AllocationRows.named(entry, victim);
-        if (row.isTerminal()) {
-            return; // It has ended in the meantime.
-        }
-        Allocation ended = AllocationRows.ended(entry, row, DesiredStatus.EVICT, EVICTED, false, 0);
-        deltas.health(row, Health.UNKNOWN);
-        entry.state()
-                .putAllocation(ended.with(
-                        ended.origin(),
-                        ended.status(),
-                        ended.history().withSuccessor(ended.history().next(), id),
-                        entry.index()));
-        VolumeClaims.releaseAfter(entry, row, ended);
-        preemptedJobs.add(row.slot().job());
-    }
-
-    private Allocation place(AllocationId id, Plan.Place place, NodeRow node, Resources amount) {
-        SharedValues shared = sharedValues(place);
-        TaskGroup group = shared.group();
-        Allocation.Origin origin = shared.origin();
-        Allocation row = new Allocation(
-                id,
-                new Allocation.Slot(current().key(), group.name(), place.ordinal()),
-                node.node().id(),
-                origin,
-                amount,
-                place.previous(),
-                place.score(),
-                Allocation.Status.PENDING,
-                entry.index(),
-                entry.index(),
-                place.held(),
-                place.previous() == null ? shared.history() : shared.history().withTracker(follow(id, place, group)));
-        entry.state().placeAllocation(row, node);
-        VolumeClaims.claim(entry, row, group);
-        deltas.placed(origin.deploymentId(), place.group());
-        if (place.canary()) {
-            deltas.canary(origin.deploymentId(), group, id);
-        }
-        hasChangedAllocations = true;
-        return row;
-    }
-
-    /** Shared values for a placement, reused from the previous one if they are equal. */
-    private SharedValues sharedValues(Plan.Place place) {
-        SharedValues known = latest;
-        if (known == null || !known.fits(place)) {
-            TaskGroup group =
-                    versionOf(place.jobVersion()).spec().group(place.group()).orElseThrow();
-            Allocation.Origin origin = place.jobVersion() == current().version()
-                    ? origin(place.jobVersion(), place.inDeployment(), place.canary())
-                    : new Allocation.Origin(
-                            current().indexes().createIndex(),
-                            place.jobVersion(),
-                            releaseOf(place.jobVersion(), place.group()),
-                            false);
-            known = new SharedValues(place, group, origin, newHistory());
-            latest = known;
-        }
-        return known;
-    }
-
-    private History newHistory() {
-        return new History(
-                null,
-                null,
-                History.Transition.NONE,
-                History.Tracker.NONE,
-                0,
-                List.of(),
-                History.Tasks.UNHEARD,
-                entry.nowMs(),
-                entry.nowMs());
-    }
-
-    /**
-     * Values shared by all allocations of one group in a plan, to save memory: a region has millions of allocations.
-     */
-    private record SharedValues(Plan.Place place, TaskGroup group, Allocation.Origin origin, History history) {
-        private boolean fits(Plan.Place other) {
-            return place.jobVersion() == other.jobVersion()
-                    && place.inDeployment() == other.inDeployment()
-                    && place.canary() == other.canary()
-                    && place.group().equals(other.group());
+    private void evict(AllocationId victim, AllocationId by) {
+        AllocationEdit row = AllocationRows.named(entry, victim);
+        if (!row.isTerminal()) { // Otherwise it has ended in the meantime.
+            deltas.health(row, Health.UNKNOWN);
+            AllocationRows.evict(entry, row, by, EVICTED);
+            preemptedJobs.add(row.job());
         }
     }
 
-    /** Links the predecessor to its replacement, which inherits its reschedule attempts. */
-    private History.Tracker follow(AllocationId id, Plan.Place place, TaskGroup group) {
-        if (place.previous() == null) {
+    private void place(int row, long sequence) {
+        AllocationDraft draft = entry.state().allocationDraft();
+        TaskGroup group = begunGroup != null && isLikeBegun(row) ? begunGroup : begin(row, draft);
+        NodeRow node = verdict.nodeOf(row);
+        AllocationId previous = places.previous(row);
+        draft.id(entry.term(), sequence)
+                .place(places.ordinal(row), node.node().id(), places.score(row))
+                .resources(verdict.amountOf(row))
+                .held(places.held(row))
+                .previous(previous)
+                .tracker(previous == null ? History.Tracker.NONE : follow(previous, idOf(sequence), row, group));
+        entry.state().placeAllocation(draft, node);
+        if (!group.needs().volumes().isEmpty()) {
+            VolumeClaims.claim(
+                    entry, AllocationRows.named(entry, idOf(sequence)).record(), group);
+        }
+        deltas.placed(begunDeploymentId, group.name());
+        if (places.canary(row)) {
+            deltas.canary(begunDeploymentId, group, idOf(sequence));
+        }
+    }
+
+    private boolean isLikeBegun(int row) {
+        return places.jobVersion(row) == places.jobVersion(begunRow)
+                && places.inDeployment(row) == places.inDeployment(begunRow)
+                && places.canary(row) == places.canary(begunRow)
+                && places.group(row).equals(places.group(begunRow));
+    }
+
+    /** Gives the draft what place {@code row} shares with the following ones, and returns its group. */
+    private TaskGroup begin(int row, AllocationDraft draft) {
+        long version = places.jobVersion(row);
+        boolean isCurrent = version == current().version();
+        TaskGroup group = (isCurrent ? current() : versionOf(version))
+                .spec()
+                .group(places.group(row))
+                .orElseThrow();
+        Allocation.Origin origin = isCurrent
+                ? origin(version, places.inDeployment(row), places.canary(row))
+                : new Allocation.Origin(
+                        current().indexes().createIndex(), version, releaseOf(version, group.name()), false);
+        draft.begin(current().key(), group.name(), entry.index(), entry.nowMs()).origin(origin);
+        begunRow = row;
+        begunGroup = group;
+        begunDeploymentId = origin.deploymentId();
+        return group;
+    }
+
+    /** Links the predecessor to its replacement; returns the reschedule attempts that the replacement inherits. */
+    private History.Tracker follow(AllocationId previousId, AllocationId id, int row, TaskGroup group) {
+        AllocationEdit edit = AllocationRows.named(entry, previousId);
+        AllocationDraft draft = edit.draft(entry.index()).next(id);
+        if (!places.rescheduled(row)) {
+            edit.write();
             return History.Tracker.NONE;
         }
-        Allocation previous = AllocationRows.named(entry, place.previous());
-        History history =
-                previous.history().withSuccessor(id, previous.history().preemptedBy());
-        if (!place.rescheduled()) {
-            entry.state().putAllocation(AllocationRows.with(entry, previous, history));
-            return History.Tracker.NONE;
-        }
-        entry.state().putAllocation(AllocationRows.with(entry, previous, withLast(history, History.Last.PLACED)));
+        Allocation previous = edit.record();
+        draft.tracker(withLast(previous.history(), History.Last.PLACED));
+        edit.write();
         Allocation.Origin origin = previous.origin();
         JobVersion version = entry.state().jobVersion(plan.job(), origin.jobCreateIndex(), origin.jobVersion());
         TaskGroup own =
-                version == null ? group : version.spec().group(place.group()).orElse(group);
+                version == null ? group : version.spec().group(group.name()).orElse(group);
         return Rescheduling.carriedOver(own.policies().reschedule(), previous, entry.nowMs());
     }
 
-    private static History withLast(History history, History.Last last) {
-        return history.withTracker(new History.Tracker(history.tracker().attempts(), last));
+    private static History.Tracker withLast(History history, History.Last last) {
+        return new History.Tracker(history.tracker().attempts(), last);
     }
 
     private Allocation.Origin origin(long version, boolean inDeployment, boolean isCanary) {

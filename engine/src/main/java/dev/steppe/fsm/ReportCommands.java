@@ -13,8 +13,10 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History;
-import dev.steppe.model.placement.History.Transition;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.AllocationEdit;
+import dev.steppe.state.table.AllocationDraft;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -64,7 +66,7 @@ final class ReportCommands {
 
     private void apply(Command.ReportAllocations command) {
         for (Command.ReportAllocations.Report report : command.reports()) {
-            Allocation row = entry.state().allocation(report.id());
+            AllocationEdit row = entry.state().editAllocation(report.id());
             boolean isForClients = report.client() != ClientStatus.LOST && report.client() != ClientStatus.UNKNOWN;
             if (isForClients && row != null && row.nodeId().equals(command.nodeId())) {
                 apply(row, report);
@@ -76,24 +78,14 @@ final class ReportCommands {
     static CommandOutcome mark(EntryTx entry, Command.MarkAllocations command) {
         ReportCommands marks = new ReportCommands(entry);
         for (AllocationId id : command.ids()) {
-            Allocation row = entry.state().allocation(id);
+            AllocationEdit row = entry.state().editAllocation(id);
             if (row != null) {
-                mark(entry, row, command.transition());
-                marks.triggers.put(row.slot().job(), command.trigger());
+                AllocationRows.request(entry, row, command.transition());
+                marks.triggers.put(row.job(), command.trigger());
             }
         }
         marks.createEvaluation();
         return entry.done();
-    }
-
-    /** Adds {@code transition} to what is requested for {@code row}. */
-    static void mark(EntryTx entry, Allocation row, Transition transition) {
-        Transition before = row.history().transition();
-        Transition now = before.and(transition);
-        if (!now.equals(before)) {
-            entry.state()
-                    .putAllocation(AllocationRows.with(entry, row, row.history().withTransition(now)));
-        }
     }
 
     private void createEvaluation() {
@@ -105,43 +97,33 @@ final class ReportCommands {
         });
     }
 
-    private void apply(Allocation row, Command.ReportAllocations.Report report) {
+    private void apply(AllocationEdit row, Command.ReportAllocations.Report report) {
         Allocation.Status before = row.status();
+        boolean wasLive = !row.isTerminal();
         ClientStatus client = client(before.client(), report.client());
         Health health = health(row, client, report.health());
-        History.Tasks tasks =
-                report.tasks().equals(History.Tasks.UNHEARD) || before.client().isTerminal()
-                        ? row.history().tasks()
-                        : report.tasks();
+        boolean hasTasks = !before.client().isTerminal() && !report.tasks().equals(History.Tasks.UNHEARD);
         boolean isSame = client == before.client() && health == before.health();
-        if (isSame && tasks.equals(row.history().tasks())) {
+        if (isSame && (!hasTasks || report.tasks().equals(row.tasks()))) {
             return;
         }
         if (before.desired() == DesiredStatus.RUN) {
             deltas.health(row, health);
         }
-        Allocation after = row.with(
-                row.origin(),
-                Allocation.Status.of(before.desired(), client, health, before.description()),
-                row.history()
-                        .withTasks(
-                                tasks, client == before.client() ? row.history().modifyTimeMs() : entry.nowMs()),
-                entry.index());
-        entry.state().putAllocation(after);
-        VolumeClaims.releaseAfter(entry, row, after);
-        note(row, after);
-    }
-
-    private void note(Allocation before, Allocation after) {
-        JobKey key = after.slot().job();
-        if (before.status().client() == ClientStatus.UNKNOWN) {
-            cancelFollowUp(after);
-            triggers.put(key, Trigger.RECONNECT);
-            return;
+        AllocationDraft draft = row.draft(entry.index())
+                .status(Allocation.Status.of(before.desired(), client, health, before.description()));
+        if (hasTasks) {
+            draft.tasks(report.tasks());
         }
-        boolean hasEnded = !before.isTerminal() && after.status().client().isTerminal();
-        if (hasEnded && after.history().followUpEvalId() == 0 && !isDone(after)) {
-            triggers.putIfAbsent(key, Trigger.ALLOC_FAILURE);
+        if (client != before.client()) {
+            draft.modifyTimeMs(entry.nowMs());
+        }
+        AllocationRows.write(entry, row);
+        if (before.client() == ClientStatus.UNKNOWN) {
+            cancelFollowUp(row);
+            triggers.put(row.job(), Trigger.RECONNECT);
+        } else if (wasLive && client.isTerminal() && row.followUpEvalId() == 0 && !isDone(row)) {
+            triggers.putIfAbsent(row.job(), Trigger.ALLOC_FAILURE);
         }
     }
 
@@ -149,8 +131,8 @@ final class ReportCommands {
      * Whether no evaluation is needed: the allocation completed as intended, or its job runs on every node and does not
      * reschedule.
      */
-    private boolean isDone(Allocation row) {
-        JobVersion job = entry.state().job(row.slot().job());
+    private boolean isDone(AllocationCursor row) {
+        JobVersion job = entry.state().job(row.job());
         return job != null
                 && (job.spec().type().isOnEveryNode()
                         || (row.status().client() == ClientStatus.COMPLETE
@@ -158,16 +140,19 @@ final class ReportCommands {
     }
 
     /** Cancels the evaluation for the disconnect timeout, unless other allocations still need it. */
-    private void cancelFollowUp(Allocation row) {
-        long evalId = row.history().followUpEvalId();
+    private void cancelFollowUp(AllocationEdit row) {
+        long evalId = row.followUpEvalId();
         Evaluation followUp = evalId == 0 ? null : entry.state().evaluation(evalId);
         if (followUp == null
                 || followUp.status().isTerminal()
                 || followUp.trigger() != Trigger.MAX_DISCONNECT_TIMEOUT) {
             return;
         }
-        for (Allocation other : entry.state().allocationsOfJob(row.slot().job())) {
-            if (!other.id().equals(row.id()) && other.history().followUpEvalId() == evalId) {
+        AllocationId id = row.id();
+        for (AllocationCursor other = entry.state().cursorOfJob(row.job()); other.next(); ) {
+            if (!other.hasPlainHistory()
+                    && other.history().followUpEvalId() == evalId
+                    && !other.id().equals(id)) {
                 return;
             }
         }
@@ -188,7 +173,7 @@ final class ReportCommands {
         };
     }
 
-    private Health health(Allocation row, ClientStatus client, Health reported) {
+    private Health health(AllocationCursor row, ClientStatus client, Health reported) {
         Health before = row.status().health();
         if (row.isServerTerminal()) {
             return before;
@@ -200,9 +185,9 @@ final class ReportCommands {
     }
 
     /** Whether the allocation belongs to a job that runs to completion. */
-    private boolean runsToCompletion(Allocation row) {
+    private boolean runsToCompletion(AllocationCursor row) {
         Allocation.Origin origin = row.origin();
-        JobVersion version = entry.state().jobVersion(row.slot().job(), origin.jobCreateIndex(), origin.jobVersion());
+        JobVersion version = entry.state().jobVersion(row.job(), origin.jobCreateIndex(), origin.jobVersion());
         return version != null
                 && version.spec().type().runsToCompletion()
                 && entry.state().follows(ApplyRule.COMPLETED_RUNS_ARE_HEALTHY);

@@ -217,9 +217,10 @@ final class VersionCommands {
                     .records(stored -> stored.status().client() == ClientStatus.FAILED)) {
                 if (row.history().next() == null) {
                     Transition forced = row.history().transition().and(new Transition(false, false, true, false));
-                    entry.state()
-                            .putAllocation(AllocationRows.with(
-                                    entry, row, row.history().withTransition(forced)));
+                    AllocationRows.putHistory(
+                            entry,
+                            AllocationRows.named(entry, row.id()),
+                            row.history().withTransition(forced));
                 }
             }
         }

@@ -9,6 +9,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.state.AllocationCursor;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -41,32 +42,26 @@ final class VolumeClaims {
         }
     }
 
-    /** Releases the CSI volumes of an allocation that changed from {@code before}, if it no longer uses them. */
-    static void releaseAfter(EntryTx entry, Allocation before, Allocation row) {
-        if (usesVolumes(entry, before) && !usesVolumes(entry, row)) {
-            release(entry, row);
-        }
-    }
-
-    private static boolean usesVolumes(EntryTx entry, Allocation row) {
+    static boolean usesVolumes(EntryTx entry, AllocationCursor row) {
         return !row.isTerminal() || (row.isShuttingDown() && entry.state().follows(ApplyRule.HELD_UNTIL_ENDED));
     }
 
-    private static void release(EntryTx entry, Allocation row) {
+    /** Releases the CSI volumes of an allocation that no longer {@link #usesVolumes}. */
+    static void release(EntryTx entry, AllocationCursor row) {
         List<Volume> volumes = entry.state().volumes();
         if (volumes.isEmpty()) {
             return;
         }
         Allocation.Origin origin = row.origin();
-        JobVersion version = entry.state().jobVersion(row.slot().job(), origin.jobCreateIndex(), origin.jobVersion());
-        TaskGroup group = version == null
-                ? null
-                : version.spec().group(row.slot().group()).orElse(null);
+        JobVersion version = entry.state().jobVersion(row.job(), origin.jobCreateIndex(), origin.jobVersion());
+        TaskGroup group =
+                version == null ? null : version.spec().group(row.group()).orElse(null);
         if (group != null && group.needs().volumes().isEmpty()) {
             return;
         }
         // An update in place may have changed the group's requests, so only the claims themselves are reliable.
-        drop(entry, volumes, Volume.Kind.CSI, claim -> claim.allocation().equals(row.id()));
+        AllocationId id = row.id();
+        drop(entry, volumes, Volume.Kind.CSI, claim -> claim.allocation().equals(id));
     }
 
     /** Releases all claims of collected allocations. */

@@ -3,12 +3,11 @@ package dev.steppe.state;
 import dev.steppe.base.Invariant;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.PlaceColumns;
-import dev.steppe.state.page.NameIndex;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.state.page.OrdinalRun;
+import dev.steppe.state.table.AllocationDraft;
 import dev.steppe.state.table.AllocationPages;
-import dev.steppe.state.table.AllocationRow;
 import dev.steppe.state.table.NodeTable;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class AllocationWriter {
     final AllocationPages table = new AllocationPages();
+    final AllocationDraft placed = new AllocationDraft();
+    private final AllocationEdit edit = new AllocationEdit(this, table.rows());
+    private final StoredCursor reader = new StoredCursor(table.rows(), OrdinalRun.EMPTY);
     private final StateTx tx;
     private final NodeTable nodes;
 
@@ -25,101 +27,90 @@ final class AllocationWriter {
         this.nodes = nodes;
     }
 
+    /** See {@link StateTx#editAllocation}. */
+    @Nullable
+    AllocationEdit edit(AllocationId id) {
+        return edit.find(table.rows(), id) ? edit : null;
+    }
+
     /** Adds an allocation, which must fit its node if it is live. */
-    void place(Allocation row, NodeRow node) {
+    void place(AllocationDraft row, NodeRow node) {
         int ordinal = append(row, node);
         if (!row.isTerminal()) {
             nodes.take(node.ordinal(), row.resources(), ordinal);
         }
-        moveShutdown(ordinal, NameIndex.ABSENT, nodeOfShutdown(row));
-    }
-
-    /** See {@link StateTx#placeSiblings}. */
-    void placeSiblings(Allocation first, PlaceColumns places, int from, int to, IntFunction<NodeRow> nodeOf) {
-        if (first.isTerminal() || !first.id().equals(tx.lastAllocationId())) {
-            throw Invariant.broken(
-                    "siblings do not follow a live allocation", first.id().toString());
-        }
-        AllocationPages.Siblings siblings = table.siblingsOf(first);
-        int ordinal = 0;
-        for (int row = from; row < to; row++) {
-            NodeRow node = nodeOf.apply(row);
-            ordinal = siblings.append(
-                    places.ordinal(row), places.score(row), node.node().id());
-            nodes.take(node.ordinal(), first.resources(), ordinal);
-            tx.quotas.onAllocation(false, first);
-        }
-        tx.jobs.addAllocations(first.slot().job(), ordinal + 1 - (to - from), to - from);
     }
 
     /** Adds an allocation whose node may be overcommitted or gone. */
     void refill(Allocation row) {
         NodeRow node = tx.node(row.nodeId());
-        int ordinal = append(row, node);
+        int ordinal = append(placed.copy(row), node);
         if (!row.isTerminal() && node != null) {
             nodes.takeAgain(node.ordinal(), row.resources(), ordinal);
         }
-        moveShutdown(ordinal, NameIndex.ABSENT, nodeOfShutdown(row));
     }
 
-    /** Changes status, origin and history of the allocation at {@code ordinal}. */
-    void change(int ordinal, Allocation row) {
-        AllocationRow before = table.at(ordinal);
-        boolean wasLive = !before.isTerminal();
-        boolean isSame = before.nodeId().equals(row.nodeId())
-                && before.job().equals(row.slot().job())
-                && before.group().equals(row.slot().group())
-                && before.ordinal() == row.slot().ordinal()
-                && before.resources().equals(row.resources())
-                && before.held().equals(row.held());
-        if (!isSame || (!wasLive && !row.isTerminal())) {
-            throw Invariant.broken(
-                    "an allocation moved, grew, or came back", row.id().toString());
-        }
-        int fromNode = before.isShuttingDown() ? nodeOf(row.nodeId(), before.createIndex()) : NameIndex.ABSENT;
-        table.replace(ordinal, row);
-        tx.quotas.onAllocation(wasLive, row);
-        NodeRow node = wasLive && row.isTerminal() ? tx.node(row.nodeId()) : null;
+    private int append(AllocationDraft row, @Nullable NodeRow node) {
         if (node != null) {
-            nodes.giveBack(node.ordinal(), row.resources(), ordinal);
+            row.shareAddressWith(node.node());
         }
-        moveShutdown(ordinal, fromNode, nodeOfShutdown(row));
-    }
-
-    /** Removes a terminal allocation, but not from the list of its job. */
-    void remove(Allocation row) {
-        if (!row.isTerminal()) {
-            throw Invariant.broken("a live allocation was removed", row.id().toString());
+        int ordinal = table.append(row);
+        tx.jobs.addAllocations(row.job(), ordinal, 1);
+        if (row.isTerminal() || tx.quotas.isCounting()) {
+            reader.seek(table.rows(), ordinal);
+            tx.quotas.onAllocation(false, reader);
+            moveShutdown(ordinal, reader, false, reader.isShuttingDown(), node);
         }
-        int ordinal = table.rows().find(row.id().term(), row.id().sequence());
-        moveShutdown(ordinal, nodeOfShutdown(row), NameIndex.ABSENT);
-        table.remove(ordinal);
-    }
-
-    private int append(Allocation row, @Nullable NodeRow node) {
-        int ordinal = table.append(row, node == null ? null : node.node());
-        tx.jobs.addAllocations(row.slot().job(), ordinal, 1);
-        tx.quotas.onAllocation(false, row);
         return ordinal;
     }
 
-    /** The ordinal of the node on which the allocation is shutting down; {@link NameIndex#ABSENT} if there is none. */
-    private int nodeOfShutdown(Allocation row) {
-        return row.isShuttingDown() ? nodeOf(row.nodeId(), row.createIndex()) : NameIndex.ABSENT;
-    }
-
-    /** A node that was removed and registered again after {@code placedIndex} is another node. */
-    private int nodeOf(String nodeId, long placedIndex) {
-        NodeRow node = tx.node(nodeId);
-        return node == null || node.createIndex() > placedIndex ? NameIndex.ABSENT : node.ordinal();
-    }
-
-    private void moveShutdown(int allocation, int fromNode, int toNode) {
-        if (fromNode != toNode && fromNode != NameIndex.ABSENT) {
-            nodes.endShutdown(fromNode, allocation);
+    /**
+     * Changes status, origin and history of the allocation at {@code ordinal}; {@code row} reads it before and after.
+     */
+    void change(int ordinal, StoredCursor row, AllocationDraft changed) {
+        boolean wasLive = !row.isTerminal();
+        boolean wasShuttingDown = row.isShuttingDown();
+        if (!row.isPlacedLike(changed) || (!wasLive && !changed.isTerminal())) {
+            throw Invariant.broken(
+                    "an allocation moved, grew, or came back", row.id().toString());
         }
-        if (fromNode != toNode && toNode != NameIndex.ABSENT) {
-            nodes.beginShutdown(toNode, allocation);
+        table.replace(ordinal, changed);
+        row.seek(table.rows(), ordinal);
+        boolean hasEnded = wasLive && row.isTerminal();
+        if (hasEnded || wasShuttingDown != row.isShuttingDown()) {
+            tx.quotas.onAllocation(wasLive, row);
+            NodeRow node = tx.node(row.nodeId());
+            if (hasEnded && node != null) {
+                nodes.giveBack(node.ordinal(), row.resources(), ordinal);
+            }
+            moveShutdown(ordinal, row, wasShuttingDown, row.isShuttingDown(), node);
+        }
+    }
+
+    /** Removes a terminal allocation, but not from the list of its job. */
+    void remove(AllocationId id) {
+        int ordinal = table.rows().find(id.term(), id.sequence());
+        reader.seek(table.rows(), ordinal);
+        if (!reader.isTerminal()) {
+            throw Invariant.broken("a live allocation was removed", id.toString());
+        }
+        if (reader.isShuttingDown()) {
+            moveShutdown(ordinal, reader, true, false, tx.node(reader.nodeId()));
+        }
+        table.remove(ordinal);
+    }
+
+    /** Keeps the node's list of allocations that are shutting down. */
+    private void moveShutdown(
+            int ordinal, AllocationCursor row, boolean before, boolean after, @Nullable NodeRow node) {
+        // A node that was removed and registered again after the placement is another node.
+        if (before == after || node == null || node.createIndex() > row.createIndex()) {
+            return;
+        }
+        if (after) {
+            nodes.beginShutdown(node.ordinal(), ordinal);
+        } else {
+            nodes.endShutdown(node.ordinal(), ordinal);
         }
     }
 }

@@ -1,7 +1,6 @@
 package dev.steppe.state;
 
 import dev.steppe.model.keyvalue.KeyValue;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Usage;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,13 +21,18 @@ final class QuotaLedger {
         }
     }
 
+    /** Whether {@link #onAllocation} has an effect. */
+    boolean isCounting() {
+        return accounts != null && !accounts.isEmpty();
+    }
+
     /** An allocation was written; {@code wasLive} is false if it is new. */
-    void onAllocation(boolean wasLive, Allocation now) {
+    void onAllocation(boolean wasLive, AllocationCursor now) {
         QuotaAccounts current = accounts;
         if (current == null || current.isEmpty()) {
             return;
         }
-        String quota = current.quotaOf(now.slot().job().namespace());
+        String quota = current.quotaOf(now.job().namespace());
         if (quota == null || wasLive != now.isTerminal()) {
             return;
         }
@@ -38,7 +42,8 @@ final class QuotaLedger {
             isPublished = false;
         }
         Usage used = current.usageOf(quota);
-        current.usages.put(quota, wasLive ? used.minus(Usage.of(now)) : used.plus(Usage.of(now)));
+        Usage own = Usage.of(now.resources(), now.held());
+        current.usages.put(quota, wasLive ? used.minus(own) : used.plus(own));
     }
 
     QuotaAccounts accounts(StateTx state) {

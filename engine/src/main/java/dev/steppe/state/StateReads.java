@@ -336,8 +336,12 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
     }
 
     /** Visits every live allocation, ordered by id. */
-    final void forEachLiveAllocation(Consumer<Allocation> visitor) {
-        allocations().forEachOpenOrdinal(ordinal -> visitor.accept(allocationAt(ordinal)));
+    final void forEachLiveAllocation(Consumer<AllocationCursor> visitor) {
+        StoredCursor row = new StoredCursor(allocations(), OrdinalRun.EMPTY);
+        allocations().forEachOpenOrdinal(ordinal -> {
+            row.seek(ordinal);
+            visitor.accept(row);
+        });
     }
 
     @Override

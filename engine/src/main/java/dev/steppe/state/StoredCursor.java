@@ -7,7 +7,7 @@ import dev.steppe.state.table.AllocationRow;
 import dev.steppe.state.table.AllocationShape;
 
 /** A cursor over the stored allocations that a run of ordinals names. */
-final class StoredCursor extends AllocationRow implements AllocationCursor {
+class StoredCursor extends AllocationRow implements AllocationCursor {
 
     private final OrdinalRun ordinals;
     private int position = -1;

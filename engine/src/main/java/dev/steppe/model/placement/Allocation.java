@@ -2,8 +2,8 @@ package dev.steppe.model.placement;
 
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,27 +97,32 @@ public record Allocation(
         /** Desired, not yet reported by its client. */
         public static final Status PENDING = new Status(DesiredStatus.RUN, ClientStatus.PENDING, Health.UNKNOWN, "");
 
-        /** Canonical instances of all statuses without description. Look-up only, never iterated. */
-        private static final Map<Status, Status> WORDLESS = wordless();
+        private static final int CLIENT_STATUS_COUNT = ClientStatus.values().length;
+        private static final int HEALTH_COUNT = Health.values().length;
+
+        /** Canonical instances of all statuses without description, in the order of their components' constants. */
+        private static final List<Status> WORDLESS = wordless();
 
         /** Returns a shared instance if the description is empty, to save memory in stored rows. */
+        @SuppressWarnings("EnumOrdinal") // The positions are never stored.
         public static Status of(DesiredStatus desired, ClientStatus client, Health health, String description) {
-            Status status = new Status(desired, client, health, description);
-            return WORDLESS.getOrDefault(status, status);
+            return description.isEmpty()
+                    ? WORDLESS.get((desired.ordinal() * CLIENT_STATUS_COUNT + client.ordinal()) * HEALTH_COUNT
+                            + health.ordinal())
+                    : new Status(desired, client, health, description);
         }
 
-        private static Map<Status, Status> wordless() {
-            Map<Status, Status> all = new HashMap<>();
+        private static List<Status> wordless() {
+            List<Status> all = new ArrayList<>();
             for (DesiredStatus desired : DesiredStatus.values()) {
                 for (ClientStatus client : ClientStatus.values()) {
                     for (Health health : Health.values()) {
                         Status status = new Status(desired, client, health, "");
-                        all.put(status, status);
+                        all.add(status.equals(PENDING) ? PENDING : status);
                     }
                 }
             }
-            all.put(PENDING, PENDING);
-            return Map.copyOf(all);
+            return List.copyOf(all);
         }
     }
 

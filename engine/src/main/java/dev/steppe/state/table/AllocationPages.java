@@ -1,33 +1,31 @@
 package dev.steppe.state.table;
 
-import dev.steppe.model.node.Node;
-import dev.steppe.model.node.NodeNetwork;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.state.page.Cells;
 import dev.steppe.state.page.PageCopies;
 import dev.steppe.state.page.RowTable;
 import dev.steppe.state.page.Rows;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writer of the stored allocations: splits records into shapes and columns ({@link AllocationRow}), and maintains
- * the sum of their hashes. Owned by the thread of the transaction.
+ * The writer of the stored allocations ({@link AllocationRow}): finds a shape for each row, and maintains the sum of
+ * their hashes. Owned by the thread of the transaction.
  */
 public final class AllocationPages {
-    private static final int RECENT_BITS = 12;
-    private static final int GOLDEN = 0x9E3779B9; // 2^32 / golden ratio: spreads keys that are close
+    /** How many rows before and behind a row are searched for its shape: at worst so many rows share one. */
+    private static final int NEIGHBOUR_ROWS = 64;
+
+    /** Rows with devices or reschedule attempts all have different shapes, and the search for theirs ends early. */
+    private static final int COMPARISONS_MAX = 4;
 
     private final RowTable<AllocationShape> table = new RowTable<>();
     private final AllocationRow reader = new AllocationRow(table.rows());
-    private final Cells cells = new Cells();
-
-    /** Shapes by {@link AllocationShape#keyOf}; a newer one replaces an older one, which only ends their sharing. */
-    private final @Nullable AllocationShape[] recentShapes = new AllocationShape[1 << RECENT_BITS];
-
+    private final Cells scratch = new Cells();
     private boolean hashesShapes;
     private long hashSum;
+    private long lastTerm;
+    private long lastSequence;
 
     /** The current rows. Immutable once their batch has ended. */
     public Rows<AllocationShape> rows() {
@@ -44,8 +42,13 @@ public final class AllocationPages {
         return table.copies();
     }
 
+    /** The id of the row that was appended last, even if it was removed since; null if there was none. */
+    public @Nullable AllocationId lastId() {
+        return rows().ordinalCount() == 0 ? null : new AllocationId(lastTerm, lastSequence);
+    }
+
     /** The row at {@code ordinal}, which must exist; valid until the next call of this table. */
-    public AllocationRow at(int ordinal) {
+    AllocationRow at(int ordinal) {
         reader.seek(table.rows(), ordinal);
         return reader;
     }
@@ -59,66 +62,22 @@ public final class AllocationPages {
         }
     }
 
-    /**
-     * Adds a row, whose id must be above all previous ones, and returns its ordinal.
-     *
-     * @param node its node, if that exists
-     */
-    public int append(Allocation row, @Nullable Node node) {
-        AllocationShape shape = shapeOf(row);
-        AllocationRow.split(row, shape, cells);
-        if (node != null && shape.has(AllocationShape.HAS_PORT_COLUMNS)) {
-            shareAddress(node.equipment().networks());
-        }
-        hashSum += hashOf(row, shape);
-        return table.append(row.id().term(), row.id().sequence(), shape, cells, !row.isTerminal());
-    }
-
-    private void shareAddress(List<NodeNetwork> networks) {
-        for (int network = 0; network < networks.size(); network++) {
-            List<NodeNetwork.Address> addresses = networks.get(network).addresses();
-            for (int i = 0; i < addresses.size(); i++) {
-                AllocationRow.shareAddress(addresses.get(i).address(), cells);
-            }
-        }
-    }
-
-    /** Appends rows that differ from {@code first}, the row that was appended last, only in id and place. */
-    public Siblings siblingsOf(Allocation first) {
-        return new Siblings(first);
-    }
-
-    /** Appends the further plain placements of a group without records. Valid until the next call of the table. */
-    public final class Siblings {
-        private final AllocationShape shape;
-        private final boolean isOpen;
-        private final long term;
-        private long sequence;
-
-        private Siblings(Allocation first) {
-            shape = shapeOf(first);
-            isOpen = !first.isTerminal();
-            term = first.id().term();
-            sequence = first.id().sequence();
-            AllocationRow.split(first, shape, cells);
-        }
-
-        /** Adds the row with the next id, and returns its ordinal in the table. */
-        public int append(int slotOrdinal, int score, String nodeId) {
-            AllocationRow.putPlace(slotOrdinal, score, nodeId, cells);
-            int ordinal = table.append(term, ++sequence, shape, cells, isOpen);
-            hashSum += hashesShapes ? RowHash.of(term, sequence, shape, cells) : hashAt(ordinal);
-            return ordinal;
-        }
+    /** Adds a row, whose id must be above all previous ones, and returns its ordinal. */
+    public int append(AllocationDraft row) {
+        AllocationShape shape = shapeOf(row, Rows.ABSENT);
+        int ordinal = table.append(row.term, row.sequence, shape, row.cells, !row.isTerminal());
+        hashSum += hashOfWritten(ordinal, row, shape);
+        lastTerm = row.term;
+        lastSequence = row.sequence;
+        return ordinal;
     }
 
     /** Replaces the row at {@code ordinal}, which has the same id. */
-    public void replace(int ordinal, Allocation row) {
+    public void replace(int ordinal, AllocationDraft row) {
         hashSum -= hashAt(ordinal);
-        AllocationShape shape = reader.shape().isOf(row) ? reader.shape() : shapeOf(row);
-        AllocationRow.split(row, shape, cells);
-        hashSum += hashOf(row, shape);
-        table.replace(ordinal, shape, cells, !row.isTerminal());
+        AllocationShape shape = shapeOf(row, ordinal);
+        table.replace(ordinal, shape, row.cells, !row.isTerminal());
+        hashSum += hashOfWritten(ordinal, row, shape);
     }
 
     /** Removes the row at {@code ordinal}, which must exist. */
@@ -134,29 +93,50 @@ public final class AllocationPages {
 
     /** The hash of {@code row} if rows are hashed as shapes and columns. */
     public static long hashAsShape(Allocation row) {
-        AllocationShape shape = new AllocationShape(row);
-        Cells columns = new Cells();
-        AllocationRow.split(row, shape, columns);
-        return RowHash.of(row.id().term(), row.id().sequence(), shape, columns);
+        AllocationDraft draft = new AllocationDraft().copy(row);
+        return RowHash.of(draft.term, draft.sequence, new AllocationShape(draft), draft.cells);
     }
 
     private long hashAt(int ordinal) {
-        return hashesShapes ? at(ordinal).hash(cells) : RowHash.of(at(ordinal).record());
+        return hashesShapes ? at(ordinal).hash(scratch) : RowHash.of(at(ordinal).record());
     }
 
-    /** For the row whose columns are in {@link #cells}. */
-    private long hashOf(Allocation row, AllocationShape shape) {
-        AllocationId id = row.id();
-        return hashesShapes ? RowHash.of(id.term(), id.sequence(), shape, cells) : RowHash.of(row);
+    private long hashOfWritten(int ordinal, AllocationDraft row, AllocationShape shape) {
+        return hashesShapes ? RowHash.of(row.term, row.sequence, shape, row.cells) : hashAt(ordinal);
     }
 
-    private AllocationShape shapeOf(Allocation row) {
-        int position = (AllocationShape.keyOf(row) * GOLDEN) >>> (Integer.SIZE - RECENT_BITS);
-        AllocationShape shape = recentShapes[position];
+    /** @param ordinal of the row; {@link Rows#ABSENT} if it is new */
+    private AllocationShape shapeOf(AllocationDraft row, int ordinal) {
+        AllocationShape shape = row.latestShape;
         if (shape == null || !shape.isOf(row)) {
-            shape = new AllocationShape(row);
-            recentShapes[position] = shape;
+            shape = ofNeighbour(row, ordinal == Rows.ABSENT ? rows().ordinalCount() - 1 : ordinal, -1);
+            if (shape == null && ordinal != Rows.ABSENT) {
+                shape = ofNeighbour(row, ordinal + 1, 1);
+            }
+            shape = shape == null ? new AllocationShape(row) : shape;
+            row.latestShape = shape;
         }
         return shape;
+    }
+
+    /** The shape of {@code row} if a row from {@code from} on has it. The rows of a plan are adjacent. */
+    private @Nullable AllocationShape ofNeighbour(AllocationDraft row, int from, int direction) {
+        Rows<AllocationShape> rows = rows();
+        AllocationShape compared = null;
+        int comparisonCount = 0;
+        for (int distance = 0; distance < NEIGHBOUR_ROWS && comparisonCount < COMPARISONS_MAX; distance++) {
+            AllocationShape shape = rows.orNull(from + direction * distance);
+            if (shape != null && shape != compared) {
+                if (!shape.isOfSamePlan(row)) {
+                    return null;
+                }
+                if (shape.isOf(row)) {
+                    return shape;
+                }
+                compared = shape;
+                comparisonCount++;
+            }
+        }
+        return null;
     }
 }

@@ -10,30 +10,31 @@ import dev.steppe.state.page.Cells;
 import dev.steppe.state.page.RowCursor;
 import dev.steppe.state.page.Rows;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The layout of a stored allocation ({@code engine/DESIGN.md#rows-in-memory}): its id, an {@link AllocationShape}, and
- * the columns below. {@link #split} writes the columns of a record, and an instance reads them. Numbers are stored as
+ * the columns below. An {@link AllocationDraft} writes them, and an instance reads them. Numbers are stored as
  * differences, so that most are 0 or fit 32 bits; every value of a record can be stored.
  *
  * <p>The numbers of the columns are part of the state's hash.
  */
 public class AllocationRow extends RowCursor<AllocationShape> {
     // Numbers
-    private static final int ORDINAL = 0;
-    private static final int SCORE = 1;
-    private static final int MODIFY_INDEX = 2; // less the create index
-    private static final int MODIFY_TIME = 3; // less the create time
-    private static final int RUNNING_SINCE = 4; // less the create time; 0 = not known
-    private static final int FINISHED_AT = 5; // the same
-    private static final int PREVIOUS = 6; // two columns: term and sequence, less those of the row's own id
-    private static final int NEXT = 8; // the same
-    private static final int PORTS = 10; // the numbers of up to four ports, 16 bits each
+    static final int ORDINAL = 0;
+    static final int SCORE = 1;
+    static final int MODIFY_INDEX = 2; // less the create index
+    static final int MODIFY_TIME = 3; // less the create time
+    static final int RUNNING_SINCE = 4; // less the create time; 0 = not known
+    static final int FINISHED_AT = 5; // the same
+    static final int PREVIOUS = 6; // two columns: term and sequence, less those of the row's own id
+    static final int NEXT = 8; // the same
+    static final int PORTS = 10; // the numbers of up to four ports, 16 bits each
 
     // Texts, which are the node's own strings
-    private static final int NODE_ID = 0;
-    private static final int ADDRESS = 1; // of all ports
+    static final int NODE_ID = 0;
+    static final int ADDRESS = 1; // of all ports
 
     private static final int PORT_BITS = 16;
     private static final int PORT_MASK = (1 << PORT_BITS) - 1;
@@ -41,42 +42,6 @@ public class AllocationRow extends RowCursor<AllocationShape> {
     /** A reader that is at no row yet. */
     public AllocationRow(Rows<AllocationShape> rows) {
         super(rows);
-    }
-
-    /** Writes the columns of {@code row}, which has {@code shape}. */
-    static void split(Allocation row, AllocationShape shape, Cells cells) {
-        History history = row.history();
-        cells.clear();
-        putPlace(row.slot().ordinal(), row.score(), row.nodeId(), cells);
-        cells.putNumber(MODIFY_INDEX, row.modifyIndex() - shape.createIndex);
-        cells.putNumber(MODIFY_TIME, history.modifyTimeMs() - shape.createTimeMs);
-        cells.putNumber(RUNNING_SINCE, delayOf(history.tasks().runningSinceMs(), shape.createTimeMs));
-        cells.putNumber(FINISHED_AT, delayOf(history.tasks().finishedAtMs(), shape.createTimeMs));
-        putId(PREVIOUS, row.previous(), row.id(), cells);
-        putId(NEXT, history.next(), row.id(), cells);
-        if (shape.has(AllocationShape.HAS_PORT_COLUMNS)) {
-            List<Held.Port> ports = row.held().ports();
-            long numbers = 0;
-            for (int i = 0; i < ports.size(); i++) {
-                numbers |= (long) ports.get(i).number() << (i * PORT_BITS);
-            }
-            cells.putNumber(PORTS, numbers);
-            cells.putText(ADDRESS, ports.get(0).address());
-        }
-    }
-
-    /** Writes the columns in which the plain placements of one group differ. */
-    static void putPlace(int ordinal, int score, String nodeId, Cells cells) {
-        cells.putNumber(ORDINAL, ordinal);
-        cells.putNumber(SCORE, score);
-        cells.putText(NODE_ID, nodeId);
-    }
-
-    /** Replaces the address, if {@code cells} has an equal one, so that rows keep no copy of it. */
-    static void shareAddress(String address, Cells cells) {
-        if (address.equals(cells.text(ADDRESS))) {
-            cells.putText(ADDRESS, address);
-        }
     }
 
     /** Whether these ports are stored in columns; otherwise they are part of the shape. */
@@ -91,15 +56,17 @@ public class AllocationRow extends RowCursor<AllocationShape> {
         return fit;
     }
 
-    private static void putId(int column, @Nullable AllocationId other, AllocationId own, Cells cells) {
-        if (other != null) {
-            cells.putNumber(column, other.term() - own.term());
-            cells.putNumber(column + 1, other.sequence() - own.sequence());
+    /** The value of {@link #PORTS} for ports that {@link #fitColumns}. */
+    static long numbersOf(List<Held.Port> ports) {
+        long numbers = 0;
+        for (int i = 0; i < ports.size(); i++) {
+            numbers |= (long) ports.get(i).number() << (i * PORT_BITS);
         }
+        return numbers;
     }
 
     /** An unknown time stays 0; the create time itself takes the difference that the unknown time would have. */
-    private static long delayOf(long timeMs, long createTimeMs) {
+    static long delayOf(long timeMs, long createTimeMs) {
         return timeMs == 0 ? 0 : timeMs == createTimeMs ? -createTimeMs : timeMs - createTimeMs;
     }
 
@@ -203,7 +170,17 @@ public class AllocationRow extends RowCursor<AllocationShape> {
                 shape.createTimeMs + number(MODIFY_TIME));
     }
 
-    private History.Tasks tasks() {
+    public final History.Transition transition() {
+        return object().history.transition();
+    }
+
+    /** See {@link History#followUpEvalId()}. */
+    public final long followUpEvalId() {
+        return object().history.followUpEvalId();
+    }
+
+    /** See {@link History#tasks()}. Allocates, unless the client has reported nothing. */
+    public final History.Tasks tasks() {
         return hasTasks()
                 ? new History.Tasks(
                         timeIn(FINISHED_AT), object().has(AllocationShape.HAS_SUCCEEDED), timeIn(RUNNING_SINCE))
@@ -221,7 +198,10 @@ public class AllocationRow extends RowCursor<AllocationShape> {
 
     /** See {@link Allocation#isTerminal()}. */
     public final boolean isTerminal() {
-        Allocation.Status status = status();
+        return isTerminal(status());
+    }
+
+    static boolean isTerminal(Allocation.Status status) {
         return status.desired() != Allocation.DesiredStatus.RUN
                 || status.client().isTerminal();
     }
@@ -239,7 +219,9 @@ public class AllocationRow extends RowCursor<AllocationShape> {
         return low() == row.id().sequence()
                 && high() == row.id().term()
                 && modifyIndex() == row.modifyIndex()
-                && object().isOf(row);
+                && status().equals(row.status())
+                && origin().equals(row.origin())
+                && resources().equals(row.resources());
     }
 
     public final Allocation record() {
@@ -258,8 +240,21 @@ public class AllocationRow extends RowCursor<AllocationShape> {
                 history());
     }
 
-    final AllocationShape shape() {
-        return object();
+    /** Makes {@code draft} a copy of this row. */
+    public final void copyTo(AllocationDraft draft) {
+        read(draft.cells);
+        draft.id(high(), low()).copy(object());
+    }
+
+    /** Whether {@code draft} has the name, node, resources and parts of this row. */
+    public final boolean isPlacedLike(AllocationDraft draft) {
+        return object().isPlacedLike(draft)
+                && number(ORDINAL) == draft.cells.number(ORDINAL)
+                && nodeId().equals(draft.nodeId())
+                && number(PORTS) == draft.cells.number(PORTS)
+                && Objects.equals(
+                        object().has(AllocationShape.HAS_PORT_COLUMNS) ? text(ADDRESS) : null,
+                        draft.cells.text(ADDRESS));
     }
 
     /** The hash of shape and columns; {@code scratch} is overwritten. */

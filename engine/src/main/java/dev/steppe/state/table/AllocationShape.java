@@ -43,17 +43,17 @@ public final class AllocationShape {
     /** Of all other fields. */
     final long hash;
 
-    AllocationShape(Allocation row) {
-        job = row.slot().job();
-        group = row.slot().group();
-        origin = row.origin();
-        resources = row.resources();
-        status = row.status();
-        createIndex = row.createIndex();
-        createTimeMs = row.history().createTimeMs();
-        flags = flagsOf(row);
-        held = has(HAS_PORT_COLUMNS) ? withoutColumns(row.held()) : row.held();
-        history = withoutColumns(row.history());
+    AllocationShape(AllocationDraft row) {
+        job = row.job;
+        group = row.group;
+        origin = row.origin;
+        resources = row.resources;
+        status = row.status;
+        createIndex = row.createIndex;
+        createTimeMs = row.createTimeMs;
+        flags = row.flags;
+        held = row.held;
+        history = row.history;
         hash = RowHash.of(this);
     }
 
@@ -61,42 +61,37 @@ public final class AllocationShape {
         return (flags & flag) != 0;
     }
 
-    /** Whether {@code row} has this shape. Allocates nothing. */
-    boolean isOf(Allocation row) {
-        return createIndex == row.createIndex()
-                && status.equals(row.status())
-                && job.equals(row.slot().job())
-                && group.equals(row.slot().group())
-                && origin.equals(row.origin())
-                && resources.equals(row.resources())
-                && createTimeMs == row.history().createTimeMs()
-                && flags == flagsOf(row)
-                && areAlike(history, row.history())
-                && (has(HAS_PORT_COLUMNS) ? areAlike(held, row.held()) : held.equals(row.held()));
+    /** Whether {@code row} has this shape. */
+    boolean isOf(AllocationDraft row) {
+        return isOfSamePlan(row)
+                && flags == row.flags
+                && createTimeMs == row.createTimeMs
+                && Objects.equals(status, row.status)
+                && Objects.equals(origin, row.origin)
+                && isPlacedLike(row)
+                && Objects.equals(history, row.history);
     }
 
-    /** A number that is the same for all rows of one shape, in every process, and mostly differs for others. */
-    static int keyOf(Allocation row) {
-        Allocation.Status status = row.status();
-        int key = Long.hashCode(row.createIndex());
-        key = 31 * key + row.slot().job().hashCode();
-        key = 31 * key + row.slot().group().hashCode();
-        key = 31 * key + Long.hashCode(row.origin().jobVersion());
-        key = 31 * key + status.desired().name().hashCode();
-        key = 31 * key + status.client().name().hashCode();
-        key = 31 * key + status.health().name().hashCode();
-        return 31 * key + flagsOf(row);
+    /** Whether one entry placed this shape's rows and {@code row} for one job. */
+    boolean isOfSamePlan(AllocationDraft row) {
+        return createIndex == row.createIndex && Objects.equals(job, row.job);
     }
 
-    private static int flagsOf(Allocation row) {
-        return (row.previous() == null ? 0 : HAS_PREVIOUS)
-                | (row.history().next() == null ? 0 : HAS_NEXT)
-                | (row.history().tasks().hasSucceeded() ? HAS_SUCCEEDED : 0)
-                | (AllocationRow.fitColumns(row.held().ports()) ? HAS_PORT_COLUMNS : 0);
+    /** Whether {@code row} agrees in the fields that an allocation keeps for life. */
+    boolean isPlacedLike(AllocationDraft row) {
+        return Objects.equals(job, row.job)
+                && group.equals(row.group)
+                && Objects.equals(resources, row.resources)
+                && Objects.equals(held, row.held);
     }
 
-    private static History withoutColumns(History all) {
-        return areAlike(History.NONE, all)
+    static History withoutColumns(History all) {
+        boolean isPlain = all.followUpEvalId() == 0
+                && all.preemptedBy() == null
+                && all.transition().equals(History.Transition.NONE)
+                && all.tracker().equals(History.Tracker.NONE)
+                && all.states().isEmpty();
+        return isPlain
                 ? History.NONE
                 : all.toBuilder()
                         .next(null)
@@ -106,15 +101,7 @@ public final class AllocationShape {
                         .build();
     }
 
-    private static boolean areAlike(History shared, History all) {
-        return shared.followUpEvalId() == all.followUpEvalId()
-                && Objects.equals(shared.preemptedBy(), all.preemptedBy())
-                && shared.transition().equals(all.transition())
-                && shared.tracker().equals(all.tracker())
-                && areEqual(shared.states(), all.states());
-    }
-
-    private static Held withoutColumns(Held all) {
+    static Held withoutColumns(Held all) {
         List<Held.Port> ports = new ArrayList<>();
         for (Held.Port port : all.ports()) {
             ports.add(new Held.Port(port.label(), 0, sharedTo(port), "", port.shared()));
@@ -122,7 +109,8 @@ public final class AllocationShape {
         return new Held(ports, all.cores(), all.devices(), all.memoryMaxMb());
     }
 
-    private static boolean areAlike(Held shared, Held all) {
+    /** Whether {@code shared} is {@code all} without its columns. Allocates nothing. */
+    static boolean areAlike(Held shared, Held all) {
         boolean areAlike = shared.ports().size() == all.ports().size()
                 && shared.memoryMaxMb() == all.memoryMaxMb()
                 && areEqual(shared.cores(), all.cores())

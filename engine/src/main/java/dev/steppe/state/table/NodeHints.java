@@ -1,13 +1,13 @@
 package dev.steppe.state.table;
 
 /**
- * Suggests the ordinal of a node's id from one cache line, where the exact index reads up to eight objects. A hint may
- * be missing or wrong, so a reader compares the id at that ordinal, and otherwise searches the exact index.
- *
- * <p>The transaction writes the hints, and the readers of all views read them without synchronization: no result
- * depends on which values they see.
+ * Suggests the ordinal of a node's id from one cache line, where the exact index reads up to eight objects. The hints
+ * are those of an earlier state of the nodes, so one may be missing or wrong: a reader compares the id at that ordinal,
+ * and otherwise searches the exact index. Immutable, any thread.
  */
 final class NodeHints {
+    static final NodeHints NONE = new NodeHints(new int[NodeHints.PROBES]);
+
     private static final int ORDINAL_BITS = 20;
     private static final int ORDINAL_MASK = (1 << ORDINAL_BITS) - 1;
     private static final int PROBES = 4;
@@ -15,31 +15,26 @@ final class NodeHints {
     private static final int GOLDEN = 0x9E3779B9; // 2^32 / golden ratio: spreads ids that differ in the last character
 
     /** Low bits of the hash of an id, and below them its ordinal plus 1; 0 = free. */
-    private int[] entries = new int[4 * PROBES];
+    private final int[] entries;
 
-    /** The likely ordinal of the node; negative if there is no hint. */
-    int of(String nodeId) {
-        int[] known = entries;
-        int hash = nodeId.hashCode();
-        return (known[positionOf(hash, known)] & ORDINAL_MASK) - 1;
+    private NodeHints(int[] entries) {
+        this.entries = entries;
     }
 
-    /** The node at {@code ordinal} of {@code rows} was added or moved there. Amortised O(1). */
-    void note(int ordinal, NodeRows rows) {
-        if (entries.length < ENTRIES_PER_NODE * rows.nodeCount()) {
-            entries = new int[2 * entries.length];
-            for (int other = 0; other < rows.nodeCount(); other++) {
-                put(other, rows);
-            }
-        }
-        put(ordinal, rows);
-    }
-
-    private void put(int ordinal, NodeRows rows) {
-        int hash = rows.at(ordinal).node().id().hashCode();
-        if (ordinal < ORDINAL_MASK) {
+    /** The hints for these nodes. O(nodes). */
+    static NodeHints of(NodeRows rows) {
+        int count = Math.min(rows.nodeCount(), ORDINAL_MASK);
+        int[] entries = new int[2 * Integer.highestOneBit(ENTRIES_PER_NODE * count + PROBES)];
+        for (int ordinal = 0; ordinal < count; ordinal++) {
+            int hash = rows.at(ordinal).node().id().hashCode();
             entries[positionOf(hash, entries)] = hash << ORDINAL_BITS | (ordinal + 1);
         }
+        return new NodeHints(entries);
+    }
+
+    /** The likely ordinal of the node; negative if there is no hint. */
+    int ordinalOf(String nodeId) {
+        return (entries[positionOf(nodeId.hashCode(), entries)] & ORDINAL_MASK) - 1;
     }
 
     /** The position with this hash, or else a free one, or else the first of its probes. */

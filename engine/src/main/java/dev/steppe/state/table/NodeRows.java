@@ -21,8 +21,8 @@ public final class NodeRows implements NodeColumns {
     private final NodeHints hints;
 
     /** No nodes. */
-    NodeRows(NodeHints hints) {
-        this.hints = hints;
+    NodeRows() {
+        hints = NodeHints.NONE;
         changes = NodeChanges.UNKNOWN;
         tree = PageTree.empty();
         ordinals = NameIndex.empty();
@@ -50,6 +50,21 @@ public final class NodeRows implements NodeColumns {
         nodeCount = from.nodeCount;
         this.classes = classes;
         this.classCount = classCount;
+    }
+
+    private NodeRows(NodeRows from, NodeHints hints) {
+        this.hints = hints;
+        changes = from.changes;
+        tree = from.tree;
+        ordinals = from.ordinals;
+        nodeCount = from.nodeCount;
+        classes = from.classes;
+        classCount = from.classCount;
+    }
+
+    /** These rows with hints for all of them. O(nodes). */
+    NodeRows withNewHints() {
+        return new NodeRows(this, NodeHints.of(this));
     }
 
     /** These rows with other pages; {@code newOrdinals} may have one more node. */
@@ -113,7 +128,7 @@ public final class NodeRows implements NodeColumns {
 
     /** The node with this id, or null. */
     public @Nullable NodeRow node(String nodeId) {
-        int hint = hints.of(nodeId);
+        int hint = hints.ordinalOf(nodeId);
         NodeRow likely = hint >= 0 && hint < nodeCount ? at(hint) : null;
         if (likely != null && likely.node().id().equals(nodeId)) {
             return likely;

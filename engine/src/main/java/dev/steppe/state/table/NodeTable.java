@@ -20,10 +20,13 @@ import org.jspecify.annotations.Nullable;
  * transaction.
  */
 public final class NodeTable {
+    /** Hints are computed anew when more than one in so many nodes lacks its hint. */
+    private static final int NODES_PER_UNHINTED = 16;
+
     private final PageWriter<NodePage> pages = new PageWriter<>(NodePage::new);
     private final Map<NodeClass, Integer> classNumbers = new HashMap<>(); // look-up only, never iterated
-    private final NodeHints hints = new NodeHints();
-    private NodeRows rows = new NodeRows(hints);
+    private NodeRows rows = new NodeRows();
+    private int unhintedCount;
     private NodeChanges changes = NodeChanges.UNKNOWN;
     private long rowWriteCount;
     private long hashSum;
@@ -107,7 +110,15 @@ public final class NodeTable {
         rowWriteCount++;
         rows = rows.with(pages.tree(), isNew ? rows.ordinals().with(row.node().id(), ordinal) : rows.ordinals());
         if (isNew) {
-            hints.note(ordinal, rows);
+            noteUnhinted();
+        }
+    }
+
+    /** A node was added or moved. Amortised O(1). */
+    private void noteUnhinted() {
+        if (++unhintedCount > rows.nodeCount() / NODES_PER_UNHINTED) {
+            unhintedCount = 0;
+            rows = rows.withNewHints();
         }
     }
 
@@ -141,7 +152,7 @@ public final class NodeTable {
         }
         rows = rows.without(pages.tree(), ordinals);
         if (ordinal != lastOrdinal) {
-            hints.note(ordinal, rows);
+            noteUnhinted();
         }
     }
 

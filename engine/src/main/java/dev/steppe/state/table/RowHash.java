@@ -15,9 +15,11 @@ import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.History;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.page.Cells;
+import java.util.Objects;
 import java.util.stream.LongStream;
 
 /**
@@ -30,6 +32,9 @@ public final class RowHash implements ValueWriter {
     private static final long GAMMA = 0x9E3779B97F4A7C15L;
     private static final long MIX_1 = 0xBF58476D1CE4E5B9L;
     private static final long MIX_2 = 0x94D049BB133111EBL;
+
+    /** Brings the high bits of a product, which depend on most of its input, to the low end. */
+    private static final int FOLD_ROTATION = 29;
 
     private static final int FIRST_COLUMN_FACTOR = 4;
 
@@ -86,36 +91,43 @@ public final class RowHash implements ValueWriter {
     static long of(AllocationShape shape) {
         Allocation.Origin origin = shape.origin;
         Allocation.Status status = shape.status;
-        RowHash hash = new RowHash(7).value(BasicCodecs.JOB_KEY, shape.job).text(shape.group);
-        hash.var(origin.jobCreateIndex())
-                .var(origin.jobVersion())
-                .var(origin.deploymentId())
-                .flag(origin.canary());
-        hash.text(status.desired().name())
-                .text(status.client().name())
-                .text(status.health().name())
-                .text(status.description());
-        return hash.value(BasicCodecs.RESOURCES, shape.resources)
-                .var(shape.createIndex)
-                .var(shape.createTimeMs)
-                .var(shape.flags)
-                .value(PlacementCodecs.HELD, shape.held)
-                .value(HistoryCodecs.HISTORY, shape.history)
-                .hash;
+        long hash = fold(fold(fold(0, shape.job.namespace()), shape.job.id()), shape.group);
+        hash = fold(fold(fold(hash, origin.jobCreateIndex()), origin.jobVersion()), origin.deploymentId());
+        hash = fold(
+                fold(fold(hash, status.desired().name()), status.client().name()),
+                status.health().name());
+        hash = fold(fold(fold(hash, status.description()), origin.canary() ? 1 : 0), shape.flags);
+        hash = fold(fold(fold(hash, shape.resources.cpuMhz()), shape.resources.memoryMb()), shape.resources.diskMb());
+        hash = fold(fold(hash, shape.createIndex), shape.createTimeMs);
+        hash = fold(hash, shape.held.isNone() ? 0 : new RowHash(7).value(PlacementCodecs.HELD, shape.held).hash);
+        return mix(
+                hash,
+                Objects.equals(shape.history, History.NONE)
+                        ? 0
+                        : new RowHash(7).value(HistoryCodecs.HISTORY, shape.history).hash);
     }
 
     /** The hash of an allocation from its id, its shape and those of its columns that are not empty. */
     static long of(long term, long sequence, AllocationShape shape, Cells columns) {
-        long hash = mix(mix(shape.hash, term), sequence);
+        long hash = fold(fold(shape.hash, term), sequence);
         for (int left = columns.mask(); left != 0; left &= left - 1) {
             int cell = Integer.numberOfTrailingZeros(left);
-            hash = mix(hash, (long) cell << Integer.SIZE | Integer.toUnsignedLong(columns.cell(cell)));
+            hash = fold(hash, (long) cell << Integer.SIZE | Integer.toUnsignedLong(columns.cell(cell)));
         }
         for (int column = 0; column < Cells.TEXTS_MAX; column++) {
             String text = columns.text(column);
-            hash = text == null ? hash : mix(hash, numberOf(text));
+            hash = text == null ? hash : fold(hash, text);
         }
-        return hash;
+        return mix(hash, 0);
+    }
+
+    /** A third of the work of {@link #mix}, which must follow; a change of one value always changes the result. */
+    private static long fold(long hash, long value) {
+        return Long.rotateLeft((hash ^ value) * MIX_1, FOLD_ROTATION);
+    }
+
+    private static long fold(long hash, String text) {
+        return fold(hash, numberOf(text));
     }
 
     /**

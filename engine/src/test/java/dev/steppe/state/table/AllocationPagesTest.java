@@ -15,6 +15,7 @@ import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.state.page.Rows;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -29,6 +30,7 @@ final class AllocationPagesTest {
     private final Random random = new Random(23);
     private final AnyRecords any = new AnyRecords(random);
     private final AllocationPages pages = new AllocationPages();
+    private final AllocationDraft draft = new AllocationDraft();
 
     private static Allocation placed(int row) {
         return new Allocation(
@@ -71,7 +73,7 @@ final class AllocationPagesTest {
 
     private void storesAndReturns(Allocation record) {
         Allocation row = record.under(AllocationId.of(2, 3, pages.rows().ordinalCount()));
-        AllocationRow stored = pages.at(pages.append(row, null));
+        AllocationRow stored = pages.at(pages.append(draft.copy(row)));
         assertEquals(row, stored.record());
         assertEquals(row.isTerminal(), stored.isTerminal());
         assertEquals(row.isShuttingDown(), stored.isShuttingDown());
@@ -140,9 +142,9 @@ final class AllocationPagesTest {
             Allocation row = withPorts(placed(i), port(20_000 + i, 20_000 + i, "10.0.0." + i)).toBuilder()
                     .previous(AllocationId.of(1, 1, 7 * i))
                     .build();
-            int ordinal = pages.append(row, null);
+            int ordinal = pages.append(draft.copy(row));
             History reported = row.history().withTasks(new History.Tasks(0, false, 2_000 + i), 3_000 + i);
-            pages.replace(ordinal, row.with(row.origin(), running, reported, 20 + i));
+            pages.replace(ordinal, draft.copy(row.with(row.origin(), running, reported, 20 + i)));
             pages.endBatch();
             assertSame(pages.rows().at(0), pages.rows().at(ordinal));
         }
@@ -177,29 +179,64 @@ final class AllocationPagesTest {
             Allocation row = random.nextInt(20) == 0
                     ? any.next(Allocation.class).under(placed(next).id())
                     : placed(next);
-            expected.put(pages.append(row, null), row);
+            expected.put(pages.append(draft.copy(row)), row);
         } else if (dice < (isShrinking ? 3 : 9)) {
             expected.put(known, any.next(Allocation.class).under(placed(known).id()));
-            pages.replace(known, expected.get(known));
+            pages.replace(known, draft.copy(expected.get(known)));
         } else {
             pages.remove(known);
             expected.remove(known);
         }
     }
 
+    /** A setter leaves nothing of the value before, so the hash does not depend on how a row came about. */
     @Test
-    void storesSiblingsAsTheirRecords() {
-        for (boolean hashesShapes : new boolean[] {false, true}) {
-            AllocationPages fromRecords = new AllocationPages();
-            AllocationPages fromColumns = new AllocationPages();
-            fromRecords.hashShapes(hashesShapes);
-            fromColumns.hashShapes(hashesShapes);
-            IntStream.range(0, 300).forEach(row -> fromRecords.append(placed(row), null));
-            fromColumns.append(placed(0), null);
-            AllocationPages.Siblings siblings = fromColumns.siblingsOf(placed(0));
-            IntStream.range(1, 300).forEach(row -> siblings.append(row, row * 11, "node-" + row));
-            assertEquals(records(fromRecords.rows()), records(fromColumns.rows()));
-            assertEquals(fromRecords.hashSum(), fromColumns.hashSum());
+    void storesADraftThatIsChangedAsTheRecordOfItsFields() {
+        pages.hashShapes(true);
+        Allocation first = placed(0);
+        draft.copy(first);
+        long hashSum = 0;
+        for (int i = 0; i < 300; i++) {
+            Allocation other = switch (random.nextInt(3)) {
+                case 0 -> placed(i);
+                case 1 -> withPorts(placed(i), port(20_000 + i, i % 2 * (20_000 + i), "10.0.0." + i));
+                default -> any.next(Allocation.class);
+            };
+            Allocation row = placed(i).toBuilder()
+                    .previous(other.previous())
+                    .held(other.held())
+                    .history(
+                            other.history().toBuilder().createTimeMs(CREATED_MS).build())
+                    .build();
+            draft.id(row.id().term(), row.id().sequence())
+                    .place(i, row.nodeId(), row.score())
+                    .previous(row.previous())
+                    .held(row.held())
+                    .history(row.history().withTracker(History.Tracker.NONE))
+                    .tracker(row.history().tracker());
+            assertEquals(row, pages.at(pages.append(draft)).record());
+            hashSum += AllocationPages.hashAsShape(row);
+            assertEquals(hashSum, pages.hashSum());
         }
+    }
+
+    @Test
+    void sharesShapesWhenTheReportsOfManyJobsInterleave() {
+        List<Allocation> rows = new ArrayList<>();
+        for (int i = 0; i < 10_000; i++) {
+            rows.add(placed(i).toBuilder()
+                    .slot(new Allocation.Slot(JobKey.of("job-" + i / 500), "front", i))
+                    .build());
+            pages.append(draft.copy(rows.get(i)));
+        }
+        Allocation.Status running = Allocation.Status.of(
+                Allocation.DesiredStatus.RUN, Allocation.ClientStatus.RUNNING, Allocation.Health.UNKNOWN, "");
+        Collections.shuffle(rows, random);
+        rows.forEach(row -> pages.replace(row.slot().ordinal(), draft.copy(row).status(running)));
+        long shapeCount = IntStream.range(0, rows.size())
+                .mapToObj(pages.rows()::at)
+                .distinct()
+                .count();
+        assertTrue(shapeCount < rows.size() / 50, shapeCount + " shapes");
     }
 }
