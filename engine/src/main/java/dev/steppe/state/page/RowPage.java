@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A page of {@link Rows}: ids in two columns, the objects of the rows, their other columns, and a bit for each open
- * row. A full page has a slot for each of its places. A page that lost most of its rows is packed: only the remaining
- * rows have a slot, in the same order.
+ * row. A full page has a slot for each of its places. A page that lost most of its rows is packed: only the rows that
+ * remained then have a slot, in the same order.
  *
  * <p>Ids never change, so copies of a page share the id columns. Only the newest copy appends, behind the end that the
  * others see, like {@link OrdinalRun}; packing allocates new columns. Pages whose ids all have the same high part share
@@ -27,8 +27,8 @@ final class RowPage<T> extends Page<RowPage<T>> {
 
     private @Nullable Object[][] rows;
 
-    /** Slots of the chunks; {@link #ROWS} unless the page is packed. */
-    private int capacity = ROWS;
+    /** One bit for each place with a slot; null unless the page is packed. Never changes, so copies share it. */
+private long @Nullable [] slotted;
 
     /** Slots that were ever written. */
     private int usedCount;
@@ -59,7 +59,7 @@ final class RowPage<T> extends Page<RowPage<T>> {
         rows = from.rows;
         open = from.open.clone();
         taken = from.taken.clone();
-        capacity = from.capacity;
+        slotted = from.slotted;
         usedCount = from.usedCount;
         sharedCount = from.usedCount;
         noteCopied(2 * ROWS / Byte.SIZE);
@@ -118,7 +118,7 @@ final class RowPage<T> extends Page<RowPage<T>> {
 
     /** Whether half of the slots are free, so that {@link #pack} is worthwhile. */
     boolean isSparse() {
-        return rowCount() <= capacity / 2;
+        return rowCount() <= slotCount() / 2;
     }
 
     /** Slot of the row at {@code place}; -1 if there is no row. */
@@ -128,40 +128,46 @@ final class RowPage<T> extends Page<RowPage<T>> {
         if ((taken[word] & bit) == 0) {
             return -1;
         }
-        return capacity == ROWS ? place : rankOf(place);
+        return slotted == null ? place : rankIn(slotted, place);
     }
 
     /** Number of rows before that place. */
     int rankOf(int place) {
+        return rankIn(taken, place);
+    }
+
+    private static int rankIn(long[] places, int place) {
         int word = place >> 6;
-        int rank = Long.bitCount(taken[word] & ((1L << place) - 1));
+        int rank = Long.bitCount(places[word] & ((1L << place) - 1));
         for (int i = 0; i < word; i++) {
-            rank += Long.bitCount(taken[i]);
+            rank += Long.bitCount(places[i]);
         }
         return rank;
     }
 
     /** Number of slots with an id, from 0; in a page that still grows, the slots behind its end have none. */
     int slotCount() {
-        return capacity == ROWS ? ROWS : rowCount();
+        return low.length;
     }
 
     /** Place of the row in {@code slot}; -1 if it was removed. */
     int placeOfSlot(int slot) {
-        if (capacity == ROWS) {
-            return slotOf(slot);
-        }
-        return placeOfRow(slot);
+        int place = slotted == null ? slot : placeIn(slotted, slot);
+return (taken[place >> 6] & 1L << place) == 0 ? -1 : place;
     }
 
     /** Place of the row that has {@code rank} rows before it in this page. */
     int placeOfRow(int rank) {
+        return placeIn(taken, rank);
+    }
+
+    private static int placeIn(long[] places, int rank) {
         int left = rank;
         int word = 0;
-        while (left >= Long.bitCount(taken[word])) {
-            left -= Long.bitCount(taken[word++]);
+        while (left >= Long.bitCount(places[word])) {
+            left -= Long.bitCount(places[word++]);
         }
-        long bits = taken[word];
+        long bits = places[word];
         for (; left > 0; left--) {
             bits &= bits - 1;
         }
@@ -188,36 +194,28 @@ final class RowPage<T> extends Page<RowPage<T>> {
     /** Removes the row at a place, which must exist. Its id keeps its slot until the page is packed. */
     void remove(int place, Cells scratch) {
         int slot = slotOf(place);
-        int slotCount = slotCount();
         taken[place >> 6] &= ~(1L << place);
         open[place >> 6] &= ~(1L << place);
-        if (slotCount == ROWS) {
-            erase(slot, scratch);
-            return;
-        }
-        high = high.clone();
-        low = low.clone();
-        for (int i = slot; i + 1 < slotCount; i++) {
-            move(i + 1, i, scratch);
-        }
-        erase(slotCount - 1, scratch);
+        erase(slot, scratch);
     }
 
     /** Shrinks the arrays to the remaining rows; only for a page that has been full. */
     void pack(Cells scratch) {
-        high = high.clone();
-        low = low.clone();
+        long[] keptHigh = new long[rowCount()];
+        long[] keptLow = new long[keptHigh.length];
         int count = 0;
-        boolean isWhole = capacity == ROWS;
-        for (int place = 0; isWhole && place < ROWS; place++) {
-            if ((taken[place >> 6] & 1L << place) != 0) {
-                move(place, count++, scratch);
+        for (int place = 0; place < ROWS; place++) {
+            int slot = slotOf(place);
+            if (slot >= 0) {
+                keptHigh[count] = high[slot];
+                keptLow[count] = low[slot];
+                columnsOf(slot).read(placeInChunk(slot), scratch);
+                write(count++, rowIn(slot), scratch);
             }
         }
-        count = isWhole ? count : rowCount();
-        high = Arrays.copyOf(high, count);
-        low = Arrays.copyOf(low, count);
-        capacity = count;
+        high = keptHigh;
+        low = keptLow;
+        slotted = taken.clone();
         for (int slot = count; slot % CHUNK_ROWS != 0; slot++) {
             erase(slot, scratch); // A moved row must not stay reachable from its former slot.
         }
@@ -227,12 +225,7 @@ final class RowPage<T> extends Page<RowPage<T>> {
         Arrays.fill(rows, chunkCount, CHUNKS, null);
     }
 
-    private void move(int from, int to, Cells scratch) {
-        high[to] = high[from];
-        low[to] = low[from];
-        columnsOf(from).read(placeInChunk(from), scratch);
-        write(to, rowIn(from), scratch);
-    }
+    
 
     private void erase(int slot, Cells scratch) {
         scratch.clear();
