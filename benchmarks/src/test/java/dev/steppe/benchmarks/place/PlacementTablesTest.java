@@ -24,7 +24,14 @@ final class PlacementTablesTest {
     void measuresApplyForLargeJobsAndJobsOfOne() throws Exception {
         List<String> lines = rows(Printed.by(() -> ApplyMain.main(new String[] {"1", "100"})));
 
-        assertEquals(2 + 2, lines.size(), lines::toString);
+        assertEquals(2 + 3, lines.size(), lines::toString);
+    }
+
+    @Test
+    void measuresEachStepInTheLifeOfAnAllocation() throws Exception {
+        List<String> lines = rows(Printed.by(() -> LifeMain.main(new String[] {"1", "20"})));
+
+        assertEquals(2 + 5, lines.size(), lines::toString);
     }
 
     @Test

@@ -28,7 +28,7 @@ final class RowPage<T> extends Page<RowPage<T>> {
     private @Nullable Object[][] rows;
 
     /** One bit for each place with a slot; null unless the page is packed. Never changes, so copies share it. */
-private long @Nullable [] slotted;
+    private long @Nullable [] slotted;
 
     /** Slots that were ever written. */
     private int usedCount;
@@ -153,7 +153,7 @@ private long @Nullable [] slotted;
     /** Place of the row in {@code slot}; -1 if it was removed. */
     int placeOfSlot(int slot) {
         int place = slotted == null ? slot : placeIn(slotted, slot);
-return (taken[place >> 6] & 1L << place) == 0 ? -1 : place;
+        return (taken[place >> 6] & 1L << place) == 0 ? -1 : place;
     }
 
     /** Place of the row that has {@code rank} rows before it in this page. */
@@ -224,8 +224,6 @@ return (taken[place >> 6] & 1L << place) == 0 ? -1 : place;
         Arrays.fill(columns, chunkCount, CHUNKS, null);
         Arrays.fill(rows, chunkCount, CHUNKS, null);
     }
-
-    
 
     private void erase(int slot, Cells scratch) {
         scratch.clear();
