@@ -168,7 +168,11 @@ final class AllocationClassifier {
     /** Whether its disconnect timeout is over, or is the reason for this evaluation. */
     private boolean isExpired(Allocation allocation) {
         Disconnect policy = policiesOf(allocation).disconnect();
-        boolean isLastLook = isFollowUpOf(allocation);
-        return DisconnectTimeouts.isOver(allocation, policy, reconcileInput.nowMs() + (isLastLook ? EARLY_MAX_MS : 0));
+        long nowMs = reconcileInput.nowMs();
+        if (isFollowUpOf(allocation)) {
+            // The time of a view is that of its last entry, which may be long ago in a quiet region.
+            nowMs = Math.max(nowMs, reconcileInput.evaluation().waitUntilMs()) + EARLY_MAX_MS;
+        }
+        return DisconnectTimeouts.isOver(allocation, policy, nowMs);
     }
 }

@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  *     desired: stop evict; client; node: down gone disconnected draining initializing
  *     migrate stay-stopped reschedule force; in the version's deployment: deployed healthy unhealthy canary
  *     ended=10s tries=2 no-node look=this|other next=8 silent=5m heard score=40 since=5m succeeded life=1 api
+ * evaluation due=4m                 it has waited for a time that is this much later than the view's
  * </pre>
  */
 final class CaseWorld {
@@ -56,12 +57,14 @@ final class CaseWorld {
     private final TreeMap<AllocationId, Allocation> allocations = new TreeMap<>();
     private final TreeMap<String, NodeRow> nodes = new TreeMap<>();
     private boolean isPurged;
+    private long waitUntilMs;
 
     void read(CaseLine line) {
         switch (line.word(0)) {
             case "job" -> submit(line);
             case "deployment" -> deploy(line);
             case "alloc" -> allocate(line);
+            case "evaluation" -> waitUntilMs = NOW_MS + line.ms("due", 0);
             default -> throw new IllegalArgumentException(line.text());
         }
         line.checkRead();
@@ -90,7 +93,7 @@ final class CaseWorld {
                 50,
                 Evaluation.Trigger.JOB_REGISTER,
                 Evaluation.Status.PENDING,
-                0,
+                waitUntilMs,
                 0,
                 0,
                 List.of(),
