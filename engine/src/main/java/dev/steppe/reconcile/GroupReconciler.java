@@ -201,6 +201,11 @@ final class GroupReconciler {
             return 0;
         }
         int waitingCount = 0;
+        for (Allocation allocation : groupAllocations.migrating.values()) {
+            // Its replacement takes over its turn.
+            boolean isNew = allocation.origin().deploymentId() == current.id();
+            waitingCount += isNew && allocation.status().health() == Health.UNKNOWN ? 1 : 0;
+        }
         BitSet untainted = groupAllocations.untainted;
         for (int position = untainted.nextSetBit(0); position >= 0; position = untainted.nextSetBit(position + 1)) {
             if (allocations.origin(position).deploymentId() == current.id()) {
