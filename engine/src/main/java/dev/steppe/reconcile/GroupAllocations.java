@@ -115,6 +115,7 @@ final class GroupAllocations {
         scheduleLater();
         takeNames();
         stopSurplus();
+        leaveUnknownSurplus();
     }
 
     /** The version that serves while canaries are being tried. */
@@ -373,7 +374,7 @@ final class GroupAllocations {
                 || (!canaries.isEmpty() && canaries.containsKey(allocations.id(position)));
     }
 
-    /** Whether it is stopped after the promotion of the canaries, as the current version has a lower count. */
+    /** Whether it is beyond the count, and is stopped later: after the promotion, or when it reconnects. */
     boolean isLeaving(int position) {
         return !leaving.isEmpty() && leaving.contains(allocations.id(position));
     }
@@ -413,6 +414,26 @@ final class GroupAllocations {
         stopHighest(working, surplus);
         working.removeIf(allocation -> !contains(untainted, allocation.id()));
         keepUntilPromotion(working, stayingCount);
+    }
+
+    /** An update of an unknown allocation beyond the count would set a goal that the deployment can never reach. */
+    private void leaveUnknownSurplus() {
+        if (untainted.cardinality() + migrating.size() <= group.count()) {
+            return;
+        }
+        List<Allocation> unknown = new ArrayList<>();
+        int roomCount = group.count() - migrating.size();
+        for (int position = untainted.nextSetBit(0); position >= 0; position = untainted.nextSetBit(position + 1)) {
+            if (allocations.status(position).client() != ClientStatus.UNKNOWN) {
+                roomCount -= isCanarying && isCanary(position) ? 0 : 1;
+            } else if (allocations.record(position).history().next() == null) {
+                unknown.add(allocations.record(position));
+            }
+        }
+        unknown.sort(BY_ORDINAL);
+        for (int i = Math.max(0, roomCount); i < unknown.size(); i++) {
+            leaving.add(unknown.get(i).id());
+        }
     }
 
     /**
