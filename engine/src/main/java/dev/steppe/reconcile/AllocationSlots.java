@@ -45,6 +45,11 @@ final class AllocationSlots {
         return !canaries.get(ordinal) && (ordinal >= holders.length || holders[ordinal] == 0);
     }
 
+    /** Whether it has several holders, not counting a canary. */
+    boolean isShared(int ordinal) {
+        return ordinal < holders.length && holders[ordinal] > 1;
+    }
+
     /** Takes the lowest free ordinal below the count; if there is none, the lowest ordinal with the fewest holders. */
     int next() {
         int ordinal = nextFree();
@@ -74,8 +79,7 @@ final class AllocationSlots {
      * another one is free.
      */
     int forReplacement(int ordinal) {
-        boolean isShared = ordinal < holders.length && holders[ordinal] > 1;
-        int free = isShared ? nextFree() : -1;
+        int free = isShared(ordinal) ? nextFree() : -1;
         if (free < 0) {
             return ordinal;
         }

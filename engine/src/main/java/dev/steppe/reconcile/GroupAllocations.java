@@ -411,9 +411,28 @@ final class GroupAllocations {
         failed.removeIf(allocation -> allocation.status().client() != ClientStatus.FAILED);
         surplus = stopHighest(failed, surplus);
         working.removeIf(allocation -> allocation.status().client() == ClientStatus.FAILED);
+        surplus = stopHighest(namesakes(working), surplus);
+        working.removeIf(allocation -> !contains(untainted, allocation.id()));
         stopHighest(working, surplus);
         working.removeIf(allocation -> !contains(untainted, allocation.id()));
         keepUntilPromotion(working, stayingCount);
+    }
+
+    /** All but one holder of each name. The oldest holder that needs no destructive update keeps the name. */
+    private List<Allocation> namesakes(List<Allocation> working) {
+        List<Allocation> sorted = new ArrayList<>(working);
+        sorted.removeIf(allocation -> !slots.isShared(allocation.slot().ordinal()));
+        sorted.sort(Comparator.comparing(
+                (Allocation allocation) -> difference().of(allocation) == SpecDifference.Verdict.DESTRUCTIVE));
+        BitSet kept = new BitSet();
+        List<Allocation> namesakes = new ArrayList<>();
+        for (Allocation allocation : sorted) {
+            if (kept.get(allocation.slot().ordinal())) {
+                namesakes.add(allocation);
+            }
+            kept.set(allocation.slot().ordinal());
+        }
+        return namesakes;
     }
 
     /** An update of an unknown allocation beyond the count would set a goal that the deployment can never reach. */
