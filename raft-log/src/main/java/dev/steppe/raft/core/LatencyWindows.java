@@ -1,5 +1,6 @@
 package dev.steppe.raft.core;
 
+import org.jspecify.annotations.Nullable;
 import org.HdrHistogram.AbstractHistogram;
 import org.HdrHistogram.IntCountsHistogram;
 
@@ -20,6 +21,8 @@ public final class LatencyWindows {
     private final AbstractHistogram[] windows = new AbstractHistogram[WINDOW_COUNT];
     private final AbstractHistogram merged = emptyHistogram();
     private long windowOrdinal;
+    /** Null if a window has changed since they were merged. */
+    private @Nullable Latency recent;
 
     /**
      * Starts to measure at {@code nowNs}.
@@ -38,17 +41,23 @@ public final class LatencyWindows {
     /** Records one latency; a negative one as zero, one above {@link #LONGEST_NS} as that. */
     public void record(long latencyNs, long nowNs) {
         advance(nowNs);
+        recent = null;
         windows[(int) (windowOrdinal % WINDOW_COUNT)].recordValue(Math.min(Math.max(latencyNs, 0), LONGEST_NS));
     }
 
     /** Latencies in all kept windows. Reads the histograms and allocates: for a status, not for every batch. */
     Latency recent(long nowNs) {
         advance(nowNs);
-        merged.reset();
-        for (AbstractHistogram window : windows) {
-            merged.add(window);
+        if (recent == null) {
+            merged.reset();
+            for (AbstractHistogram window : windows) {
+                if (window.getTotalCount() > 0) {
+                    merged.add(window);
+                }
+            }
+            recent = latencyOf(merged);
         }
-        return latencyOf(merged);
+        return recent;
     }
 
     /** Latencies of the last complete window. Reads the histogram and allocates. */
@@ -73,6 +82,7 @@ public final class LatencyWindows {
             windows[(int) (ordinal % WINDOW_COUNT)].reset();
         }
         windowOrdinal = newest;
+        recent = null;
     }
 
     private static AbstractHistogram emptyHistogram() {
