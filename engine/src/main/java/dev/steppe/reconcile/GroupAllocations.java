@@ -355,7 +355,13 @@ final class GroupAllocations {
 
     /** Registers the names that are in use. */
     private void takeNames() {
-        BitSet holders = untaintedAnd(List.of(migrating, rescheduledNow, lost));
+        BitSet holders = untaintedAnd(List.of(migrating, rescheduledNow));
+        for (Allocation allocation : lost.values()) {
+            // An allocation that was replaced while its node was disconnected passes its name on to nobody.
+            if (allocation.history().next() == null) {
+                holders.set(allocations.positionOf(allocation.id()));
+            }
+        }
         for (int position = holders.nextSetBit(0); position >= 0; position = holders.nextSetBit(position + 1)) {
             if (isCanarying && isCanary(position)) {
                 slots.takeForCanary(allocations.ordinal(position));
