@@ -1,8 +1,8 @@
 package dev.steppe.raft.core;
 
-import org.jspecify.annotations.Nullable;
 import org.HdrHistogram.AbstractHistogram;
 import org.HdrHistogram.IntCountsHistogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Latencies in windows of fixed length: the current one and the {@value #ENDED_COUNT} before it. Older values are

@@ -161,14 +161,14 @@ final class EngineWorld {
     /** Runs events for {@code durationMs}, or until {@code isReached}; returns whether it was. */
     boolean run(long durationMs, BooleanSupplier isReached) {
         group.run(durationMs, () -> --eventsLeft < 0 || findings.hasViolation() || isReached.getAsBoolean());
-        findings.check(eventsLeft >= 0, "LIVENESS", "the run does not end within its limit of events", EVENTS_MAX);
+        findings.check(eventsLeft >= 0, "LIVENESS", "the run does not end; milliseconds so far", nowMs());
         findings.throwViolation();
         return isReached.getAsBoolean();
     }
 
-    /** Lets a very long run go on. At the limit of events, a run counts as a livelock. */
-    void resetEventLimit() {
-        eventsLeft = EVENTS_MAX;
+    /** Sets how many more events the run may take. Beyond that, it counts as a livelock. */
+    void allowEvents(long count) {
+        eventsLeft = count;
     }
 
     /**

@@ -68,6 +68,7 @@ final class SimClient {
     private long silentUntilMs;
     private long assignedIndex;
     private long ttlMs;
+    private long scheduledBeatCount;
     private boolean isReporting;
 
     SimClient(EngineWorld world, Node node, SeededRandom random) {
@@ -134,15 +135,23 @@ final class SimClient {
         send(id -> new GatewayMessage.Renew(id, List.of(node.id())), response -> {
             if (response instanceof GatewayMessage.Renewed renewed) {
                 ttlMs = renewed.ttlMs();
+                scheduleBeat();
                 if (!renewed.unregisteredIds().isEmpty()) {
                     register();
                 }
             }
         });
-        if (!isGone()) {
-            // The response sets the time, and may shorten it.
-            world.after(ttlMs * 3 / 4, this::beat);
-        }
+        scheduleBeat();
+    }
+
+    /** Replaces the heartbeat that was scheduled before: a response may halve the interval. */
+    private void scheduleBeat() {
+        long number = ++scheduledBeatCount;
+        world.after(ttlMs * 3 / 4, () -> {
+            if (number == scheduledBeatCount && !isGone()) {
+                beat();
+            }
+        });
     }
 
     private void watch(long sinceIndex) {

@@ -44,8 +44,8 @@ class BatchYearTest {
         List<Long> monthlyBytes = new ArrayList<>();
         SeedOutcome outcome = run.play(() -> {
             run.world().course().calm(true);
+            run.world().allowEvents(200_000_000);
             for (int month = 0; month < 12; month++) {
-                run.world().resetEventLimit();
                 runMonth(run, month);
                 monthlyBytes.add(ReachableBytes.of(run.world().servers()));
             }

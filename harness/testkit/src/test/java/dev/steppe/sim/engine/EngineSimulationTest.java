@@ -7,6 +7,8 @@ import dev.steppe.sim.Course;
 import dev.steppe.sim.SeedOutcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -47,5 +49,29 @@ class EngineSimulationTest {
     @Tag("campaign")
     void keepsRulesForSomeSeeds() {
         assertNotEquals(0L, playAll(1, 10).getOrDefault("allocation-placed", 0L));
+    }
+
+    /** A mark that stays missing means that a fault or a request is no longer effective. */
+    @Test
+    @Tag("extended")
+    void keepsRulesInSeedsThatMeetEveryMark() {
+        SortedMap<String, Long> missing = playAll(1_000, 200);
+        missing.values().removeIf(count -> count > 0);
+        assertEquals(Map.of(), missing);
+    }
+
+    @Test
+    void reportsARunThatNeverEnds() {
+        EngineRun run = new EngineRun(Setup.of(2), Course.of(new TreeMap<>()), null);
+        SeedOutcome outcome = run.play(() -> {
+            run.world().allowEvents(1_000);
+            spin(run.world());
+            run.world().run(1);
+        });
+        assertEquals("LIVENESS", Objects.requireNonNull(outcome.failure()).invariant());
+    }
+
+    private static void spin(EngineWorld world) {
+        world.after(0, () -> spin(world));
     }
 }
