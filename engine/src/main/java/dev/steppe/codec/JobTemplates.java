@@ -86,9 +86,10 @@ final class JobTemplates {
                 place ^= i;
                 break;
             }
-            if (Arrays.equals(template.bytes, template.metaTo, template.bytes.length, rest, metaTo, lengthBytes)
-                    && Arrays.equals(template.bytes, 0, template.metaFrom, rest, 0, metaFrom)) {
-                boolean hasSameMeta = Arrays.equals(template.bytes, metaFrom, template.metaTo, rest, metaFrom, metaTo);
+            boolean hasSameMeta = Arrays.equals(template.bytes, 0, template.bytes.length, rest, 0, lengthBytes);
+            if (hasSameMeta
+                    || (Arrays.equals(template.bytes, template.metaTo, template.bytes.length, rest, metaTo, lengthBytes)
+                            && Arrays.equals(template.bytes, 0, template.metaFrom, rest, 0, metaFrom))) {
                 SortedMap<String, String> meta = hasSameMeta
                         ? template.job.meta()
                         : BasicCodecs.TEXT_MAP.take(in.moveTo(startOffset + metaFrom));

@@ -118,9 +118,8 @@ public final class Namespaces {
      */
     private static SortedSet<String> ofLiveJobs(StateReads state) {
         SortedSet<String> names = new TreeSet<>();
-        state.forEachJob(job -> {
-            if (!job.stopped()
-                    && (job.spec().lineage().isParent() || !job.spec().type().runsToCompletion())) {
+        state.forEachJob(spec -> spec.lineage().isParent() || !spec.type().runsToCompletion(), job -> {
+            if (!job.stopped()) {
                 names.add(job.key().namespace());
             }
         });

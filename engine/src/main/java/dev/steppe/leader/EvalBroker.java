@@ -84,17 +84,19 @@ public final class EvalBroker {
         TrackedEvaluation known = byId.get(row.id());
         if (known == null) {
             if (!row.status().isTerminal()) {
-                admit(new TrackedEvaluation(row), nowMs);
+                admit(
+                        new TrackedEvaluation(row, jobs.computeIfAbsent(row.job(), unused -> new JobEvaluations())),
+                        nowMs);
             }
             return;
         }
-        JobEvaluations job = evaluationsOf(row.job());
+        JobEvaluations job = known.job;
         job.waitIndex = Math.max(job.waitIndex, row.modifyIndex());
         if (row.status().isTerminal()) {
             conclude(known, row, job, nowMs);
         } else if (known.isAnsweredBy(row)) {
             remove(known, job);
-            known.row = row;
+            known.replaceRow(row);
             blockAgain(known, job, nowMs);
         } else {
             replaceRow(known, row);
@@ -123,7 +125,7 @@ public final class EvalBroker {
         }
         leased.failedUnder = failedUnder;
         if (failedUnder != null && leased.isRepeatedBy(conclusion)) {
-            blockAgain(leased, evaluationsOf(leased.row.job()), nowMs);
+            blockAgain(leased, leased.job, nowMs);
             return false;
         }
         arm(leased, nowMs + config.leaseMs());
@@ -136,7 +138,7 @@ public final class EvalBroker {
         if (next == null) {
             return null;
         }
-        JobEvaluations job = evaluationsOf(next.row.job());
+        JobEvaluations job = next.job;
         next.phase = Phase.LEASED;
         next.deliveryCount++;
         next.token = ++lastToken;
@@ -144,7 +146,7 @@ public final class EvalBroker {
         // The last leader may have cancelled newer evaluations in favour of this one: the view must contain the changes
         // that caused them.
         long waitIndex = Math.max(job.waitIndex, resetIndex);
-        return new Lease(next.row, next.token, waitIndex, next.timerMs, queue.positionOf(next.row));
+        return new Lease(next.row(), next.token, waitIndex, next.timerMs, queue.positionOf(next.row()));
     }
 
     /** Restarts the time of a lease; false if {@code token} no longer holds it. */
@@ -173,13 +175,14 @@ public final class EvalBroker {
     /** Acts on every deadline at or before {@code nowMs}: expired leases, ended delays, unanswered requests. */
     public void advance(long nowMs) {
         while (!timers.isEmpty() && timers.first().timerMs <= nowMs) {
-            TrackedEvaluation due = timers.pollFirst();
+            TrackedEvaluation due = timers.first();
+            disarm(due);
             switch (due.phase) {
                 case LEASED -> scheduleRedelivery(due, nowMs);
                 case REDELIVERY -> offer(due);
                 case CONCLUDED -> request(due, due.requested, nowMs);
-                case BLOCKED -> wake(due.row.id());
-                default -> enqueue(due, evaluationsOf(due.row.job()));
+                case BLOCKED -> wake(due.row().id());
+                default -> enqueue(due, due.job);
             }
         }
     }
@@ -210,15 +213,15 @@ public final class EvalBroker {
     }
 
     private void admit(TrackedEvaluation fresh, long nowMs) {
-        JobEvaluations job = evaluationsOf(fresh.row.job());
+        JobEvaluations job = fresh.job;
         job.trackedCount++;
-        job.waitIndex = Math.max(job.waitIndex, fresh.row.modifyIndex());
-        byId.put(fresh.row.id(), fresh);
-        if (fresh.row.status() == Status.BLOCKED) {
+        job.waitIndex = Math.max(job.waitIndex, fresh.row().modifyIndex());
+        byId.put(fresh.row().id(), fresh);
+        if (fresh.row().status() == Status.BLOCKED) {
             block(fresh, job, nowMs);
-        } else if (fresh.row.waitUntilMs() > nowMs) {
+        } else if (fresh.row().waitUntilMs() > nowMs) {
             fresh.phase = Phase.DELAYED;
-            arm(fresh, fresh.row.waitUntilMs());
+            arm(fresh, fresh.row().waitUntilMs());
         } else {
             enqueue(fresh, job);
         }
@@ -230,14 +233,14 @@ public final class EvalBroker {
             offer(tracked);
         } else {
             tracked.phase = Phase.WAITING;
-            job.waiting.add(tracked);
+            job.addWaiting(tracked);
         }
     }
 
     private void offer(TrackedEvaluation tracked) {
         tracked.phase = Phase.READY;
         ready.add(tracked);
-        queue.onArrival(tracked.row.priority());
+        queue.onArrival(tracked.row().priority());
     }
 
     /**
@@ -245,12 +248,14 @@ public final class EvalBroker {
      * row shows that.
      */
     private void scheduleRedelivery(TrackedEvaluation tracked, long nowMs) {
-        timers.remove(tracked);
+        disarm(tracked);
         if (tracked.deliveryCount >= config.deliveriesMax()) {
-            unblock(evaluationsOf(tracked.row.job()), tracked);
+            unblock(tracked.job, tracked);
             request(tracked, Status.FAILED, nowMs);
             output.followUp(
-                    tracked.row.job(), Trigger.FAILED_FOLLOW_UP, nowMs + config.followUpWaitMs(tracked.row.id()));
+                    tracked.row().job(),
+                    Trigger.FAILED_FOLLOW_UP,
+                    nowMs + config.followUpWaitMs(tracked.row().id()));
             return;
         }
         tracked.phase = Phase.REDELIVERY;
@@ -266,7 +271,7 @@ public final class EvalBroker {
 
     private void block(TrackedEvaluation tracked, JobEvaluations job, long nowMs) {
         if (job.blocked != tracked) {
-            cancelBlocked(job, tracked.row, nowMs);
+            cancelBlocked(job, tracked.row(), nowMs);
         }
         if (job.blocked != null && job.blocked != tracked) {
             // The remaining blocked evaluation saw a newer view.
@@ -276,9 +281,9 @@ public final class EvalBroker {
         tracked.phase = Phase.BLOCKED;
         job.blocked = tracked;
         job.isWakePending = false;
-        queue.add(tracked.row, tracked.failedUnder, nowMs);
+        queue.add(tracked.row(), tracked.failedUnder, nowMs);
         tracked.failedUnder = null;
-        if (tracked.row.trigger() == Trigger.MAX_PLAN_ATTEMPTS) {
+        if (tracked.row().trigger() == Trigger.MAX_PLAN_ATTEMPTS) {
             // Its plans were rejected by races: it is retried without new capacity.
             arm(tracked, nowMs + config.retryMs());
         }
@@ -287,9 +292,9 @@ public final class EvalBroker {
     /** Lets a blocked evaluation be leased, behind the pending evaluations of its job. */
     void wake(long evalId) {
         TrackedEvaluation tracked = Objects.requireNonNull(byId.get(evalId));
-        JobEvaluations job = evaluationsOf(tracked.row.job());
-        timers.remove(tracked);
-        job.waitIndex = Math.max(job.waitIndex, queue.woken(tracked.row.job()));
+        JobEvaluations job = tracked.job;
+        disarm(tracked);
+        job.waitIndex = Math.max(job.waitIndex, queue.woken(tracked.row().job()));
         job.isWakePending = job.holder != null;
         if (job.holder == null) {
             enqueue(tracked, job);
@@ -314,7 +319,7 @@ public final class EvalBroker {
     /** Cancels the blocked evaluation of the job if {@code response} covers it too. */
     private void cancelBlocked(JobEvaluations job, Evaluation response, long nowMs) {
         TrackedEvaluation tracked = job.blocked;
-        if (tracked != null && tracked.row.snapshotIndex() <= response.snapshotIndex()) {
+        if (tracked != null && tracked.row().snapshotIndex() <= response.snapshotIndex()) {
             remove(tracked, job);
             unblock(job, tracked);
             request(tracked, Status.CANCELED, nowMs);
@@ -326,7 +331,7 @@ public final class EvalBroker {
         if (job.blocked == tracked) {
             job.blocked = null;
             job.isWakePending = false;
-            queue.remove(tracked.row.job());
+            queue.remove(tracked.row().job());
         }
     }
 
@@ -337,24 +342,21 @@ public final class EvalBroker {
         tracked.phase = Phase.CONCLUDED;
         tracked.requested = status;
         arm(tracked, nowMs + config.leaseMs());
-        output.conclude(tracked.row, status);
+        output.conclude(tracked.row(), status);
     }
 
     private void enqueueNext(JobEvaluations job, long nowMs) {
         if (job.holder != null) {
             return;
         }
-        if (job.waiting.isEmpty()) {
+        TrackedEvaluation next = job.pollWaiting();
+        if (next == null) {
             if (job.isWakePending) {
-                wake(Objects.requireNonNull(job.blocked).row.id());
+                wake(Objects.requireNonNull(job.blocked).row().id());
             }
             return;
         }
-        TrackedEvaluation next = job.waiting.first();
-        job.waiting.remove(next);
-        while (!job.waiting.isEmpty()) {
-            TrackedEvaluation superseded = job.waiting.first();
-            job.waiting.remove(superseded);
+        for (TrackedEvaluation superseded = job.pollWaiting(); superseded != null; superseded = job.pollWaiting()) {
             request(superseded, Status.CANCELED, nowMs);
         }
         enqueue(next, job);
@@ -362,9 +364,11 @@ public final class EvalBroker {
 
     /** Takes an evaluation out of the order of planning; its job is free afterwards if it held it. */
     private void remove(TrackedEvaluation tracked, JobEvaluations job) {
-        timers.remove(tracked);
-        ready.remove(tracked);
-        job.waiting.remove(tracked);
+        disarm(tracked);
+        if (tracked.phase == Phase.READY) {
+            ready.remove(tracked);
+        }
+        job.removeWaiting(tracked);
         if (job.holder == tracked) {
             job.holder = null;
         }
@@ -375,29 +379,35 @@ public final class EvalBroker {
      */
     private void replaceRow(TrackedEvaluation known, Evaluation row) {
         boolean isReady = ready.remove(known);
-        JobEvaluations job = evaluationsOf(row.job());
-        boolean isWaiting = job.waiting.remove(known);
-        known.row = row;
+        JobEvaluations job = known.job;
+        boolean isWaiting = job.removeWaiting(known);
+        known.replaceRow(row);
         if (isReady) {
             ready.add(known);
         }
         if (isWaiting) {
-            job.waiting.add(known);
+            job.addWaiting(known);
         }
     }
 
     private void arm(TrackedEvaluation tracked, long atMs) {
-        timers.remove(tracked);
-        tracked.timerMs = atMs;
-        timers.add(tracked);
+        if (!tracked.isArmed || tracked.timerMs != atMs) {
+            disarm(tracked);
+            tracked.timerMs = atMs;
+            tracked.isArmed = true;
+            timers.add(tracked);
+        }
+    }
+
+    private void disarm(TrackedEvaluation tracked) {
+        if (tracked.isArmed) {
+            tracked.isArmed = false;
+            timers.remove(tracked);
+        }
     }
 
     private @Nullable TrackedEvaluation leased(long evalId, long token) {
         TrackedEvaluation tracked = byId.get(evalId);
         return tracked != null && tracked.phase == Phase.LEASED && tracked.token == token ? tracked : null;
-    }
-
-    private JobEvaluations evaluationsOf(JobKey job) {
-        return jobs.computeIfAbsent(job, unused -> new JobEvaluations());
     }
 }

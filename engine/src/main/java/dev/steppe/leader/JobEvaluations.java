@@ -18,7 +18,8 @@ final class JobEvaluations {
     /** Open evaluations of the job; this object is dropped with the last of them. */
     int trackedCount;
 
-    final TreeSet<TrackedEvaluation> waiting = new TreeSet<>(TrackedEvaluation.WAITING_ORDER);
+    /** Null until one waits, which is rare. */
+    private @Nullable TreeSet<TrackedEvaluation> waiting;
 
     /** The job's only blocked evaluation: of two, the one planned on the newer view. It may be the holder. */
     @Nullable
@@ -26,4 +27,22 @@ final class JobEvaluations {
 
     /** Whether the blocked evaluation was woken, and waits until the job is free. */
     boolean isWakePending;
+
+    void addWaiting(TrackedEvaluation tracked) {
+        if (waiting == null) {
+            waiting = new TreeSet<>(TrackedEvaluation.WAITING_ORDER);
+        }
+        waiting.add(tracked);
+    }
+
+    /** Returns whether it waited. */
+    boolean removeWaiting(TrackedEvaluation tracked) {
+        return waiting != null && waiting.remove(tracked);
+    }
+
+    /** Removes and returns the first that waits; null if none does. */
+    @Nullable
+    TrackedEvaluation pollWaiting() {
+        return waiting == null ? null : waiting.pollFirst();
+    }
 }

@@ -38,10 +38,12 @@ final class PeriodicDispatcher {
         return skipped;
     }
 
-    /** This server leads: reads every job of {@code view}. */
+    /** This server leads: reads every periodic job of {@code view}. */
     void start(StateView view) {
         stop();
-        view.forEachJob(row -> follow(row, Math.max(row.submitTimeMs(), view.lastLaunchMs(row.key()))));
+        view.forEachJob(
+                spec -> spec.lineage().periodic() != null,
+                row -> follow(row, Math.max(row.submitTimeMs(), view.lastLaunchMs(row.key()))));
     }
 
     /** This server no longer leads: forgets everything. */
@@ -56,6 +58,9 @@ final class PeriodicDispatcher {
         for (JobKey key : view.journal().jobs()) {
             JobVersion row = view.job(key);
             Entry known = entries.get(key);
+            if (known == null && (row == null || row.spec().lineage().periodic() == null)) {
+                continue; // Nearly every job: it is neither scheduled nor skipped.
+            }
             boolean isKnown = row != null
                     && known != null
                     && known.createIndex() == row.indexes().createIndex()

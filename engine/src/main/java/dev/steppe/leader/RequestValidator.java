@@ -6,6 +6,8 @@ import dev.steppe.command.Command;
 import dev.steppe.fsm.CommandRules;
 import dev.steppe.fsm.CommandTable;
 import dev.steppe.fsm.ValidationContext;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.TemplateCache;
 import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
@@ -23,6 +25,10 @@ final class RequestValidator {
     private final CommandCodec codec = new CommandCodec();
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer(4_096);
     private final ValidJobs valid = new ValidJobs();
+
+    /** The templates of which a job was decoded; a valid job has a group. */
+    private final TemplateCache<Boolean> decoded = new TemplateCache<>();
+
     private final int maxEntryBytes;
     private int checkedBytes;
 
@@ -79,8 +85,15 @@ final class RequestValidator {
         if (checkedBytes > maxEntryBytes) {
             return Refusal.of(RefusalCode.COMMAND_TOO_LARGE, checkedBytes, maxEntryBytes);
         }
+        Job job = command instanceof Command.SubmitJob submit ? submit.job() : null;
+        if (job != null && decoded.get(job, job.groups().get(0)) != null) {
+            return null; // The rules for jobs have covered what differs from its template.
+        }
         try {
             codec.decode(scratch, 0, checkedBytes);
+            if (job != null) {
+                decoded.put(job, job.groups().get(0), true);
+            }
             return null;
         } catch (MalformedBytes e) {
             return Refusal.of(RefusalCode.COMMAND_MALFORMED, String.valueOf(e.getMessage()));

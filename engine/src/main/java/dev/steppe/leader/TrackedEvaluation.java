@@ -31,9 +31,9 @@ final class TrackedEvaluation {
     }
 
     /** Order of leases: priority, then age. */
-    static final Comparator<TrackedEvaluation> READY_ORDER = Comparator.comparingInt(
-                    (TrackedEvaluation evaluation) -> -evaluation.row.priority())
-            .thenComparingLong(evaluation -> evaluation.row.id());
+    static final Comparator<TrackedEvaluation> READY_ORDER = (left, right) -> left.priority != right.priority
+            ? Integer.compare(right.priority, left.priority)
+            : Long.compare(left.id, right.id);
 
     /** Order of evaluations that wait for their job: priority, then the newest first. */
     static final Comparator<TrackedEvaluation> WAITING_ORDER = Comparator.comparingInt(
@@ -42,15 +42,25 @@ final class TrackedEvaluation {
             .thenComparingLong(evaluation -> -evaluation.row.id());
 
     /** Order of deadlines. */
-    static final Comparator<TrackedEvaluation> TIMER_ORDER = Comparator.comparingLong(
-                    (TrackedEvaluation evaluation) -> evaluation.timerMs)
-            .thenComparingLong(evaluation -> evaluation.row.id());
+    static final Comparator<TrackedEvaluation> TIMER_ORDER = (left, right) ->
+            left.timerMs != right.timerMs ? Long.compare(left.timerMs, right.timerMs) : Long.compare(left.id, right.id);
 
-    Evaluation row;
+    /** The other open evaluations of its job. */
+    final JobEvaluations job;
+
+    /** Of its row, which the orders need not read then. */
+    private final long id;
+
+    private int priority;
+
+    private Evaluation row;
     Phase phase = Phase.WAITING;
     int deliveryCount;
     long token;
     long timerMs;
+
+    /** Whether it is among the broker's timers. */
+    boolean isArmed;
 
     /** The status requested while CONCLUDED. */
     Evaluation.Status requested = Evaluation.Status.CANCELED;
@@ -59,8 +69,21 @@ final class TrackedEvaluation {
     @Nullable
     Claims failedUnder;
 
-    TrackedEvaluation(Evaluation row) {
+    TrackedEvaluation(Evaluation row, JobEvaluations job) {
+        this.job = job;
         this.row = row;
+        id = row.id();
+        priority = row.priority();
+    }
+
+    Evaluation row() {
+        return row;
+    }
+
+    /** Its position in the sets of ready and waiting evaluations may change, so it must be in neither. */
+    void replaceRow(Evaluation newer) {
+        row = newer;
+        priority = newer.priority();
     }
 
     /** Whether the conclusion leaves a blocked evaluation waiting for what its row names already. */

@@ -41,7 +41,7 @@ final class RolloutChanges {
         toTell.clear();
         seenIndex = view.index();
         view.forEachOpenDeployment(deployment -> toTell.add(deployment.id()));
-        view.forEachJob(job -> {
+        view.forEachJob(spec -> !view.deploymentsOfJob(spec.key()).isEmpty(), job -> {
             Deployment newest = RegionViews.rolloutDeployment(view, job.key(), "");
             if (newest != null && newest.status().isTerminal() && mayConcernOthers(newest)) {
                 toTell.add(newest.id());

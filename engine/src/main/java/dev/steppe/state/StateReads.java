@@ -3,6 +3,7 @@ package dev.steppe.state;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
@@ -293,11 +294,16 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
 
     /** Visits the current version of every job, ordered by key. Sorts all keys on each call: not for hot paths. */
     public final void forEachJob(Consumer<JobVersion> visitor) {
+        forEachJob(spec -> true, visitor);
+    }
+
+    /** The same for the jobs whose specification {@code isWanted} accepts; the others cost no record and no sorting. */
+    public final void forEachJob(Predicate<Job> isWanted, Consumer<JobVersion> visitor) {
         List<JobVersion> rows = new ArrayList<>();
         forEachJobRow(job -> {
-            JobVersion current = job.current();
-            if (current != null) {
-                rows.add(current);
+            Job spec = job.spec();
+            if (spec != null && isWanted.test(spec)) {
+                rows.add(job.current());
             }
         });
         rows.sort((left, right) -> left.key().compareTo(right.key()));

@@ -133,8 +133,10 @@ public record Job(
     }
 
     /** Another job of the same template, see {@link #hasTemplateOf}. It shares as much as it can with this job. */
+    @SuppressWarnings("ReferenceEquality") // Only another object is worth replacing.
     public Job instance(JobKey newKey, String newName, SortedMap<String, String> newMeta) {
-        boolean isNeighbour = newKey.namespace().equals(key.namespace());
+        boolean isNeighbour =
+                newKey.namespace() != key.namespace() && newKey.namespace().equals(key.namespace());
         return new Job(
                 isNeighbour ? new JobKey(key.namespace(), newKey.id()) : newKey,
                 newName,

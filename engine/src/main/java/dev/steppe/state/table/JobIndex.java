@@ -54,10 +54,14 @@ public final class JobIndex {
     /** Adds a job that was just appended to {@code rows}; returns the index to use from now on. Amortised O(1). */
     public JobIndex add(JobKey key, int ordinal, Rows<Object> rows) {
         int hash = key.hashCode();
-        boolean isWorn = 2 * usedCount >= entries.length() || staleCount(hash, rows) > STALE_MAX;
+        boolean isWorn = 2 * usedCount >= entries.length() || (!hasAll(rows) && staleCount(hash, rows) > STALE_MAX);
         JobIndex index = isWorn ? rebuilt(rows) : this;
         index.put((long) hash << Integer.SIZE | (ordinal + 1L));
         return index;
+    }
+
+    private static boolean hasAll(Rows<Object> rows) {
+        return rows.rowCount() == rows.ordinalCount();
     }
 
     private int staleCount(int hash, Rows<Object> rows) {
@@ -71,10 +75,9 @@ public final class JobIndex {
 
     private JobIndex rebuilt(Rows<Object> rows) {
         JobIndex fresh = new JobIndex(Math.max(CAPACITY_MIN, Integer.highestOneBit(3 * rows.rowCount()) * 2));
-        boolean hasAll = rows.rowCount() == rows.ordinalCount();
         for (int position = 0; position < entries.length(); position++) {
             long entry = entries.getPlain(position);
-            if (entry != 0 && (hasAll || rows.has(ordinalOf(entry)))) {
+            if (entry != 0 && (hasAll(rows) || rows.has(ordinalOf(entry)))) {
                 fresh.put(entry);
             }
         }

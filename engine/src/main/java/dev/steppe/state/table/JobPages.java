@@ -25,7 +25,10 @@ public final class JobPages {
     private boolean hashesColumns;
     private long hashSum;
 
+    /** The key as it was given, and as it is stored: a command mostly uses one of these two objects. */
     private @Nullable JobKey selected;
+
+    private @Nullable JobKey storedKey;
 
     /** Of the selected job; {@link Rows#ABSENT} if it is not in the table. */
     private int ordinal = Rows.ABSENT;
@@ -99,9 +102,7 @@ public final class JobPages {
     /** An object equal to {@code key}: the stored one, if the job has a row. */
     public JobKey storedKey(JobKey key) {
         select(key);
-        Object object =
-                draft != null || ordinal == Rows.ABSENT ? draft : table.rows().at(ordinal);
-        return object == null ? key : JobRow.keyOf(object);
+        return Objects.requireNonNull(storedKey);
     }
 
     /** Adds a job that has no row yet. */
@@ -114,6 +115,7 @@ public final class JobPages {
         beginDraft();
         JobRow.split(version, cells);
         draft = version.spec();
+        storedKey = version.key();
     }
 
     /** Stores a slot that was derived from {@link #slotOf}. */
@@ -223,13 +225,21 @@ public final class JobPages {
         return hashesColumns ? hashAsColumns(slot, cells) : RowHash.of(slot);
     }
 
+    @SuppressWarnings("ReferenceEquality") // Another object only costs a comparison.
     private void select(JobKey key) {
-        if (!key.equals(selected)) {
+        if (key != selected && key != storedKey) {
+            lookUp(key);
+        }
+    }
+
+    private void lookUp(JobKey key) {
+        if (selected == null || key.hashCode() != selected.hashCode() || !key.equals(selected)) {
             flush();
-            selected = key;
             ordinal = index.find(key, table.rows());
             isReaderStale = true;
+            storedKey = ordinal == Rows.ABSENT ? key : stored().key();
         }
+        selected = key;
     }
 
     /** The selected row as the table has it. */
@@ -286,10 +296,9 @@ public final class JobPages {
 
     private void write(Object object) {
         draft = null;
-        JobKey key = JobRow.keyOf(object);
         if (ordinal == Rows.ABSENT) {
             ordinal = table.append(0, table.rows().ordinalCount(), object, cells, false);
-            index = index.add(key, ordinal, table.rows());
+            index = index.add(JobRow.keyOf(object), ordinal, table.rows());
         } else {
             table.replace(ordinal, object, cells, false);
         }

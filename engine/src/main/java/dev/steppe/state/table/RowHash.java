@@ -36,10 +36,10 @@ public final class RowHash implements ValueWriter {
     /** Brings the high bits of a product, which depend on most of its input, to the low end. */
     private static final int FOLD_ROTATION = 29;
 
-    private static final int FIRST_COLUMN_FACTOR = 4;
+    private static final int FIRST_CELL_FACTOR = 4;
 
-    /** Odd, so that a change of one number always changes the hash. */
-    private static final long[] FACTORS = LongStream.range(0, FIRST_COLUMN_FACTOR + Cells.NUMBERS_MAX)
+    /** Odd, so that a change of one cell always changes the hash. */
+    private static final long[] FACTORS = LongStream.range(0, FIRST_CELL_FACTOR + 2 * Cells.NUMBERS_MAX)
             .map(position -> mix(0, position) | 1)
             .toArray();
 
@@ -132,7 +132,7 @@ public final class RowHash implements ValueWriter {
 
     /**
      * The hash of a plain row of {@code job} from its id, its first {@code numberCount} numbers and its first text.
-     * Each has a factor of its own, so that no step waits for the one before.
+     * Each part has a factor of its own, so that no step waits for the one before.
      */
     static long ofColumns(long id, JobKey job, Cells columns, int numberCount) {
         String text = columns.text(0);
@@ -140,8 +140,9 @@ public final class RowHash implements ValueWriter {
                 + FACTORS[1] * numberOf(job.namespace())
                 + FACTORS[2] * numberOf(job.id())
                 + FACTORS[3] * (text == null ? 0 : numberOf(text));
-        for (int column = 0; column < numberCount; column++) {
-            sum += FACTORS[FIRST_COLUMN_FACTOR + column] * columns.number(column);
+        for (int left = columns.mask() & ((1 << (2 * numberCount)) - 1); left != 0; left &= left - 1) {
+            int cell = Integer.numberOfTrailingZeros(left);
+            sum += FACTORS[FIRST_CELL_FACTOR + cell] * columns.cell(cell);
         }
         return mix(numberCount, sum);
     }

@@ -101,7 +101,7 @@ final class EvaluationPagesTest {
                 }
             }
         }
-        assertEquals(0xC13D_69D5_62FA_F9A9L, sum);
+        assertEquals(0xEFEC_0A5B_6133_1DF3L, sum);
     }
 
     @Test

@@ -104,7 +104,7 @@ final class JobPagesTest {
     @Test
     void keepsTheHashOfAPlainVersion() {
         JobVersion version = new JobVersion(Job.of("web"), 1, 2, 3, true, false, 4, new JobVersion.Indexes(5, 6, 7, 8));
-        assertEquals(0x6AD7_2B36_F034_5502L, JobPages.hashAsColumns(slotOf(version)));
+        assertEquals(0x2EE6_BCEF_B334_4C1AL, JobPages.hashAsColumns(slotOf(version)));
     }
 
     @Test
