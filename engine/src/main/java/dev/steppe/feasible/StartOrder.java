@@ -6,6 +6,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.VerifyView;
 import java.util.List;
 import java.util.Set;
@@ -27,14 +28,14 @@ public final class StartOrder {
         if (node == null) {
             return List.of();
         }
-        List<Allocation> shuttingDown = view.shuttingDownOn(node.ordinal());
-        if (shuttingDown.isEmpty() && view.volumes().isEmpty()) {
+        AllocationCursor shuttingDown = view.shuttingDownCursorOn(node.ordinal());
+        if (shuttingDown.count() == 0 && view.volumes().isEmpty()) {
             return List.of();
         }
         TreeSet<AllocationId> before = new TreeSet<>();
-        for (Allocation allocation : shuttingDown) {
-            if (row.held().excludes(allocation.held())) {
-                before.add(allocation.id());
+        while (!row.held().isNone() && shuttingDown.next()) {
+            if (row.held().excludes(shuttingDown.held())) {
+                before.add(shuttingDown.id());
             }
         }
         List<VolumeAsk> requests = VolumeContext.requestsOf(row, view);
@@ -44,7 +45,7 @@ public final class StartOrder {
                 if (request.kind() == VolumeAsk.Kind.CSI) {
                     addWriters(row, request, source, view, before);
                 } else if (HostVolumes.isSingleWriter(request)) {
-                    shuttingDown.stream()
+                    view.shuttingDownOn(node.ordinal()).stream()
                             .filter(allocation -> HostVolumes.mayWrite(
                                     allocation, source, VolumeContext.requestsOf(allocation, view)))
                             .forEach(allocation -> before.add(allocation.id()));

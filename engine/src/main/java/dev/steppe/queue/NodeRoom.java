@@ -77,7 +77,8 @@ final class NodeRoom {
     }
 
     private boolean mayBeHeld(int port) {
-        boolean mayBeHeld = !taken.isEmpty() || !view.shuttingDownOn(ordinal).isEmpty();
+        boolean mayBeHeld =
+                !taken.isEmpty() || view.shuttingDownCursorOn(ordinal).count() > 0;
         for (AllocationCursor live = view.liveCursorOn(ordinal); !mayBeHeld && live.next(); ) {
             mayBeHeld = live.holdsPort(port);
         }

@@ -11,6 +11,7 @@ import dev.steppe.model.placement.Held;
 import dev.steppe.rank.fragment.FragmentTerm;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.NodeOffer;
+import dev.steppe.state.proposal.ProposedState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -85,32 +86,24 @@ final class AssignableResources {
     }
 
     private NodeOffer ofParts(int ordinal, List<Allocation> gone, boolean isUnbounded, int number) {
-        List<Allocation> shuttingDown = attempt.proposal().shuttingDownOn(ordinal);
+        ProposedState proposal = attempt.proposal();
         if (fragments != null && isUnbounded && gone.isEmpty() && needs.isDevicesOnly()) {
             NodeOffer result = needs.on(fragments.devicesOn(ordinal));
-            if (result instanceof NodeOffer.Given || shuttingDown.isEmpty()) {
+            if (result instanceof NodeOffer.Given
+                    || proposal.shuttingDownOn(ordinal).isEmpty()) {
                 return result;
             }
         }
         Node node = nodeAt(ordinal);
         NodeOffer result = needs.on(
                 node,
-                port -> mayBeHeld(ordinal, port, shuttingDown),
-                () -> occupancyOf(ordinal, gone, shuttingDown),
+                port -> proposal.mayHoldPort(ordinal, port),
+                () -> occupancyOf(ordinal, gone, proposal.shuttingDownOn(ordinal)),
                 seed(number));
         boolean isStillHeld = result instanceof NodeOffer.Missing
-                && !shuttingDown.isEmpty()
+                && !proposal.shuttingDownOn(ordinal).isEmpty()
                 && needs.on(node, occupancyOf(ordinal, gone, List.of()), seed(number)) instanceof NodeOffer.Given;
         return isStillHeld ? new NodeOffer.Missing(((NodeOffer.Missing) result).what() + STILL_HELD) : result;
-    }
-
-    private boolean mayBeHeld(int ordinal, int port, List<Allocation> shuttingDown) {
-        for (Allocation allocation : shuttingDown) {
-            if (allocation.held().hasPort(port)) {
-                return true;
-            }
-        }
-        return attempt.proposal().holdsPort(ordinal, port);
     }
 
     private Occupancy occupancyOf(int ordinal, List<Allocation> gone, List<Allocation> shuttingDown) {

@@ -67,6 +67,11 @@ final class CandidateCache {
         return best;
     }
 
+    /** The fullness of the node that {@link #best} returned last, once the request is placed there. */
+    int bestFullness() {
+        return bestFullness;
+    }
+
     CandidateEvaluator candidates() {
         return Objects.requireNonNull(candidates);
     }

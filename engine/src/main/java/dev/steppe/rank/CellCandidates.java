@@ -3,7 +3,7 @@ package dev.steppe.rank;
 import java.util.Arrays;
 
 /**
- * The candidates that a {@link CandidateCache} has from one grid: those of the first cell that has any, the best first,
+ * The candidates that a {@link CandidateCache} has from one grid: those of the first cell that has any, the best last,
  * and the position at which the search of the grid goes on.
  */
 final class CellCandidates {
@@ -45,12 +45,12 @@ final class CellCandidates {
 
     /** The best candidate; there must be one. */
     int first() {
-        return ordinals[0];
+        return ordinals[count - 1];
     }
 
     /** The fullness of the best candidate once the request is placed there. */
     int firstFullness() {
-        return fullness[0];
+        return fullness[count - 1];
     }
 
     /** An upper bound for the remaining nodes: none is better than a node with this fullness. */
@@ -98,7 +98,7 @@ final class CellCandidates {
             fullness = Arrays.copyOf(fullness, capacity);
         }
         int place = count++;
-        for (; place > 0 && isBefore(ordinal, itsFullness, place - 1); place--) {
+        for (; place > 0 && !isBefore(ordinal, itsFullness, place - 1); place--) {
             ordinals[place] = ordinals[place - 1];
             fullness[place] = fullness[place - 1];
         }
@@ -115,14 +115,15 @@ final class CellCandidates {
 
     /** Removes a candidate; does nothing if the node is not one. */
     void drop(int ordinal) {
-        int place = 0;
-        while (place < count && ordinals[place] != ordinal) {
-            place++;
+        int place = count - 1;
+        while (place >= 0 && ordinals[place] != ordinal) {
+            place--;
         }
-        if (place < count) {
-            count--;
-            System.arraycopy(ordinals, place + 1, ordinals, place, count - place);
-            System.arraycopy(fullness, place + 1, fullness, place, count - place);
+        if (place >= 0) {
+            for (count--; place < count; place++) {
+                ordinals[place] = ordinals[place + 1];
+                fullness[place] = fullness[place + 1];
+            }
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.steppe.rank;
 
 import dev.steppe.capacity.NodeFit;
+import java.util.Arrays;
 import java.util.List;
 import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
@@ -16,20 +17,23 @@ import org.jspecify.annotations.Nullable;
  * comparison of the best node of every set. Owned by the terms of the group.
  */
 final class EquivalenceSearch {
+    private static final int[] NO_NODES = {};
+
     private final GroupTerms terms;
     private final NodeSearch nodes;
     private final EquivalentNodes[] all;
-    private final IntArrayList occupied = new IntArrayList(); // nodes that have, or had, allocations of the group
-    private final IntArrayList penalised = new IntArrayList();
+    private final NodeMarks marks;
+    private int[] penalised = NO_NODES;
     private boolean isEntered;
     private int best;
     private int bestScore;
     private @Nullable EquivalentNodes bestEquivalentNodes; // null = none, or a penalised node
 
     /** Nodes of classes that are not in {@code scoreClasses} are not available. */
-    EquivalenceSearch(GroupTerms terms, NodeSearch nodes, List<ScoreClass> scoreClasses) {
+    EquivalenceSearch(GroupTerms terms, NodeSearch nodes, NodeMarks marks, List<ScoreClass> scoreClasses) {
         this.terms = terms;
         this.nodes = nodes;
+        this.marks = marks;
         all = new EquivalentNodes[scoreClasses.size()];
         for (int i = 0; i < all.length; i++) {
             all[i] = new EquivalentNodes(terms, nodes, scoreClasses.get(i));
@@ -40,9 +44,10 @@ final class EquivalenceSearch {
     void enter() {
         isEntered = true;
         forget();
-        for (int i = 0; i < occupied.size(); i++) {
-            if (terms.hasAllocations(occupied.getInt(i))) {
-                nodes.setAside(occupied.getInt(i));
+        IntArrayList marked = marks.marked();
+        for (int i = 0; i < marked.size(); i++) {
+            if (terms.hasAllocations(marked.getInt(i))) {
+                nodes.setAside(marked.getInt(i));
             }
         }
     }
@@ -50,9 +55,7 @@ final class EquivalenceSearch {
     /** Restores the index for other groups. */
     void leave() {
         isEntered = false;
-        for (int i = 0; i < occupied.size(); i++) {
-            nodes.takeBackIn(occupied.getInt(i));
-        }
+        nodes.takeAllBackIn(marks.marked());
     }
 
     /** Gives back what was borrowed; this object must not be used afterwards. */
@@ -71,25 +74,25 @@ final class EquivalenceSearch {
 
     /** Scores the node separately while one allocation is placed. */
     void penalise(int ordinal) {
-        penalised.addInt(ordinal);
+        penalised = Arrays.copyOf(penalised, penalised.length + 1);
+        penalised[penalised.length - 1] = ordinal;
         nodes.setAside(ordinal);
         forget();
     }
 
     /** Clears the penalised nodes. */
     void clearPenalised() {
-        for (int i = 0; i < penalised.size(); i++) {
-            int ordinal = penalised.getInt(i);
+        for (int ordinal : penalised) {
             if (terms.hasAllocations(ordinal)) {
                 change(ordinal, true); // It gets its rank back.
             } else {
                 nodes.takeBackIn(ordinal);
             }
         }
-        if (!penalised.isEmpty()) {
+        if (penalised.length > 0) {
             forget();
+            penalised = NO_NODES;
         }
-        penalised.clear();
     }
 
     /**
@@ -103,9 +106,6 @@ final class EquivalenceSearch {
         }
         boolean now = terms.hasAllocations(ordinal);
         equivalentNodes.change(ordinal, before, now);
-        if (now && !before) {
-            occupied.addInt(ordinal);
-        }
         if (isEntered && now && !before) {
             nodes.setAside(ordinal);
         } else if (isEntered && before && !now) {
@@ -134,12 +134,17 @@ final class EquivalenceSearch {
         return best;
     }
 
+    /** The score of the node that {@link #best} returned last, in millionths. */
+    int bestScore() {
+        return bestScore;
+    }
+
     private void compare(NodeFilter filter) {
         best = NodeSearch.NONE;
         bestScore = NodeSearch.NO_OPTION;
         bestEquivalentNodes = null;
-        for (int i = 0; i < penalised.size(); i++) {
-            offerPenalised(penalised.getInt(i), filter);
+        for (int ordinal : penalised) {
+            offerPenalised(ordinal, filter);
         }
         for (EquivalentNodes equivalentNodes : all) {
             equivalentNodes.compare(filter, all.length > 1);

@@ -4,7 +4,6 @@ import dev.steppe.capacity.NodeFit;
 import dev.steppe.model.job.Resources;
 import java.util.Arrays;
 import java.util.BitSet;
-import org.agrona.collections.IntArrayList;
 
 /**
  * Nodes that differ only in fullness and in their allocations of the group. Nodes that have such allocations are
@@ -21,7 +20,6 @@ final class EquivalentNodes implements CandidateEvaluator {
     private final NodeSearch nodes;
     private final ScoreClass scoreClass;
     private final int[] spreadValues;
-    private final IntArrayList unranked = new IntArrayList(); // occupied nodes whose rank may have changed
     private final OccupiedNodes bestOccupied;
     private final CandidateCache near; // in the planner's own shard
     private final CandidateCache far;
@@ -39,15 +37,16 @@ final class EquivalentNodes implements CandidateEvaluator {
         this.scoreClass = scoreClass;
         spreadValues = new int[scoreClass.spreadValues().size()];
         Arrays.setAll(spreadValues, scoreClass.spreadValues()::get);
-        bestOccupied = new OccupiedNodes(nodes);
+        bestOccupied = nodes.borrowHeap();
         near = nodes.borrowCache(true, this);
         far = nodes.borrowCache(false, this);
     }
 
-    /** Gives the caches back; this object must not be used afterwards. */
+    /** Gives the caches and the heap back; this object must not be used afterwards. */
     void release() {
         nodes.giveBack(true, near);
         nodes.giveBack(false, far);
+        nodes.giveBack(bestOccupied);
     }
 
     boolean has(int nodeClass) {
@@ -59,7 +58,7 @@ final class EquivalentNodes implements CandidateEvaluator {
         isCompared = false;
         near.forget();
         far.forget();
-        bestOccupied.forgetRefusals(unranked);
+        bestOccupied.forgetRefusals();
     }
 
     /** Removes a node that turned out to be unavailable. */
@@ -83,7 +82,7 @@ final class EquivalentNodes implements CandidateEvaluator {
             far.drop(ordinal);
         }
         if (now) {
-            unranked.addInt(ordinal);
+            bestOccupied.change(ordinal);
         }
     }
 
@@ -113,16 +112,11 @@ final class EquivalentNodes implements CandidateEvaluator {
             offer(far, false);
         }
         if (bestScore <= terms.occupiedScoreMax()) {
-            offerOccupied();
+            int occupied = bestOccupied.best(this);
+            if (occupied != NodeSearch.NONE) {
+                offer(occupied, nodes.fullness(occupied, terms.requested()));
+            }
         }
-    }
-
-    private void offerOccupied() {
-        for (int i = 0; i < unranked.size(); i++) {
-            bestOccupied.offer(unranked.getInt(i), rankOf(unranked.getInt(i)));
-        }
-        unranked.clear();
-        offer(bestOccupied.best(this));
     }
 
     private int offer(CandidateCache candidateCache, boolean isNear) {
@@ -133,17 +127,17 @@ final class EquivalentNodes implements CandidateEvaluator {
             nodes.index(isNear).search(requested.cpuMhz(), requested.memoryMb(), optionsMax, candidateCache);
             ordinal = candidateCache.best();
         }
-        offer(ordinal);
+        if (ordinal != NodeSearch.NONE) {
+            offer(ordinal, candidateCache.bestFullness());
+        }
         return ordinal;
     }
 
-    private void offer(int ordinal) {
-        if (ordinal != NodeSearch.NONE) {
-            int score = terms.judge(ordinal, nodes.fullness(ordinal, terms.requested()));
-            if (score > bestScore || (score == bestScore && score != NodeSearch.NO_OPTION && isBefore(ordinal, best))) {
-                best = ordinal;
-                bestScore = score;
-            }
+    private void offer(int ordinal, int fullness) {
+        int score = terms.judge(ordinal, fullness);
+        if (score > bestScore || (score == bestScore && score != NodeSearch.NO_OPTION && isBefore(ordinal, best))) {
+            best = ordinal;
+            bestScore = score;
         }
     }
 

@@ -30,7 +30,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
-import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +49,6 @@ final class GroupTerms implements NodeSearch.Judge {
     private static final String PREEMPTION = "preemption";
     private static final List<String> BUILT_IN =
             List.of(Scorer.POLICY, ANTI_AFFINITY, PENALTY, AFFINITY, SPREAD, DEVICES, PREEMPTION);
-    private static final int PENALISED = 1 << 30;
 
     private final Attempt attempt;
     private final JobVersion version;
@@ -63,8 +61,7 @@ final class GroupTerms implements NodeSearch.Judge {
     private final @Nullable SpreadTerm spread;
     private final boolean isOfCanaries;
     private final boolean isFullnessAll;
-    private final int[] marks; // by node: number of allocations of the group in the plan, and PENALISED
-    private final IntArrayList marked = new IntArrayList(); // nodes that have, or had, a mark
+    private final NodeMarks marks;
     private final BitSet full = new BitSet(0); // nodes that have enough CPU, memory and disk, but lack something else
     private final ScoreSum sum = new ScoreSum();
     private @Nullable PreemptionSelector preemptionSelector; // created on demand
@@ -86,12 +83,8 @@ final class GroupTerms implements NodeSearch.Judge {
             FragmentPolicy fragments,
             NodeRowCache rows) {}
 
-    /**
-     * The terms of the request's group.
-     *
-     * @param marks one number for each node, all 0
-     */
-    GroupTerms(Wish wanted, Attempt attempt, int[] marks) {
+    /** The terms of the request's group; {@code marks} are empty. */
+    GroupTerms(Wish wanted, Attempt attempt, NodeMarks marks) {
         this.request = wanted;
         this.attempt = attempt;
         this.marks = marks;
@@ -132,7 +125,7 @@ final class GroupTerms implements NodeSearch.Judge {
                 && (affinity == null || affinity.isShared())
                 && (spread == null || spread.isShared());
         List<ScoreClass> all = isByClass ? ScoreClass.of(attempt.nodes(), affinity, spread) : List.of();
-        return all.isEmpty() ? null : new EquivalenceSearch(this, attempt.nodes(), all);
+        return all.isEmpty() ? null : new EquivalenceSearch(this, attempt.nodes(), marks, all);
     }
 
     /** Whether emptier nodes are better. */
@@ -178,7 +171,11 @@ final class GroupTerms implements NodeSearch.Judge {
     }
 
     /** Whether these are the terms of this request's group. */
+    @SuppressWarnings("ReferenceEquality") // The requests of a plan share their objects.
     boolean isFor(Wish other) {
+        if (other.group() == group && other.version() == version && other.config() == config) {
+            return spread == null || other.canary() == isOfCanaries;
+        }
         // Called for each node and each group: compares first what differs most often, and whole records last.
         return other.group().name().equals(group.name())
                 && other.version().version() == version.version()
@@ -200,12 +197,8 @@ final class GroupTerms implements NodeSearch.Judge {
         return preemptionSelector;
     }
 
-    /** Gives back what was borrowed, and returns the marks, all 0; this object must not be used afterwards. */
-    int[] release() {
-        for (int i = 0; i < marked.size(); i++) {
-            marks[marked.getInt(i)] = 0;
-        }
-        marked.clear();
+    /** Gives back what was borrowed, and returns the marks; this object must not be used afterwards. */
+    NodeMarks release() {
         if (equivalenceSearch != null) {
             equivalenceSearch.release();
         }
@@ -226,12 +219,12 @@ final class GroupTerms implements NodeSearch.Judge {
 
     /** Whether the node has allocations of the group in the current plan. */
     boolean hasAllocations(int ordinal) {
-        return (marks[ordinal] & ~PENALISED) != 0;
+        return marks.allocationCount(ordinal) != 0;
     }
 
     /** Whether the node is penalised for this request. */
     boolean isPenalised(int ordinal) {
-        return (marks[ordinal] & PENALISED) != 0;
+        return marks.isPenalised(ordinal);
     }
 
     /** Whether the node was found to lack something other than CPU, memory and disk. */
@@ -241,7 +234,7 @@ final class GroupTerms implements NodeSearch.Judge {
 
     /** Ranks nodes that have allocations of the group among otherwise equal nodes; higher is better. */
     int rank(int ordinal, int fullness) {
-        return FitPolicy.of(config.algorithm(), fullness) + antiAffinity(marks[ordinal] & ~PENALISED);
+        return FitPolicy.of(config.algorithm(), fullness) + antiAffinity(marks.allocationCount(ordinal));
     }
 
     /** An upper bound of the score of nodes that have allocations of the group: anti-affinity halves their mean. */
@@ -307,10 +300,7 @@ final class GroupTerms implements NodeSearch.Judge {
     }
 
     private void changeOwn(int ordinal, int more, @Nullable SpreadTerm shares) {
-        if (marks[ordinal] == 0) {
-            marked.addInt(ordinal);
-        }
-        marks[ordinal] += more;
+        marks.count(ordinal, more);
         liveCount += more;
         if (shares != null && more > 0) {
             shares.add(ordinal, attempt.nodes().nodeClass(ordinal));
@@ -330,19 +320,19 @@ final class GroupTerms implements NodeSearch.Judge {
         if (fragments != null) {
             fragments.refresh();
         }
-        penalise(PENALISED);
+        penalise(true);
     }
 
     /** Ends the search for the current request. */
     void end() {
-        penalise(0);
+        penalise(false);
         EquivalenceSearch search = equivalenceSearch;
         if (search != null) {
             search.clearPenalised();
         }
     }
 
-    private void penalise(int mark) {
+    private void penalise(boolean isPenalised) {
         EquivalenceSearch search = equivalenceSearch;
         if (request.where().penalised().isEmpty() || version.spec().type().isOnEveryNode()) {
             return;
@@ -350,9 +340,8 @@ final class GroupTerms implements NodeSearch.Judge {
         for (String nodeId : request.where().penalised()) { // the order does not matter
             NodeRow node = attempt.proposal().view().node(nodeId);
             if (node != null) {
-                marks[node.ordinal()] = (marks[node.ordinal()] & ~PENALISED) | mark;
-                marked.addInt(node.ordinal());
-                if (search != null && mark != 0) {
+                marks.penalise(node.ordinal(), isPenalised);
+                if (search != null && isPenalised) {
                     search.penalise(node.ordinal());
                 }
             }
@@ -361,7 +350,7 @@ final class GroupTerms implements NodeSearch.Judge {
 
     /** Whether a node outside the planner's shard may be better than {@code best}, the best node of the shard. */
     boolean shouldSearchFar(int best) {
-        return affinity != null || spread != null || !attempt.scorers().isEmpty() || marks[best] != 0;
+        return affinity != null || spread != null || !attempt.scorers().isEmpty() || marks.isMarked(best);
     }
 
     /** Whether only the policy {@code fgd} distinguishes the nodes for this request. */
@@ -397,7 +386,7 @@ final class GroupTerms implements NodeSearch.Judge {
         if (fragments != null && fragments.on(ordinal) == FragmentTerm.NO_CAPACITY) {
             return NodeSearch.NO_OPTION;
         }
-        if (isFullnessAll && marks[ordinal] == 0) {
+        if (isFullnessAll && !marks.isMarked(ordinal)) {
             return policy(ordinal, fullness);
         }
         int exact = fullness;
@@ -467,11 +456,11 @@ final class GroupTerms implements NodeSearch.Judge {
             sum.add(Scorer.POLICY, policy(ordinal, fullness));
         }
         addIfPresent(DEVICES, devices);
-        int there = marks[ordinal] & ~PENALISED;
+        int there = marks.allocationCount(ordinal);
         if (there > 0) {
             sum.add(ANTI_AFFINITY, antiAffinity(there));
         }
-        if ((marks[ordinal] & PENALISED) != 0) {
+        if (marks.isPenalised(ordinal)) {
             sum.add(PENALTY, -Millionths.ONE);
         }
         int nodeClass = attempt.nodes().nodeClass(ordinal);

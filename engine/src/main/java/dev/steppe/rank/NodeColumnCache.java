@@ -23,7 +23,9 @@ final class NodeColumnCache {
     private static final int CAPACITY_MEMORY = 4;
     private static final int CLASS = 5;
     private static final int ELIGIBLE = 6;
-    private static final int IS_WRITTEN = 7; // 1 = the node is in written
+    private static final int STATE = 7; // 0, WRITTEN or COPIED
+    private static final int WRITTEN = 1; // the node is in written
+    private static final int COPIED = 2; // from the view that is being merged
     private static final int SHIFT = 3;
     private static final int WRITTEN_FIELDS = 4;
 
@@ -31,7 +33,7 @@ final class NodeColumnCache {
 
     // For each node that the plan wrote: its ordinal, and its free CPU, memory and disk in the view.
     private final IntArrayList written = new IntArrayList();
-    private final IntArrayList suspects = new IntArrayList();
+    private final IntArrayList listed = new IntArrayList(); // see NodeChanges.FIELD_COUNT
     private int[] numbers = {};
     private @Nullable NodeColumns shown;
     private long copiedCount;
@@ -48,34 +50,57 @@ final class NodeColumnCache {
         }
         NodeColumns before = shown;
         shown = nodes;
-        suspects.clear();
-        boolean isOnlyUsageNew = false;
-        if (before != null && nodes.changes().addSince(before.changes(), suspects)) {
-            isOnlyUsageNew = nodes.changes().isOnlyUsageSince(before.changes());
-        } else {
+        listed.clear();
+        if (before == null || !nodes.changes().addSince(before.changes(), listed)) {
             mergePages(nodes, before, changed);
+        } else if (nodes.changes().isOnlyUsageSince(before.changes())) {
+            mergeUsage(changed);
+        } else {
+            mergeListed(nodes, changed);
         }
-        for (int i = 0; i < suspects.size(); i++) {
-            int ordinal = suspects.getInt(i);
-            if (ordinal < nodeCount && copy(nodes.page(ordinal >>> NodeColumns.PAGE_SHIFT), ordinal, isOnlyUsageNew)) {
+        revertPlan(changed);
+    }
+
+    /** Takes the latest amounts of each listed node from the list itself. */
+    private void mergeUsage(IntArrayList changed) {
+        for (int i = listed.size() - NodeChanges.FIELD_COUNT; i >= 0; i -= NodeChanges.FIELD_COUNT) {
+            int ordinal = listed.getInt(i);
+            if (numbers[(ordinal << SHIFT) + STATE] != COPIED) {
+                numbers[(ordinal << SHIFT) + STATE] = COPIED;
+                copiedCount++;
+                setFree(listed, i, changed);
+            }
+        }
+        for (int i = 0; i < listed.size(); i += NodeChanges.FIELD_COUNT) {
+            numbers[(listed.getInt(i) << SHIFT) + STATE] = 0;
+        }
+    }
+
+    private void mergeListed(NodeColumns nodes, IntArrayList changed) {
+        for (int i = 0; i < listed.size(); i += NodeChanges.FIELD_COUNT) {
+            int ordinal = listed.getInt(i);
+            if (ordinal < nodes.nodeCount() && copy(nodes.page(ordinal >>> NodeColumns.PAGE_SHIFT), ordinal, false)) {
                 changed.addInt(ordinal);
             }
         }
-        revertPlan(changed);
+    }
+
+    /** Sets the free amounts of a node; {@code list} has its ordinal at {@code from}, and then the three amounts. */
+    private void setFree(IntArrayList list, int from, IntArrayList changed) {
+        int at = list.getInt(from) << SHIFT;
+        int difference = replace(at + FREE_CPU, list.getInt(from + 1))
+                | replace(at + FREE_MEMORY, list.getInt(from + 2))
+                | replace(at + FREE_DISK, list.getInt(from + 3));
+        if (difference != 0) {
+            changed.addInt(list.getInt(from));
+        }
     }
 
     /** Restores the nodes that the plan wrote and that were not copied since. */
     private void revertPlan(IntArrayList changed) {
         for (int i = 0; i < written.size(); i += WRITTEN_FIELDS) {
-            int ordinal = written.getInt(i);
-            int at = ordinal << SHIFT;
-            if (replace(at + IS_WRITTEN, 0) != 0) {
-                int difference = replace(at + FREE_CPU, written.getInt(i + 1))
-                        | replace(at + FREE_MEMORY, written.getInt(i + 2))
-                        | replace(at + FREE_DISK, written.getInt(i + 3));
-                if (difference != 0) {
-                    changed.addInt(ordinal);
-                }
+            if (replace((written.getInt(i) << SHIFT) + STATE, 0) != 0) {
+                setFree(written, i, changed);
             }
         }
         written.clear();
@@ -102,7 +127,7 @@ final class NodeColumnCache {
         int at = ordinal << SHIFT;
         int row = ordinal & (ROWS - 1);
         copiedCount++;
-        numbers[at + IS_WRITTEN] = 0;
+        numbers[at + STATE] = 0;
         int difference = replace(at + FREE_CPU, page.freeCpuMhz(row))
                 | replace(at + FREE_MEMORY, page.freeMemoryMb(row))
                 | replace(at + FREE_DISK, page.freeDiskMb(row));
@@ -127,8 +152,8 @@ final class NodeColumnCache {
      */
     void add(int ordinal, int sign, Resources amount) {
         int at = ordinal << SHIFT;
-        if (numbers[at + IS_WRITTEN] == 0) {
-            numbers[at + IS_WRITTEN] = 1;
+        if (numbers[at + STATE] == 0) {
+            numbers[at + STATE] = WRITTEN;
             written.addInt(ordinal);
             written.addInt(numbers[at + FREE_CPU]);
             written.addInt(numbers[at + FREE_MEMORY]);

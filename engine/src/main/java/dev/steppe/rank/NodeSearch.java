@@ -5,6 +5,7 @@ import dev.steppe.capacity.NodeFit;
 import dev.steppe.model.job.Resources;
 import dev.steppe.rank.score.FitScore;
 import dev.steppe.state.table.NodeColumns;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
 import org.agrona.collections.IntArrayList;
@@ -30,7 +31,10 @@ final class NodeSearch {
     /** Smaller fleets are scanned without an index. */
     private static final int INDEXED_FROM = 256;
 
+    private static final int SPARE_HEAPS_MAX = 64;
+
     private final Shard shard;
+    private final ArrayDeque<OccupiedNodes> spareHeaps = new ArrayDeque<>();
     private final int indexedFrom;
     private final BitSet aside = new BitSet();
     private NodeIndex near = new NodeIndex(aside);
@@ -221,6 +225,14 @@ final class NodeSearch {
         arrange(ordinal);
     }
 
+    /** The same for {@code ordinals}, which must include all nodes that are set aside. */
+    void takeAllBackIn(IntArrayList ordinals) {
+        aside.clear();
+        for (int i = 0; i < ordinals.size(); i++) {
+            arrange(ordinals.getInt(i));
+        }
+    }
+
     /** Whether the first of two equally good nodes is preferred: nodes of the planner's own shard come first. */
     boolean isBefore(int ordinal, int other) {
         return other == NONE || placeOf(ordinal) < placeOf(other);
@@ -239,6 +251,20 @@ final class NodeSearch {
     /** Reverts {@link #borrowCache}. */
     void giveBack(boolean isNear, CandidateCache candidateCache) {
         (isNear ? near : far).giveBack(candidateCache);
+    }
+
+    /** An empty heap. */
+    OccupiedNodes borrowHeap() {
+        OccupiedNodes spare = spareHeaps.pollLast();
+        return spare == null ? new OccupiedNodes(this) : spare;
+    }
+
+    /** Reverts {@link #borrowHeap}. */
+    void giveBack(OccupiedNodes heap) {
+        heap.clear();
+        if (spareHeaps.size() < SPARE_HEAPS_MAX) {
+            spareHeaps.addLast(heap);
+        }
     }
 
     /** The up-to-date index of the planner's own shard, or of the rest of the fleet. */

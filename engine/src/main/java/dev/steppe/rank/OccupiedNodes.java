@@ -4,14 +4,15 @@ import java.util.Arrays;
 import org.agrona.collections.IntArrayList;
 
 /**
- * Nodes that have allocations of the group, in a heap by rank. A node whose rank changes is inserted again; its
- * outdated entry is discarded when it reaches the top. A node that the filter refuses waits outside the heap. Owned by
- * one {@link EquivalentNodes}.
+ * Nodes that have allocations of the group, in a heap by rank. A node whose rank changes is inserted again when the
+ * heap is next read; its outdated entry is discarded when it reaches the top. A node that the filter refuses waits
+ * outside the heap. Owned by one {@link EquivalentNodes}.
  */
 final class OccupiedNodes {
     private static final int[] EMPTY = {};
 
     private final NodeSearch nodes;
+    private final IntArrayList unranked = new IntArrayList();
     private final IntArrayList refused = new IntArrayList();
     private int[] ordinals = EMPTY;
     private int[] ranks = EMPTY;
@@ -21,14 +22,27 @@ final class OccupiedNodes {
         this.nodes = nodes;
     }
 
-    /** Moves the nodes that the filter has refused to {@code outdated}, to be offered again. */
-    void forgetRefusals(IntArrayList outdated) {
-        refused.forEachInt(outdated::addInt);
+    void clear() {
+        unranked.clear();
+        refused.clear();
+        count = 0;
+    }
+
+    /** The node is new, or its rank may have changed. */
+    void change(int ordinal) {
+        unranked.addInt(ordinal);
+    }
+
+    /** The filter may admit nodes from now on that it has refused. */
+    void forgetRefusals() {
+        for (int i = 0; i < refused.size(); i++) {
+            change(refused.getInt(i));
+        }
         refused.clear();
     }
 
     /** Inserts the node with its current rank; {@link NodeSearch#NO_OPTION} = it is not available. */
-    void offer(int ordinal, int rank) {
+    private void offer(int ordinal, int rank) {
         if (rank == NodeSearch.NO_OPTION) {
             return;
         }
@@ -48,6 +62,10 @@ final class OccupiedNodes {
 
     /** The best node whose rank is still the one that {@code equivalentNodes} computes, or {@link NodeSearch#NONE}. */
     int best(EquivalentNodes equivalentNodes) {
+        for (int i = 0; i < unranked.size(); i++) {
+            offer(unranked.getInt(i), equivalentNodes.rankOf(unranked.getInt(i)));
+        }
+        unranked.clear();
         while (count > 0) {
             int ordinal = ordinals[0];
             if (equivalentNodes.rankOf(ordinal) == ranks[0]) {

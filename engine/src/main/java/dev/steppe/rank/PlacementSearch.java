@@ -45,7 +45,7 @@ public final class PlacementSearch {
     private final FragmentPolicy fragments;
     private final NodeRowCache rows = new NodeRowCache();
     private final List<GroupTerms> groups = new ArrayList<>();
-    private final List<int[]> spareMarks = new ArrayList<>();
+    private final List<NodeMarks> spareMarks = new ArrayList<>();
     private @Nullable GroupTerms latestTerms; // of the last request, as the next one is mostly for the same group
     private @Nullable EquivalenceSearch indexUser; // the search for which the index is arranged
     private GroupTerms.@Nullable Attempt attempt;
@@ -98,10 +98,10 @@ public final class PlacementSearch {
         GroupTerms terms = termsOf(request);
         arrangeIndexFor(terms.equivalenceSearch());
         terms.begin(request);
-        int ordinal = find(request.where(), filter, terms);
-        PlacementChoice placementChoice = ordinal == NodeSearch.NONE
-                ? choosePreempting(request, filter, terms)
-                : choiceOf(terms, ordinal, NO_VICTIMS);
+        PlacementChoice placementChoice = chooseFree(request.where(), filter, terms);
+        if (placementChoice == null) {
+            placementChoice = choosePreempting(request, filter, terms);
+        }
         terms.end();
         return placementChoice;
     }
@@ -129,22 +129,35 @@ public final class PlacementSearch {
         indexUser = next;
     }
 
-    private int find(Wish.Where where, NodeFilter filter, GroupTerms terms) {
-        Resources requested = terms.requested();
-        if (!where.only().isEmpty()) {
-            int only = ordinalOf(where.only());
-            return only == NodeSearch.NONE ? only : nodes.selectOne(only, requested, filter, terms);
-        }
-        int preferred = where.preferred().isEmpty() ? NodeSearch.NONE : ordinalOf(where.preferred());
-        if (preferred != NodeSearch.NONE
-                && nodes.isEligible(preferred)
-                && nodes.selectOne(preferred, requested, filter, terms) != NodeSearch.NONE) {
-            return preferred;
+    /** The best node where the request fits without preemption. */
+    private @Nullable PlacementChoice chooseFree(Wish.Where where, NodeFilter filter, GroupTerms terms) {
+        int named = findNamed(where, filter, terms);
+        if (named != NodeSearch.NONE || !where.only().isEmpty()) {
+            return named == NodeSearch.NONE ? null : choiceOf(terms, named, NO_VICTIMS);
         }
         EquivalenceSearch equivalenceSearch = terms.equivalenceSearch();
-        if (equivalenceSearch != null) {
-            return equivalenceSearch.best(filter);
+        int best = equivalenceSearch == null ? scan(filter, terms) : equivalenceSearch.best(filter);
+        if (best == NodeSearch.NONE) {
+            return null;
         }
+        return equivalenceSearch != null && terms.share(best, List.of()) instanceof NodeOffer.Given given
+                ? new PlacementChoice(
+                        rows.row(best), best, equivalenceSearch.bestScore(), terms.requested(), given.held(), List.of())
+                : choiceOf(terms, best, NO_VICTIMS);
+    }
+
+    /** The only node of the request, or its preferred node, if the request fits there. */
+    private int findNamed(Wish.Where where, NodeFilter filter, GroupTerms terms) {
+        boolean isOnly = !where.only().isEmpty();
+        String nodeId = isOnly ? where.only() : where.preferred();
+        int named = nodeId.isEmpty() ? NodeSearch.NONE : ordinalOf(nodeId);
+        return named != NodeSearch.NONE && (isOnly || nodes.isEligible(named))
+                ? nodes.selectOne(named, terms.requested(), filter, terms)
+                : NodeSearch.NONE;
+    }
+
+    private int scan(NodeFilter filter, GroupTerms terms) {
+        Resources requested = terms.requested();
         if (terms.isByDevicesAlone()) {
             int own = terms.bestByDevices(nodes.nearFrom(), nodes.nearTo(), filter);
             return own == NodeSearch.NONE ? terms.bestByDevices(0, nodes.nodeCount(), filter) : own;
@@ -370,9 +383,9 @@ public final class PlacementSearch {
             }
         }
         int last = spareMarks.size() - 1;
-        int[] marks = last < 0 ? new int[0] : spareMarks.remove(last);
-        GroupTerms next = new GroupTerms(
-                request, attempt(), marks.length < nodes.nodeCount() ? new int[nodes.capacityCount()] : marks);
+        NodeMarks marks = last < 0 ? new NodeMarks() : spareMarks.remove(last);
+        marks.reset(nodes.capacityCount());
+        GroupTerms next = new GroupTerms(request, attempt(), marks);
         groups.add(next);
         latestTerms = next;
         return next;

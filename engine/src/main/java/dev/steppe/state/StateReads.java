@@ -210,8 +210,19 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
 
     @Override
     public final List<Allocation> shuttingDownOn(int nodeOrdinal) {
+        OrdinalRun run = holdersOn(nodeOrdinal);
+        return run.rowCount() == 0 ? List.of() : records(run);
+    }
+
+    @Override
+    public final AllocationCursor shuttingDownCursorOn(int nodeOrdinal) {
+        return new StoredCursor(allocations(), holdersOn(nodeOrdinal));
+    }
+
+    /** The allocations that are shutting down on the node, if they keep what they hold. */
+    private OrdinalRun holdersOn(int nodeOrdinal) {
         OrdinalRun run = nodeRows().pageOf(nodeOrdinal).shuttingDown(Page.placeOf(nodeOrdinal));
-        return run.rowCount() == 0 || !follows(ApplyRule.HELD_UNTIL_ENDED) ? List.of() : records(run);
+        return run.rowCount() == 0 || follows(ApplyRule.HELD_UNTIL_ENDED) ? run : OrdinalRun.EMPTY;
     }
 
     @Override

@@ -100,6 +100,11 @@ public interface VerifyView {
         return List.of();
     }
 
+    /** The allocations of {@link #shuttingDownOn}, without their records. */
+    default AllocationCursor shuttingDownCursorOn(int nodeOrdinal) {
+        return AllocationCursor.of(shuttingDownOn(nodeOrdinal));
+    }
+
     /**
      * Whether apply follows {@code rule} in this state; planners must follow the same rules, or apply rejects their
      * plans. An embedder's view that was written for release e3bee49 follows none.

@@ -113,8 +113,7 @@ final class OccupancyCheck {
         return areUnused
                 && (ports.isEmpty()
                         || (!holdsAny(context.view().liveCursorOn(node.ordinal()), ports)
-                                && !holdsAny(
-                                        AllocationCursor.of(context.view().shuttingDownOn(node.ordinal())), ports)));
+                                && !holdsAny(context.view().shuttingDownCursorOn(node.ordinal()), ports)));
     }
 
     /** The first position of a port with this number; negative if there is none. */
@@ -127,10 +126,11 @@ final class OccupancyCheck {
         return -1;
     }
 
-    private static boolean holdsAny(AllocationCursor rows, List<Held.Port> ports) {
+    /** A replacement often gets the ports of its predecessor, which is gone. */
+    private boolean holdsAny(AllocationCursor rows, List<Held.Port> ports) {
         while (rows.next()) {
             for (int i = 0; i < ports.size(); i++) {
-                if (rows.holdsPort(ports.get(i).number())) {
+                if (rows.holdsPort(ports.get(i).number()) && (rows.isTerminal() || !isGone(rows.id()))) {
                     return true;
                 }
             }

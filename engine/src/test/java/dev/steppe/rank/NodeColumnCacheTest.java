@@ -93,7 +93,8 @@ final class NodeColumnCacheTest {
             NodeChanges next = fleet.commit().nodes().changes();
             IntArrayList ordinals = new IntArrayList();
             assertTrue(next.addSince(latest, ordinals));
-            assertEquals(List.of(batch % 2_000), List.copyOf(ordinals));
+            assertEquals(NodeChanges.FIELD_COUNT, ordinals.size());
+            assertEquals(batch % 2_000, ordinals.getInt(0));
             assertFalse(next.isOnlyUsageSince(latest));
             latest = next;
         }

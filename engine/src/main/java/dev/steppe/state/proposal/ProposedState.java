@@ -189,8 +189,13 @@ public final class ProposedState implements ProposedRows {
         return all;
     }
 
-    /** Whether an allocation of {@link #liveOn} holds a port with this number, on any address. */
-    public boolean holdsPort(int nodeOrdinal, int number) {
+    /** False if no allocation of {@link #liveOn} or {@link #shuttingDownOn} holds this port number on any address. */
+    public boolean mayHoldPort(int nodeOrdinal, int number) {
+        for (AllocationCursor cursor = view.shuttingDownCursorOn(nodeOrdinal); cursor.next(); ) {
+            if (cursor.holdsPort(number)) {
+                return true;
+            }
+        }
         for (AllocationCursor cursor = view.liveCursorOn(nodeOrdinal); cursor.next(); ) {
             if (cursor.holdsPort(number) && !isStopped(cursor)) {
                 return true;

@@ -141,14 +141,14 @@ public class AllocationRow extends RowCursor<AllocationShape> {
 
     /** Whether it holds a port with this number, on any address. Allocates nothing. */
     public final boolean holdsPort(int number) {
-        List<Held.Port> ports = object().held.ports();
-        boolean hasColumns = object().has(AllocationShape.HAS_PORT_COLUMNS);
-        for (int i = 0; i < ports.size(); i++) {
-            if (number == (hasColumns ? portNumber(i) : ports.get(i).number())) {
-                return true;
-            }
+        long numbers = number(PORTS);
+        if (numbers == 0 || number == 0) {
+            return (numbers == 0 ? object().held : held()).hasPort(number);
         }
-        return false;
+        while (numbers != 0 && (numbers & PORT_MASK) != number) { // spares the shape, which is seldom in the cache
+            numbers >>>= PORT_BITS;
+        }
+        return numbers != 0;
     }
 
     private int portNumber(int position) {

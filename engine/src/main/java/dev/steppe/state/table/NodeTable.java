@@ -191,7 +191,7 @@ public final class NodeTable {
     public int[] endBatch() {
         int[] written = pages.endBatch();
         if (written.length > 0) {
-            changes = changes.with(written, rows.nodeCount(), rowWriteCount);
+            changes = changes.with(written, rows, rowWriteCount);
         }
         if (rows.changes() != changes) {
             rows = rows.with(changes);

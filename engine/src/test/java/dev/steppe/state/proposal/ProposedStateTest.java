@@ -120,7 +120,7 @@ final class ProposedStateTest {
                     live.stream().map(Allocation::resources).reduce(Resources.NONE, Resources::plus),
                     proposal.usedOn(node));
             int port = random.nextInt((int) sequence + 1);
-            assertEquals(live.stream().anyMatch(each -> each.held().hasPort(port)), proposal.holdsPort(node, port));
+            assertEquals(live.stream().anyMatch(each -> each.held().hasPort(port)), proposal.mayHoldPort(node, port));
         }
 
         void checkFirstJob() {
