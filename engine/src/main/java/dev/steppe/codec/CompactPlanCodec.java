@@ -251,12 +251,16 @@ final class CompactPlanCodec {
     }
 
     private void takePlace(PlaceColumns.Builder places) throws MalformedBytes {
-        String group = names.take(reader);
-        String nodeId = nodes.take(reader);
-        last.nodeSpecIndex += reader.var();
-        last.ordinal = number(last.ordinal + 1L + reader.var());
+        if (reader.skipFourZeros()) { // The next allocation of the group on the same node, as most are.
+            last.ordinal = number(last.ordinal + 1L);
+        } else {
+            names.take(reader);
+            nodes.take(reader);
+            last.nodeSpecIndex += reader.var();
+            last.ordinal = number(last.ordinal + 1L + reader.var());
+        }
         last.score = number(last.score + reader.var());
-        places.add(group, last.ordinal, nodeId, last.nodeSpecIndex, last.score);
+        places.add(names.latest(), last.ordinal, nodes.latest(), last.nodeSpecIndex, last.score);
     }
 
     private int number(long value) throws MalformedBytes {

@@ -200,6 +200,15 @@ public class WireReader {
         return atOffset;
     }
 
+    /** Skips the next four numbers if each is 0; returns whether it did. */
+    boolean skipFourZeros() {
+        boolean areZeros = endOffset - atOffset >= Integer.BYTES && buffer.getInt(atOffset) == 0;
+        if (areZeros) {
+            atOffset += Integer.BYTES;
+        }
+        return areZeros;
+    }
+
     /** Skips bytes that another codec reads. */
     public void skip(int lengthBytes) throws MalformedBytes {
         take(lengthBytes);

@@ -47,11 +47,16 @@ final class WordTable {
             return latest;
         }
         String word = code == NEW ? takeNew(in) : earlier(code, in);
-        if (word.equals(latest)) {
+        if (word.hashCode() == latest.hashCode() && word.equals(latest)) {
             throw new MalformedBytes("the name before is written out before byte " + in.offset());
         }
         latest = word;
         return word;
+    }
+
+    /** The word that was written or read last. */
+    String latest() {
+        return latest;
     }
 
     private String earlier(long code, WireReader in) throws MalformedBytes {

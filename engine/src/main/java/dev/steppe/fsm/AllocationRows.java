@@ -76,11 +76,10 @@ final class AllocationRows {
     /**
      * Ends an allocation that is shutting down although its client has not reported its end, and frees what it holds.
      */
-    static void endShutdown(EntryTx entry, Allocation record, ClientStatus client) {
-        AllocationEdit row = named(entry, record.id());
+    static void endShutdown(EntryTx entry, AllocationEdit row, ClientStatus client) {
         AllocationDraft draft = row.draft(entry.index());
         if (client == ClientStatus.LOST) {
-            History history = record.history();
+            History history = row.history();
             draft.history(history.withStates(withServerState(entry, history, client), history.followUpEvalId()));
         }
         draft.status(withClient(row.status(), client)).modifyTimeMs(entry.nowMs());

@@ -10,13 +10,15 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.StateTx;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Garbage collection. Every proposed row is checked again here, and skipped if it must stay. */
 final class CollectionCommands {
@@ -37,22 +39,19 @@ final class CollectionCommands {
             }
         }
         for (AllocationId id : command.allocations()) {
-            Allocation row = state.allocation(id);
-            if (row != null && jobs.hasEndedInSilence(row)) {
+            AllocationEdit row = state.editAllocation(id);
+            if (row != null && row.isShuttingDown() && jobs.hasEndedInSilence(row.record())) {
                 AllocationRows.endShutdown(entry, row, ClientStatus.COMPLETE);
             }
         }
         GarbageCollectionRules rules = rules(entry, command);
-        List<Allocation> allocations =
-                chosen(command.allocations().stream().map(state::allocation), rules::isCollectable);
+        List<Allocation> allocations = chosen(command.allocations(), state::allocation, rules::isCollectable);
         state.removeAllocations(allocations);
         VolumeClaims.forget(entry, allocations);
         history.collected(allocations, entry.nowMs());
-        List<Evaluation> evaluations =
-                chosen(command.evaluations().stream().map(state::evaluation), rules::isCollectable);
+        List<Evaluation> evaluations = chosen(command.evaluations(), state::evaluation, rules::isCollectable);
         state.removeEvaluations(evaluations);
-        List<Deployment> deployments =
-                chosen(command.deployments().stream().map(state::deployment), rules::isCollectable);
+        List<Deployment> deployments = chosen(command.deployments(), state::deployment, rules::isCollectable);
         state.removeDeployments(deployments);
         for (String nodeId : command.nodes()) {
             NodeRow row = state.node(nodeId);
@@ -69,8 +68,14 @@ final class CollectionCommands {
     }
 
     /** Checks all rows before any is removed. */
-    private static <T> List<T> chosen(Stream<T> named, Predicate<T> isCollectable) {
-        return new ArrayList<>(
-                named.filter(Objects::nonNull).distinct().filter(isCollectable).toList());
+    private static <I, T> List<T> chosen(List<I> ids, Function<I, @Nullable T> rowOf, Predicate<T> isCollectable) {
+        List<T> rows = new ArrayList<>();
+        for (I id : new LinkedHashSet<>(ids)) {
+            T row = rowOf.apply(id);
+            if (row != null && isCollectable.test(row)) {
+                rows.add(row);
+            }
+        }
+        return rows;
     }
 }

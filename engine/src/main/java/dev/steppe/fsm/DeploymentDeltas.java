@@ -34,10 +34,10 @@ final class DeploymentDeltas {
         private int canariesWanted;
     }
 
-    /** Counts a new allocation of the deployment; id 0 = no deployment. */
-    void placed(long deploymentId, String group) {
+    /** Counts new allocations of the deployment; id 0 = no deployment. */
+    void placed(long deploymentId, String group, int count) {
         if (deploymentId != 0) {
-            of(deploymentId, group).placed++;
+            of(deploymentId, group).placed += count;
         }
     }
 

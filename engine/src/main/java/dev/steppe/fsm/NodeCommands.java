@@ -142,7 +142,7 @@ final class NodeCommands {
         for (NodeRow node : nodes) {
             if (node.status() == NodeStatus.DOWN || next == NodeStatus.DOWN) {
                 for (Allocation row : entry.state().shuttingDownOn(node.ordinal())) {
-                    AllocationRows.endShutdown(entry, row, ClientStatus.LOST);
+                    AllocationRows.endShutdown(entry, AllocationRows.named(entry, row.id()), ClientStatus.LOST);
                 }
             }
         }

@@ -6,7 +6,6 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
@@ -42,6 +41,7 @@ final class PlanEffect {
     private final @Nullable JobVersion job;
     private final DeploymentDeltas deltas = new DeploymentDeltas();
     private final PlaceColumns places;
+
     private final SortedSet<JobKey> preemptedJobs;
     private final long[] followUps;
     private long deploymentId;
@@ -59,6 +59,7 @@ final class PlanEffect {
         this.verdict = verdict;
         job = entry.state().job(plan.job());
         places = PlaceColumns.of(plan.places());
+
         preemptedJobs = plan.evictions().isEmpty() ? Collections.emptySortedSet() : new TreeSet<>();
         deploymentId = plan.basis().deploymentId();
         followUps = new long[plan.followUps().size() + 1];
@@ -170,7 +171,7 @@ final class PlanEffect {
         Allocation.Status status = row.status();
         if (isMoved) {
             deltas.health(row, Health.UNKNOWN);
-            deltas.placed(origin.deploymentId(), row.group());
+            deltas.placed(origin.deploymentId(), row.group(), 1);
             Health health = entry.state().follows(ApplyRule.HEALTH_STAYS_IN_PLACE) ? status.health() : Health.UNKNOWN;
             deltas.updatedInPlace(origin.deploymentId(), row.group(), health);
             status = Allocation.Status.of(DesiredStatus.RUN, status.client(), health, "");
@@ -211,16 +212,16 @@ final class PlanEffect {
         List<Plan.Eviction> evictions = plan.evictions();
         int eviction = 0;
         int placedCount = 0;
-        for (int row = 0; row < places.size(); row++) {
+        int row = 0;
+        while (row < places.size()) {
             for (; eviction < evictions.size() && evictions.get(eviction).place() == row; eviction++) {
                 if (verdict.holdsPlace(row)) {
                     evict(evictions.get(eviction).id(), idOf(firstSequence + row));
                 }
             }
-            if (verdict.holdsPlace(row)) {
-                place(row, firstSequence + row);
-                placedCount++;
-            }
+            int count = verdict.holdsPlace(row) ? place(row, firstSequence + row) : 0;
+            placedCount += count;
+            row += Math.max(1, count);
         }
         hasChangedAllocations |= placedCount > 0;
         return placedCount;
@@ -240,26 +241,37 @@ final class PlanEffect {
         }
     }
 
-    private void place(int row, long sequence) {
+    /** Writes place {@code row} and those that can be written with it; returns their number. */
+    private int place(int row, long sequence) {
         AllocationDraft draft = entry.state().allocationDraft();
         TaskGroup group = begunGroup != null && isLikeBegun(row) ? begunGroup : begin(row, draft);
-        NodeRow node = verdict.nodeOf(row);
-        AllocationId previous = places.previous(row);
-        draft.id(entry.term(), sequence)
-                .place(places.ordinal(row), node.node().id(), places.score(row))
-                .resources(verdict.amountOf(row))
-                .held(places.held(row))
-                .previous(previous)
-                .tracker(previous == null ? History.Tracker.NONE : follow(previous, idOf(sequence), row, group));
-        entry.state().placeAllocation(draft, node);
-        if (!group.needs().volumes().isEmpty()) {
+        draft.id(entry.term(), sequence).resources(verdict.amountOf(row));
+        if (!places.arePlain(plan.basis().jobVersion())) {
+            AllocationId previous = places.previous(row);
+            draft.held(places.held(row))
+                    .previous(previous)
+                    .tracker(previous == null ? History.Tracker.NONE : follow(previous, idOf(sequence), row, group));
+        }
+        boolean hasVolumes = !group.needs().volumes().isEmpty();
+        int end = hasVolumes || places.canary(row) || !plan.evictions().isEmpty() ? row + 1 : endOfRepeats(row);
+        entry.state().placeAllocations(draft, places, row, end, verdict.nodeOf(row));
+        if (hasVolumes) {
             VolumeClaims.claim(
                     entry, AllocationRows.named(entry, idOf(sequence)).record(), group);
         }
-        deltas.placed(begunDeploymentId, group.name());
+        deltas.placed(begunDeploymentId, group.name(), end - row);
         if (places.canary(row)) {
             deltas.canary(begunDeploymentId, group, idOf(sequence));
         }
+        return end - row;
+    }
+
+    private int endOfRepeats(int row) {
+        int end = row + 1;
+        while (end < places.size() && places.repeats(end) && verdict.holdsPlace(end)) {
+            end++;
+        }
+        return end;
     }
 
     private boolean isLikeBegun(int row) {

@@ -4,6 +4,7 @@ import dev.steppe.base.Invariant;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.table.AllocationDraft;
 import dev.steppe.state.table.AllocationPages;
@@ -34,28 +35,41 @@ final class AllocationWriter {
     }
 
     /** Adds an allocation, which must fit its node if it is live. */
-    void place(AllocationDraft row, NodeRow node) {
+    void place(Allocation row, NodeRow node) {
         int ordinal = append(row, node);
         if (!row.isTerminal()) {
-            nodes.take(node.ordinal(), row.resources(), ordinal);
+            nodes.take(node.ordinal(), row.resources(), ordinal, 1);
+        }
+    }
+
+    /** See {@link StateTx#placeAllocations}. */
+    void place(AllocationDraft draft, PlaceColumns places, int from, int to, NodeRow node) {
+        draft.nodeId(nodes.rows().idAt(node.ordinal())).shareAddressWith(node.node());
+        int first = table.append(draft, places, from, to);
+        tx.jobs.addAllocations(draft.job(), first, to - from);
+        nodes.take(node.ordinal(), draft.resources(), first, to - from);
+        for (int ordinal = first; tx.quotas.isCounting() && ordinal < first + to - from; ordinal++) {
+            reader.seek(table.rows(), ordinal);
+            tx.quotas.onAllocation(false, reader);
         }
     }
 
     /** Adds an allocation whose node may be overcommitted or gone. */
     void refill(Allocation row) {
         NodeRow node = tx.node(row.nodeId());
-        int ordinal = append(placed.copy(row), node);
+        int ordinal = append(row, node);
         if (!row.isTerminal() && node != null) {
             nodes.takeAgain(node.ordinal(), row.resources(), ordinal);
         }
     }
 
-    private int append(AllocationDraft row, @Nullable NodeRow node) {
+    private int append(Allocation row, @Nullable NodeRow node) {
+        placed.copy(row);
         if (node != null) {
-            row.shareAddressWith(node.node());
+            placed.shareAddressWith(node.node());
         }
-        int ordinal = table.append(row);
-        tx.jobs.addAllocations(row.job(), ordinal, 1);
+        int ordinal = table.append(placed);
+        tx.jobs.addAllocations(placed.job(), ordinal, 1);
         if (row.isTerminal() || tx.quotas.isCounting()) {
             reader.seek(table.rows(), ordinal);
             tx.quotas.onAllocation(false, reader);

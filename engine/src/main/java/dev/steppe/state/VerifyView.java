@@ -152,4 +152,9 @@ public interface VerifyView {
 
     /** The same for disk, MiB. */
     int freeDiskMb(int nodeOrdinal);
+
+    /** False only if no node limits the number of its allocations. */
+    default boolean mayLimitAllocations() {
+        return true;
+    }
 }

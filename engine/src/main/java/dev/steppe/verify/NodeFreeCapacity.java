@@ -9,40 +9,37 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The effect of a plan's own stops and earlier placements on the free capacity of nodes, on top of the view. Reused for
- * one plan after another; one owner.
+ * The free capacity of nodes after a plan's own stops and earlier placements. Reads each node of the view once. Reused
+ * for one plan after another; one owner.
  */
 final class NodeFreeCapacity {
-    /**
-     * By ordinal; valid only if {@link #nodeAt} has the same node at that position, so the array need not be cleared.
-     */
-    private int[] placeOfNode = new int[256];
+    private static final int PLAN = 0;
+    private static final int CPU = 1;
+    private static final int MEMORY = 2;
+    private static final int DISK = 3;
+    private static final int WIDTH = 4;
 
-    private int[] nodeAt = new int[16];
-    private int[] cpuMhz = new int[16];
-    private int[] memoryMb = new int[16];
-    private int[] diskMb = new int[16];
-    private int nodeCount;
+    /** By ordinal, side by side: the number of the plan that last read the node, and its free amounts. */
+    private int[] free = new int[WIDTH * 256];
+
+    private int planNumber;
 
     /** Starts a new plan. */
     void clear() {
-        nodeCount = 0;
+        if (++planNumber == 0) {
+            Arrays.fill(free, 0);
+            planNumber = 1;
+        }
     }
 
     /** Frees {@code amount}, because the plan stops or evicts an allocation. */
-    void free(int nodeOrdinal, Resources amount) {
-        int place = placeOf(nodeOrdinal);
-        cpuMhz[place] += amount.cpuMhz();
-        memoryMb[place] += amount.memoryMb();
-        diskMb[place] += amount.diskMb();
+    void free(NodeRow node, Resources amount, VerifyView view) {
+        add(positionOf(node.ordinal(), view), amount, 1);
     }
 
     /** Reverts {@link #free}. */
-    void keep(int nodeOrdinal, Resources amount) {
-        int place = placeOf(nodeOrdinal);
-        cpuMhz[place] -= amount.cpuMhz();
-        memoryMb[place] -= amount.memoryMb();
-        diskMb[place] -= amount.diskMb();
+    void keep(NodeRow node, Resources amount, VerifyView view) {
+        add(positionOf(node.ordinal(), view), amount, -1);
     }
 
     /**
@@ -50,48 +47,48 @@ final class NodeFreeCapacity {
      */
     @Nullable
     String take(NodeRow node, Resources requested, VerifyView view) {
-        int ordinal = node.ordinal();
-        int place = placeOf(ordinal);
-        int freeCpuMhz = view.freeCpuMhz(ordinal) + cpuMhz[place];
-        int freeMemoryMb = view.freeMemoryMb(ordinal) + memoryMb[place];
-        int freeDiskMb = view.freeDiskMb(ordinal) + diskMb[place];
-        int shortage = NodeFit.check(freeCpuMhz, freeMemoryMb, freeDiskMb, requested);
+        int at = positionOf(node.ordinal(), view);
+        int shortage = NodeFit.check(free[at + CPU], free[at + MEMORY], free[at + DISK], requested);
         if (shortage != NodeFit.FITS) {
-            Dimension dimension = NodeFit.dimension(shortage);
-            int free = switch (dimension) {
-                case CPU -> freeCpuMhz;
-                case MEMORY -> freeMemoryMb;
-                case DISK -> freeDiskMb;
-            };
-            int capacity = dimension.of(node.node().capacity());
-            return node.node().id() + " refused: " + dimension.text() + " " + ((long) capacity - free) + "+"
-                    + dimension.of(requested) + " > " + capacity;
+            return reason(node, requested, NodeFit.dimension(shortage), at);
         }
-        cpuMhz[place] -= requested.cpuMhz();
-        memoryMb[place] -= requested.memoryMb();
-        diskMb[place] -= requested.diskMb();
+        add(at, requested, -1);
         return null;
     }
 
-    private int placeOf(int nodeOrdinal) {
-        if (nodeOrdinal >= placeOfNode.length) {
-            placeOfNode = Arrays.copyOf(placeOfNode, Math.max(nodeOrdinal + 1, placeOfNode.length * 2));
+    private String reason(NodeRow node, Resources requested, Dimension dimension, int at) {
+        int amount = switch (dimension) {
+            case CPU -> free[at + CPU];
+            case MEMORY -> free[at + MEMORY];
+            case DISK -> free[at + DISK];
+        };
+        int capacity = dimension.of(node.node().capacity());
+        return node.node().id() + " refused: " + dimension.text() + " " + ((long) capacity - amount) + "+"
+                + dimension.of(requested) + " > " + capacity;
+    }
+
+    private void add(int at, Resources amount, int sign) {
+        free[at + CPU] += sign * amount.cpuMhz();
+        free[at + MEMORY] += sign * amount.memoryMb();
+        free[at + DISK] += sign * amount.diskMb();
+    }
+
+    private int positionOf(int nodeOrdinal, VerifyView view) {
+        int at = nodeOrdinal * WIDTH;
+        if (at >= free.length || free[at + PLAN] != planNumber) {
+            read(nodeOrdinal, view);
         }
-        int place = placeOfNode[nodeOrdinal];
-        if (place < nodeCount && nodeAt[place] == nodeOrdinal) {
-            return place;
+        return at;
+    }
+
+    private void read(int nodeOrdinal, VerifyView view) {
+        int at = nodeOrdinal * WIDTH;
+        if (at >= free.length) {
+            free = Arrays.copyOf(free, Math.max(at + WIDTH, free.length * 2));
         }
-        if (nodeCount == nodeAt.length) {
-            nodeAt = Arrays.copyOf(nodeAt, nodeCount * 2);
-            cpuMhz = Arrays.copyOf(cpuMhz, nodeCount * 2);
-            memoryMb = Arrays.copyOf(memoryMb, nodeCount * 2);
-            diskMb = Arrays.copyOf(diskMb, nodeCount * 2);
-        }
-        nodeAt[nodeCount] = nodeOrdinal;
-        cpuMhz[nodeCount] = 0;
-        memoryMb[nodeCount] = 0;
-        diskMb[nodeCount] = 0;
-        placeOfNode[nodeOrdinal] = nodeCount;
-        return nodeCount++;
+        free[at + PLAN] = planNumber;
+        free[at + CPU] = view.freeCpuMhz(nodeOrdinal);
+        free[at + MEMORY] = view.freeMemoryMb(nodeOrdinal);
+        free[at + DISK] = view.freeDiskMb(nodeOrdinal);
     }
 }

@@ -42,7 +42,7 @@ final class OccupancyCheck {
     }
 
     private static boolean isCounted(PlanContext context, NodeRow node) {
-        return context.isOnEveryNode() || node.node().equipment().allocationsMax() != 0;
+        return context.isOnEveryNode() || context.limitsAllocations(node);
     }
 
     /** Records an accepted place for which the check {@link #matters}. */

@@ -16,6 +16,7 @@ import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.rollout.Deployment;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +79,46 @@ final class PlacementCheck {
             reason = constraintsCheck.ofPlace(row, node, kind.version(), kind.group());
         }
         return reason != null ? refusedBy(row, reason) : take(row, node, kind);
+    }
+
+    /**
+     * Accepts the placements that follow place {@code row} and {@linkplain PlaceColumns#repeats repeat} it, as long as
+     * that is certain: its version and node are verified, which leaves name, count, score and capacity. Returns the
+     * next row for {@link #ofPlace}.
+     */
+    int acceptRepeats(int row) {
+        int next = row + 1;
+        PlacedGroup kind = latestKind;
+        if (kind == null || !context.placed().has(row) || !needsOnlyAmounts(row, kind)) {
+            return next;
+        }
+        TaskGroup wanted = Objects.requireNonNull(kind.wanted());
+        int end = next + Math.min(places.size() - next, kind.live().roomUpTo(wanted.count()));
+        NodeRow node = context.placed().at(row);
+        Resources amount = context.placed().amountAt(row);
+        while (next < end
+                && places.repeats(next)
+                && isCertain(next, wanted)
+                && capacity.take(node, amount, context.view()) == null) {
+            context.placed().put(next++, node, amount);
+            kind.live().add(false);
+        }
+        return next;
+    }
+
+    /** Whether the verdict on a repeat of accepted place {@code row} depends on no other allocation or placement. */
+    private boolean needsOnlyAmounts(int row, PlacedGroup kind) {
+        return occupancy == null
+                && context.quota() == null
+                && context.plan().evictions().isEmpty()
+                && !kind.demands().hasConstraints()
+                && !places.canary(row);
+    }
+
+    private boolean isCertain(int row, TaskGroup wanted) {
+        return places.ordinal(row) >= 0
+                && places.ordinal(row) < wanted.count()
+                && ScoreRange.isAlwaysValid(places.score(row));
     }
 
     private String refusedBy(int row, String reason) {
@@ -200,14 +241,14 @@ final class PlacementCheck {
     private @Nullable String take(int row, NodeRow node, PlacedGroup kind) {
         List<Allocation> victims = EvictionCheck.victims(context, row, node);
         for (int i = 0; i < victims.size(); i++) {
-            capacity.free(node.ordinal(), victims.get(i).resources());
+            capacity.free(node, victims.get(i).resources(), context.view());
             evicted.add(victims.get(i).id());
         }
         Resources amount = kind.demands().requested().on(node.node());
         String reason = takeFree(row, node, amount);
         if (reason != null) {
             for (Allocation victim : victims) {
-                capacity.keep(node.ordinal(), victim.resources());
+                capacity.keep(node, victim.resources(), context.view());
                 evicted.remove(victim.id());
             }
             return reason;

@@ -31,6 +31,7 @@ final class PlanContext {
     private final long nowMs;
     private final PlannedJob planned;
     private final boolean isOnEveryNode;
+    private final boolean mayLimitAllocations;
     private final PlaceColumns places;
     private final JobAllocations allocations;
     private final ConditionParser conditionParser;
@@ -50,6 +51,11 @@ final class PlanContext {
             this.group = group;
         }
 
+        /** How many more allocations that are no canaries the group may have. */
+        int roomUpTo(int countMax) {
+            return Math.max(0, countMax - regular);
+        }
+
         /** Counts one more allocation. */
         void add(boolean isCanary) {
             canaries += isCanary ? 1 : 0;
@@ -64,6 +70,7 @@ final class PlanContext {
         this.view = view;
         this.nowMs = nowMs;
         this.planned = planned;
+        mayLimitAllocations = view.mayLimitAllocations();
         isOnEveryNode =
                 planned.current() != null && planned.current().spec().type().isOnEveryNode();
         conditionParser = ConditionParser.in(view::follows);
@@ -141,6 +148,11 @@ final class PlanContext {
     /** Whether the job exists and runs on every node. */
     boolean isOnEveryNode() {
         return isOnEveryNode;
+    }
+
+    /** Whether the node limits the number of its allocations. Mostly none does, and the node need not be read. */
+    boolean limitsAllocations(NodeRow node) {
+        return mayLimitAllocations && node.node().equipment().allocationsMax() != 0;
     }
 
     /** Whether the job was purged. */

@@ -73,8 +73,10 @@ public final class PlanVerifier {
         updates(context, constraintsCheck, refusals);
         marks(context, refusals);
         PlacementCheck places = new PlacementCheck(context, capacity, constraintsCheck, demands);
-        for (int row = 0; row < context.places().size(); row++) {
+        int row = 0;
+        while (row < context.places().size()) {
             note(refusals, RowKind.PLACE, row, places.ofPlace(row));
+            row = places.acceptRepeats(row);
         }
         return verdict(context.plan(), refusals, context.placed());
     }
@@ -87,7 +89,7 @@ public final class PlanVerifier {
             note(refusals, RowKind.STOP, row, StopCheck.ofStop(stops.get(row), allocation));
             NodeRow node = context.view().node(allocation.nodeId());
             if (node != null && !allocation.isTerminal()) {
-                capacity.free(node.ordinal(), allocation.resources());
+                capacity.free(node, allocation.resources(), context.view());
             }
             QuotaBudget quota = context.quota();
             if (quota != null && !allocation.isTerminal()) {

@@ -21,12 +21,16 @@ final class ScoreRange {
 
     private ScoreRange() {}
 
+    static boolean isAlwaysValid(int score) {
+        return score >= -ONE && score <= ONE;
+    }
+
     /**
      * Why the score of place {@code row} of this group is invalid, or null. Costs nothing if it is between -1 and 1.
      */
     static @Nullable String refusal(PlanContext context, int row, PlacedGroup kind) {
         int score = context.places().score(row);
-        return score >= -ONE && score <= ONE
+        return isAlwaysValid(score)
                 ? null
                 : ofOutlier(context, row, kind.version().spec(), kind.group());
     }

@@ -91,6 +91,25 @@ public final class PlaceColumns extends AbstractList<Plan.Place> implements Rand
                 && held == null;
     }
 
+    /**
+     * Whether a placement differs from the one before only in ordinal and score, and both replace and hold nothing.
+     * Packing puts many allocations of a large group on one node in a row.
+     */
+    public boolean repeats(int row) {
+        return nodeSpecIndex(row) == nodeSpecIndex(row - 1)
+                && nodeId(row).hashCode() == nodeId(row - 1).hashCode() // Ids differ in their last characters.
+                && Objects.equals(nodeId(row), nodeId(row - 1))
+                && Objects.equals(group(row), group(row - 1))
+                && (arePlain(firstJobVersion) || repeatsDetails(row));
+    }
+
+    private boolean repeatsDetails(int row) {
+        return (flags == null || flags[row] == flags[row - 1])
+                && jobVersion(row) == jobVersion(row - 1)
+                && (previous == null || (previous[row] == null && previous[row - 1] == null))
+                && (held == null || (held[row] == null && held[row - 1] == null));
+    }
+
     public String group(int row) {
         return names[2 * row];
     }

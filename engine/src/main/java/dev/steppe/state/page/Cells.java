@@ -1,6 +1,5 @@
 package dev.steppe.state.page;
 
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,13 +20,17 @@ public final class Cells {
     /** Sets all numbers to 0 and all texts to null. */
     public void clear() {
         mask = 0;
-        Arrays.fill(texts, null);
+        texts[0] = null;
+        texts[1] = null;
     }
 
     public void putNumber(int column, long value) {
         int low = (int) value;
-        putCell(2 * column, low);
-        putCell(2 * column + 1, (int) ((value - low) >> Integer.SIZE));
+        int high = (int) ((value - low) >> Integer.SIZE);
+        cells[2 * column] = low;
+        cells[2 * column + 1] = high;
+        int present = (low == 0 ? 0 : 1) | (high == 0 ? 0 : 2);
+        mask = (mask & ~(3 << (2 * column))) | (present << (2 * column));
     }
 
     public long number(int column) {
@@ -64,10 +67,6 @@ public final class Cells {
 
     /** Number of texts up to the last that is not null. */
     int textCount() {
-        int count = TEXTS_MAX;
-        while (count > 0 && texts[count - 1] == null) {
-            count--;
-        }
-        return count;
+        return texts[1] != null ? 2 : texts[0] != null ? 1 : 0;
     }
 }

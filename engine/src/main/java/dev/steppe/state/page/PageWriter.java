@@ -42,11 +42,13 @@ public final class PageWriter<P extends Page<P>> {
     /** The page {@code pageIndex}, writable in this batch; no row counts as written. */
     P own(int pageIndex) {
         P page = tree.find(pageIndex);
-        if (page == null || !page.isOf(batch)) {
-            page = page == null ? newPage.apply(batch) : copy(page, pageIndex);
-            tree = tree.with(pageIndex, page, published);
-            noteTouched(pageIndex);
-        }
+        return page != null && page.isOf(batch) ? page : replace(page, pageIndex);
+    }
+
+    private P replace(@Nullable P shared, int pageIndex) {
+        P page = shared == null ? newPage.apply(batch) : copy(shared, pageIndex);
+        tree = tree.with(pageIndex, page, published);
+        noteTouched(pageIndex);
         return page;
     }
 

@@ -86,21 +86,25 @@ final class RowPage<T> extends Page<RowPage<T>> {
         return slot & (CHUNK_ROWS - 1);
     }
 
+    /** Overwrites a slot that was written before. */
     private void write(int slot, @Nullable T row, Cells cells) {
         int chunk = slot >> CHUNK_SHIFT;
-        if (slot == usedCount) {
-            usedCount++;
-            if (slot == chunk << CHUNK_SHIFT) {
-                columns[chunk] = new ColumnChunk(ColumnChunk.EMPTY, cells);
-                rows[chunk] = new Object[CHUNK_ROWS];
-            }
-        } else if (slot < sharedCount && (ownChunks & 1 << chunk) == 0) {
-            ownListsOfChunks();
-            ownChunks |= 1 << chunk;
-            noteCopied(columns[chunk].arrayBytes() + CHUNK_ROWS * Integer.BYTES);
-            columns[chunk] = new ColumnChunk(columns[chunk], cells);
-            rows[chunk] = rows[chunk].clone();
+        if (slot < sharedCount && (ownChunks & 1 << chunk) == 0) {
+            copyChunk(chunk, cells);
         }
+        writeInPlace(slot, row, cells);
+    }
+
+    private void copyChunk(int chunk, Cells cells) {
+        ownListsOfChunks();
+        ownChunks |= 1 << chunk;
+        noteCopied(columns[chunk].arrayBytes() + CHUNK_ROWS * Integer.BYTES);
+        columns[chunk] = new ColumnChunk(columns[chunk], cells);
+        rows[chunk] = rows[chunk].clone();
+    }
+
+    private void writeInPlace(int slot, @Nullable T row, Cells cells) {
+        int chunk = slot >> CHUNK_SHIFT;
         if (!columns[chunk].hasRoomFor(cells)) {
             columns[chunk] = new ColumnChunk(columns[chunk], cells);
         }
@@ -182,11 +186,34 @@ final class RowPage<T> extends Page<RowPage<T>> {
         return count;
     }
 
-    /** Stores a row: at the next place of a full page, or in place of an existing row. */
-    void put(int place, T row, Cells cells, boolean isOpen) {
+    /** Stores a row at the next place. */
+    void append(long idHigh, long idLow, T row, Cells cells, boolean isOpen) {
+        int place = usedCount++;
+        if (placeInChunk(place) == 0 || high[place] != idHigh) {
+            prepare(place, idHigh, cells);
+        }
+        low[place] = idLow;
+        taken[place >> 6] |= 1L << place;
+        open[place >> 6] |= isOpen ? 1L << place : 0;
+        writeInPlace(place, row, cells);
+    }
+
+    /** Begins a chunk, and gives the page a column of its own if the high part of ids changes in it. */
+    private void prepare(int place, long idHigh, Cells cells) {
+        if (placeInChunk(place) == 0) {
+            columns[place >> CHUNK_SHIFT] = new ColumnChunk(ColumnChunk.EMPTY, cells);
+            rows[place >> CHUNK_SHIFT] = new Object[CHUNK_ROWS];
+        }
+        if (high[place] != idHigh) {
+            high = high.clone();
+            Arrays.fill(high, place, ROWS, idHigh);
+        }
+    }
+
+    /** Replaces the row at a place, which must exist. */
+    void replace(int place, T row, Cells cells, boolean isOpen) {
         int word = place >> 6;
         long bit = 1L << place;
-        taken[word] |= bit;
         open[word] = isOpen ? open[word] | bit : open[word] & ~bit;
         write(slotOf(place), row, cells);
     }

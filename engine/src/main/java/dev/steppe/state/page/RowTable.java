@@ -69,36 +69,28 @@ public final class RowTable<T> {
         }
         lastHigh = high;
         lastLow = low;
-        int place = Page.placeOf(ordinal);
-        if (place == 0) {
-            if (ordinal > 0) {
-                settle(Page.pageOf(ordinal - 1));
-            }
-            keptPages = keptPages.with(Page.pageOf(ordinal));
-            firstIds = firstIds.with(high, low);
+        if (Page.placeOf(ordinal) == 0) {
+            beginPage(ordinal, high, low);
         }
-        RowPage<T> page = pages.writable(ordinal);
-        putHigh(page, place, high);
-        page.low[place] = low;
-        page.put(place, row, cells, isOpen);
+        pages.writable(ordinal).append(high, low, row, cells, isOpen);
         ordinalCount++;
         rowCount++;
         rows = null;
         return ordinal;
     }
 
-    /** The high part changes rarely, with the term: a page gets a column of its own only if it does so there. */
-    private void putHigh(RowPage<T> page, int place, long high) {
-        if (place == 0) {
-            if (sharedHigh.length == 0 || sharedHigh[0] != high) {
-                sharedHigh = new long[Page.ROWS];
-                Arrays.fill(sharedHigh, high);
-            }
-            page.high = sharedHigh;
-        } else if (page.high[place] != high) {
-            page.high = page.high.clone();
-            Arrays.fill(page.high, place, Page.ROWS, high);
+    /** The high part of ids changes rarely, with the term, so pages share that column. */
+    private void beginPage(int ordinal, long high, long low) {
+        if (ordinal > 0) {
+            settle(Page.pageOf(ordinal - 1));
         }
+        keptPages = keptPages.with(Page.pageOf(ordinal));
+        firstIds = firstIds.with(high, low);
+        if (sharedHigh.length == 0 || sharedHigh[0] != high) {
+            sharedHigh = new long[Page.ROWS];
+            Arrays.fill(sharedHigh, high);
+        }
+        pages.own(Page.pageOf(ordinal)).high = sharedHigh;
     }
 
     /** Replaces the row at {@code ordinal} and its hash; the id stays. */
@@ -115,7 +107,7 @@ public final class RowTable<T> {
             throw Invariant.broken("no row to replace: ordinal, rows", ordinal, ordinalCount);
         }
         PageTree<RowPage<T>> before = pages.tree();
-        pages.writable(ordinal).put(Page.placeOf(ordinal), row, cells, isOpen);
+        pages.writable(ordinal).replace(Page.placeOf(ordinal), row, cells, isOpen);
         if (pages.tree() != before) {
             rows = null;
         }

@@ -62,7 +62,8 @@ public final class AllocationDraft {
                         row.createIndex(),
                         row.history().createTimeMs())
                 .id(row.id().term(), row.id().sequence())
-                .place(row.slot().ordinal(), row.nodeId(), row.score())
+                .place(row.slot().ordinal(), row.score())
+                .nodeId(row.nodeId())
                 .origin(row.origin())
                 .resources(row.resources())
                 .previous(row.previous())
@@ -93,20 +94,28 @@ public final class AllocationDraft {
         return this;
     }
 
-    public AllocationDraft place(int ordinal, String nodeId, int score) {
+    AllocationDraft place(int ordinal, int score) {
         cells.putNumber(AllocationRow.ORDINAL, ordinal);
         cells.putNumber(AllocationRow.SCORE, score);
-        cells.putText(AllocationRow.NODE_ID, nodeId);
+        return this;
+    }
+
+    public AllocationDraft nodeId(String value) {
+        cells.putText(AllocationRow.NODE_ID, value);
         return this;
     }
 
     public AllocationDraft origin(Allocation.Origin value) {
-        origin = Objects.equals(origin, value) ? origin : value;
+        if (!Objects.equals(origin, value)) {
+            origin = value;
+        }
         return this;
     }
 
     public AllocationDraft resources(Resources value) {
-        resources = Objects.equals(resources, value) ? resources : value;
+        if (!Objects.equals(resources, value)) {
+            resources = value;
+        }
         return this;
     }
 
@@ -206,7 +215,7 @@ public final class AllocationDraft {
         return job;
     }
 
-    public String nodeId() {
+    String nodeId() {
         return Objects.requireNonNull(cells.text(AllocationRow.NODE_ID));
     }
 

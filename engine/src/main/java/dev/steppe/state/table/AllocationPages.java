@@ -1,7 +1,9 @@
 package dev.steppe.state.table;
 
+import dev.steppe.base.Invariant;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.state.page.Cells;
 import dev.steppe.state.page.PageCopies;
 import dev.steppe.state.page.RowTable;
@@ -64,7 +66,26 @@ public final class AllocationPages {
 
     /** Adds a row, whose id must be above all previous ones, and returns its ordinal. */
     public int append(AllocationDraft row) {
+        return append(row, shapeOf(row, Rows.ABSENT));
+    }
+
+    /**
+     * Adds a live row for each of the placements [{@code from}, {@code to}): {@code row} with their ordinals and
+     * scores, and with consecutive ids. Returns the ordinal of the first.
+     */
+    public int append(AllocationDraft row, PlaceColumns places, int from, int to) {
+        if (row.isTerminal()) {
+            throw Invariant.broken("a placement has ended: term, sequence", row.term, row.sequence);
+        }
         AllocationShape shape = shapeOf(row, Rows.ABSENT);
+        int first = append(row.place(places.ordinal(from), places.score(from)), shape);
+        for (int place = from + 1; place < to; place++) {
+            append(row.id(row.term, row.sequence + 1).place(places.ordinal(place), places.score(place)), shape);
+        }
+        return first;
+    }
+
+    private int append(AllocationDraft row, AllocationShape shape) {
         int ordinal = table.append(row.term, row.sequence, shape, row.cells, !row.isTerminal());
         hashSum += hashOfWritten(ordinal, row, shape);
         lastTerm = row.term;

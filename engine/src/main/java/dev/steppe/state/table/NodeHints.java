@@ -26,7 +26,7 @@ final class NodeHints {
         int count = Math.min(rows.nodeCount(), ORDINAL_MASK);
         int[] entries = new int[2 * Integer.highestOneBit(ENTRIES_PER_NODE * count + PROBES)];
         for (int ordinal = 0; ordinal < count; ordinal++) {
-            int hash = rows.at(ordinal).node().id().hashCode();
+            int hash = rows.idAt(ordinal).hashCode();
             entries[positionOf(hash, entries)] = hash << ORDINAL_BITS | (ordinal + 1);
         }
         return new NodeHints(entries);

@@ -16,6 +16,7 @@ final class NodeOffers {
     final byte[] eligible;
     final int[] nodeClass;
     final @Nullable NodeRow[] rows;
+    final @Nullable String[] ids;
     final long[] hashes;
 
     NodeOffers() {
@@ -25,6 +26,7 @@ final class NodeOffers {
         eligible = new byte[NodePage.ROWS];
         nodeClass = new int[NodePage.ROWS];
         rows = new NodeRow[NodePage.ROWS];
+        ids = new String[NodePage.ROWS];
         hashes = new long[NodePage.ROWS];
     }
 
@@ -35,6 +37,7 @@ final class NodeOffers {
         eligible = from.eligible.clone();
         nodeClass = from.nodeClass.clone();
         rows = from.rows.clone();
+        ids = from.ids.clone();
         hashes = from.hashes.clone();
     }
 
@@ -46,6 +49,7 @@ final class NodeOffers {
         eligible[place] = (byte) (row.isReady() ? 1 : 0);
         nodeClass[place] = newClass;
         rows[place] = row;
+        ids[place] = row.node().id();
         hashes[place] = hash;
     }
 
@@ -56,6 +60,7 @@ final class NodeOffers {
         eligible[place] = 0;
         nodeClass[place] = 0;
         rows[place] = null;
+        ids[place] = null;
         hashes[place] = 0;
     }
 }

@@ -6,7 +6,9 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.Page;
+import dev.steppe.state.page.Rows;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A page of nodes: free capacity and live allocations of each node, and its registration. */
@@ -66,21 +68,31 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     }
 
     private void setUsage(int place, int freeCpuMhz, int freeMemoryMb, int freeDiskMb, OrdinalRun allocations) {
+        int[] amounts = free[ownChunkOf(place)];
+        int row = place & (CHUNK_ROWS - 1);
+        amounts[row * AMOUNTS + CPU] = freeCpuMhz;
+        amounts[row * AMOUNTS + MEMORY] = freeMemoryMb;
+        amounts[row * AMOUNTS + DISK] = freeDiskMb;
+        live[place >> CHUNK_SHIFT][row] = allocations;
+    }
+
+    /** The chunk of {@code place}, which may then be written. */
+    private int ownChunkOf(int place) {
         int chunk = place >> CHUNK_SHIFT;
         if ((sharedChunks & 1 << chunk) != 0) {
-            sharedChunks &= ~(1 << chunk);
-            free[chunk] = free[chunk].clone();
-            live[chunk] = live[chunk].clone();
-            noteCopied(CHUNK_ROWS * (AMOUNTS + 1) * Integer.BYTES);
+            copyChunk(chunk);
         }
-        int row = place & (CHUNK_ROWS - 1);
-        free[chunk][row * AMOUNTS + CPU] = freeCpuMhz;
-        free[chunk][row * AMOUNTS + MEMORY] = freeMemoryMb;
-        free[chunk][row * AMOUNTS + DISK] = freeDiskMb;
-        live[chunk][row] = allocations;
         if (columns != null) {
             columns = null;
         }
+        return chunk;
+    }
+
+    private void copyChunk(int chunk) {
+        sharedChunks &= ~(1 << chunk);
+        free[chunk] = free[chunk].clone();
+        live[chunk] = live[chunk].clone();
+        noteCopied(CHUNK_ROWS * (AMOUNTS + 1) * Integer.BYTES);
     }
 
     @Override
@@ -160,6 +172,11 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         return row;
     }
 
+    /** The id of the node, without reading its row. */
+    String id(int place) {
+        return Objects.requireNonNull(offers.ids[place]);
+    }
+
     long hash(int place) {
         return offers.hashes[place];
     }
@@ -234,13 +251,18 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         return offers;
     }
 
-    void take(int place, Resources amount, int allocation) {
-        setUsage(
-                place,
-                CapacityArithmetic.take(freeCpuMhz(place), amount.cpuMhz()),
-                CapacityArithmetic.take(freeMemoryMb(place), amount.memoryMb()),
-                CapacityArithmetic.take(freeDiskMb(place), amount.diskMb()),
-                liveWith(place, allocation));
+    /** Takes {@code amount} for each of the {@code count} allocations from row {@code first} on. */
+    void take(int place, Resources amount, int first, int count) {
+        int chunk = ownChunkOf(place);
+        int row = place & (CHUNK_ROWS - 1);
+        take(free[chunk], row * AMOUNTS + CPU, amount.cpuMhz(), count);
+        take(free[chunk], row * AMOUNTS + MEMORY, amount.memoryMb(), count);
+        take(free[chunk], row * AMOUNTS + DISK, amount.diskMb(), count);
+        live[chunk][row] = with(live[chunk][row], first, count);
+    }
+
+    private static void take(int[] amounts, int at, int amount, int count) {
+        amounts[at] = CapacityArithmetic.take(amounts[at], Math.multiplyExact(amount, count));
     }
 
     /** Like {@link #take}, but free capacity may become negative: the node's capacity may have been reduced since. */
@@ -250,17 +272,15 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
                 CapacityArithmetic.takeAgain(freeCpuMhz(place), amount.cpuMhz()),
                 CapacityArithmetic.takeAgain(freeMemoryMb(place), amount.memoryMb()),
                 CapacityArithmetic.takeAgain(freeDiskMb(place), amount.diskMb()),
-                liveWith(place, allocation));
+                with(live(place), allocation, 1));
     }
 
-    private OrdinalRun liveWith(int place, int allocation) {
-        OrdinalRun before = live(place);
-        int count = before.rowCount();
-        if (count > 0 && before.at(count - 1) >= allocation) {
-            throw Invariant.broken(
-                    "an allocation came before one that is there: row, last row", allocation, before.at(count - 1));
+    private static OrdinalRun with(OrdinalRun before, int first, int count) {
+        int last = before.rowCount() == 0 ? Rows.ABSENT : before.at(before.rowCount() - 1);
+        if (last >= first) {
+            throw Invariant.broken("an allocation came before one that is there: row, last row", first, last);
         }
-        return before.with(allocation);
+        return before.withRange(first, count);
     }
 
     void giveBack(int place, Resources amount, int allocation) {

@@ -92,6 +92,10 @@ public final class NodeRows implements NodeColumns {
         return new NodeRows(this, tree, ordinals, nodeCount, newChanges);
     }
 
+    PageTree<NodePage> tree() {
+        return tree;
+    }
+
     /** Number of classes, which are numbered from 0. */
     public int classCount() {
         return classCount;
@@ -129,9 +133,11 @@ public final class NodeRows implements NodeColumns {
     /** The node with this id, or null. */
     public @Nullable NodeRow node(String nodeId) {
         int hint = hints.ordinalOf(nodeId);
-        NodeRow likely = hint >= 0 && hint < nodeCount ? at(hint) : null;
-        if (likely != null && likely.node().id().equals(nodeId)) {
-            return likely;
+        if (hint >= 0 && hint < nodeCount) {
+            NodePage page = pageOf(hint);
+            if (page.id(NodePage.placeOf(hint)).equals(nodeId)) {
+                return page.row(NodePage.placeOf(hint));
+            }
         }
         int ordinal = ordinals.get(nodeId);
         return ordinal == NameIndex.ABSENT ? null : at(ordinal);
@@ -140,6 +146,11 @@ public final class NodeRows implements NodeColumns {
     /** The node at this ordinal, which must exist. */
     public NodeRow at(int ordinal) {
         return pageOf(ordinal).row(NodePage.placeOf(ordinal));
+    }
+
+    /** The id of that node, without reading its row. */
+    public String idAt(int ordinal) {
+        return pageOf(ordinal).id(NodePage.placeOf(ordinal));
     }
 
     /** The page of this ordinal. */

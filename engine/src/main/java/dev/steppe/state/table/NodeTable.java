@@ -30,6 +30,7 @@ public final class NodeTable {
     private NodeChanges changes = NodeChanges.UNKNOWN;
     private long rowWriteCount;
     private long hashSum;
+    private int limitingCount;
     /** The node whose class was computed last: nodes of one class are often registered in sequence. */
     private @Nullable Node latestNode;
 
@@ -43,6 +44,15 @@ public final class NodeTable {
     /** Sum of the hashes of all rows. */
     public long hashSum() {
         return hashSum;
+    }
+
+    /** Whether a node limits the number of its allocations. */
+    public boolean hasAllocationLimits() {
+        return limitingCount > 0;
+    }
+
+    private static int limitingCountOf(NodeRow row) {
+        return row.node().equipment().allocationsMax() == 0 ? 0 : 1;
     }
 
     /** Cost of copies so far. */
@@ -106,6 +116,7 @@ public final class NodeTable {
         NodePage page = pages.writable(ordinal);
         int place = Page.placeOf(ordinal);
         hashSum += hash - page.hash(place);
+        limitingCount += limitingCountOf(row) - (isNew ? 0 : limitingCountOf(page.row(place)));
         page.put(place, row, nodeClass, hash);
         rowWriteCount++;
         rows = rows.with(pages.tree(), isNew ? rows.ordinals().with(row.node().id(), ordinal) : rows.ordinals());
@@ -134,6 +145,7 @@ public final class NodeTable {
             throw Invariant.broken("a node was removed under its allocations: ordinal", ordinal);
         }
         hashSum -= page.hash(place);
+        limitingCount -= limitingCountOf(page.row(place));
         NameIndex<String> ordinals =
                 rows.ordinals().without(page.row(place).node().id());
         NodePage lastPage = pages.writable(lastOrdinal);
@@ -157,15 +169,15 @@ public final class NodeTable {
     }
 
     /**
-     * Reserves {@code amount} for a live allocation, row {@code allocation} of its table; the node must have that much
-     * free.
+     * Reserves {@code amount} for each of {@code count} live allocations, the rows of their table from {@code first}
+     * on; the node must have that much free.
      */
-    public void take(int ordinal, Resources amount, int allocation) {
-        page(ordinal).take(Page.placeOf(ordinal), amount, allocation);
+    public void take(int ordinal, Resources amount, int first, int count) {
+        page(ordinal).take(Page.placeOf(ordinal), amount, first, count);
     }
 
     /**
-     * The same for an allocation that was placed before: the capacity of its node may have been reduced below its
+     * The same for one allocation that was placed before: the capacity of its node may have been reduced below its
      * resources.
      */
     public void takeAgain(int ordinal, Resources amount, int allocation) {
@@ -205,7 +217,7 @@ public final class NodeTable {
 
     private NodePage page(int ordinal) {
         NodePage page = pages.writable(ordinal);
-        if (rows.pageOf(ordinal) != page) {
+        if (rows.tree() != pages.tree()) {
             rows = rows.with(pages.tree(), rows.ordinals());
         }
         return page;

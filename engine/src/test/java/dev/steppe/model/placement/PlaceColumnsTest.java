@@ -32,6 +32,18 @@ final class PlaceColumnsTest {
         }
     }
 
+    @Test
+    void repeatsOnlyAPlacementThatDiffersInOrdinalAndScore() {
+        Plan.Place first = plain(4).toBuilder().inDeployment(true).build();
+        for (AnyRecords.Change<Plan.Place> change : any.changes(first)) {
+            boolean mayDiffer = List.of("ordinal", "score").contains(change.member());
+            assertEquals(
+                    mayDiffer, PlaceColumns.of(List.of(first, change.value())).repeats(1), change.member());
+            assertEquals(
+                    mayDiffer, PlaceColumns.of(List.of(change.value(), first)).repeats(1), change.member());
+        }
+    }
+
     /** The log has one form for each plan, so this must not depend on how the columns were built. */
     @Test
     void arePlainByTheirContentAlone() {

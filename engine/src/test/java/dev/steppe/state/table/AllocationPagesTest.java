@@ -209,7 +209,8 @@ final class AllocationPagesTest {
                             other.history().toBuilder().createTimeMs(CREATED_MS).build())
                     .build();
             draft.id(row.id().term(), row.id().sequence())
-                    .place(i, row.nodeId(), row.score())
+                    .place(i, row.score())
+                    .nodeId(row.nodeId())
                     .previous(row.previous())
                     .held(row.held())
                     .history(row.history().withTracker(History.Tracker.NONE))
