@@ -30,6 +30,7 @@ final class SystemGroupReconciler {
     private final boolean isDeployable;
     private final DesiredUpdateCounts counts = new DesiredUpdateCounts();
     private final List<Allocation> ignored = new ArrayList<>();
+    private final List<Allocation> disconnecting = new ArrayList<>();
     private final List<Allocation> changed = new ArrayList<>();
     private final List<FreeSlot> vacancies = new ArrayList<>();
     private final List<Allocation> inPlace = new ArrayList<>();
@@ -67,6 +68,12 @@ final class SystemGroupReconciler {
     /** Reports an allocation that stays as it is. */
     void ignore(Allocation allocation) {
         ignored.add(allocation);
+    }
+
+    /** Reports an allocation whose node has just disconnected. */
+    void disconnect(Allocation allocation) {
+        counts.disconnect++;
+        disconnecting.add(allocation);
     }
 
     /** Reports an allocation whose node has reconnected: it stays as it is, or needs an update. */
@@ -266,15 +273,20 @@ final class SystemGroupReconciler {
         if (!hasDeployments()) {
             return Integer.MAX_VALUE;
         }
+        return Math.max(0, group.update().maxParallel() - waitingCount(ignored) - waitingCount(disconnecting));
+    }
+
+    /** How many of the allocations belong to the active deployment and await their health. */
+    private int waitingCount(List<Allocation> allocations) {
         Deployment active = deploymentContext.active();
         int waitingCount = 0;
-        for (Allocation allocation : ignored) {
+        for (Allocation allocation : allocations) {
             boolean isWaitedFor = active != null
                     && allocation.origin().deploymentId() == active.id()
                     && allocation.status().health() == Health.UNKNOWN;
             waitingCount += isWaitedFor ? 1 : 0;
         }
-        return Math.max(0, group.update().maxParallel() - waitingCount);
+        return waitingCount;
     }
 
     /**

@@ -164,7 +164,7 @@ public final class SystemReconciler {
             }
             case DISCONNECTING -> {
                 draft.mark(allocation, Plan.MarkKind.DISCONNECTED);
-                counts.disconnect++;
+                reconciler.disconnect(allocation);
             }
             case RECONNECTING -> {
                 draft.mark(allocation, Plan.MarkKind.RECONNECTED);
