@@ -1,5 +1,6 @@
 package dev.steppe.leader;
 
+import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.access.Authorizer;
 import dev.steppe.access.Principal;
 import dev.steppe.access.RightsTransfer;
@@ -75,6 +76,9 @@ public final class LeaderAgent implements WakeableAgent {
     private boolean ended;
     private int leaderId = -1;
     private long term;
+    /** The log's own term when this leadership began; a restore does not shift it. */
+    private long raftTerm;
+
     private StateView seen;
     /** All requests posted until this log time have been handled. */
     private long handledUntilMs;
@@ -205,6 +209,7 @@ public final class LeaderAgent implements WakeableAgent {
         onAllViews();
         leading = true;
         term = newTerm;
+        raftTerm = raft.status().term();
         leaderId = raft.status().memberId();
         levelUpgrade.lead(seen.level(), raft.logTimeMs());
         if (epochs != null) {
@@ -391,7 +396,9 @@ public final class LeaderAgent implements WakeableAgent {
             workCount += newRegion.doWork(levelUpgrade.level());
             workCount += autopilot.doWork(seen, raft.logTimeMs());
             workCount += leaderTasks.doWork(raft.logTimeMs());
-            leaderTasks.expireNodes(handledUntilMs);
+            if (isStillElected()) {
+                leaderTasks.expireNodes(handledUntilMs);
+            }
             workCount += federation.doWork() + replication.doWork(published.get()) + group.doWork();
             nodeWatches.onForcedCollection(leaderTasks.forcedCollectionIndex());
             workCount += nodeWatches.doWork(seen, raft.logTimeMs());
@@ -401,6 +408,15 @@ public final class LeaderAgent implements WakeableAgent {
                 + handler.doWork(levelUpgrade.level())
                 + proposals.doWork()
                 + deferredResponses.doWork(published.get().index(), members.clockMs());
+    }
+
+    /**
+     * Changes of role arrive through the apply agent, which may be far behind. Meanwhile heartbeats may have gone to
+     * another leader, and the log accepts proposals again once this server is elected anew.
+     */
+    private boolean isStillElected() {
+        RaftStatus status = raft.status();
+        return status.role() == RaftStatus.Role.LEADER && status.term() == raftTerm;
     }
 
     /** Requests posted by the drained ones wait for the next duty cycle. */

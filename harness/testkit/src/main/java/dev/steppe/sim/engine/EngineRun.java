@@ -71,6 +71,10 @@ final class EngineRun {
         return world;
     }
 
+    SimFleet fleet() {
+        return fleet;
+    }
+
     JobOperator jobs() {
         return jobs;
     }

@@ -129,7 +129,7 @@ final class LeadershipChecker {
                         Math.min(keptUntilMs(term, node.id()), entry.after().logTimeMs() + heartbeatMs);
                 term.keptUntilMs().put(node.id(), untilMs);
             }
-        } else if (term != null && command instanceof Command.SetNodeStatus change) {
+        } else if (command instanceof Command.SetNodeStatus change) {
             change.nodeIds().forEach(nodeId -> checkExpiry(entry, term, nodeId));
         }
     }
@@ -152,11 +152,16 @@ final class LeadershipChecker {
         }
     }
 
-    private void checkExpiry(AppliedEntry entry, Term term, String nodeId) {
+    /** {@code term}: null if the agents of its leader have not learned of it yet. */
+    private void checkExpiry(AppliedEntry entry, @Nullable Term term, String nodeId) {
         if (isHeard(entry.before().node(nodeId))
                 && !isHeard(entry.after().node(nodeId))
                 && !declaredDown.contains(nodeId)) {
             findings.met(EngineMark.NODE_EXPIRED);
+            if (term == null) {
+                findings.violate("LD3", "is given up by the leader of an earlier term: " + nodeId);
+                return;
+            }
             long earlyMs = keptUntilMs(term, nodeId) - entry.after().logTimeMs();
             boolean hasExpired = keptUntilMs(term, nodeId) == EXPIRED || earlyMs <= 0;
             findings.check(hasExpired, "LD3", "is given up " + earlyMs + " ms early", nodeId);

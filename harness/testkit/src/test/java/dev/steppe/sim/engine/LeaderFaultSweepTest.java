@@ -1,5 +1,7 @@
 package dev.steppe.sim.engine;
 
+import dev.steppe.raft.api.RaftStatus;
+import java.util.Objects;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -51,6 +53,28 @@ class LeaderFaultSweepTest {
             assertTrue(coverage.getOrDefault("leader-failed-after-" + Findings.label(step), 0L) > 0, step.name());
         }
         assertTrue(coverage.getOrDefault("conflict-cut", 0L) > 0, "no log was truncated");
+    }
+
+    @Test
+    void leaderThatMissedItsReelectionGivesNoNodeUp() {
+        EngineRun run = new EngineRun(SETUP, Course.of(new TreeMap<>()), null);
+        EngineWorld world = run.world();
+        SeedOutcome outcome = run.play(() -> {
+            // A server that has never followed would refuse to lead again while its state is behind.
+            Objects.requireNonNull(world.leader()).transferLeadership(0);
+            world.run(3_000);
+            EngineServer first = Objects.requireNonNull(world.leader());
+            run.fleet().clients().forEach(client -> client.fallSilent(6_000, false));
+            world.run(1_200);
+            world.group().stall(first.memberId(), "apply", 5_000);
+            first.transferLeadership(first.memberId() % Setup.SERVER_COUNT + 1);
+            world.run(300);
+            Objects.requireNonNull(world.leader()).transferLeadership(first.memberId());
+            world.run(100);
+            assertEquals(RaftStatus.Role.LEADER, first.node().status().role());
+        });
+        assertNull(outcome.failure());
+        assertEquals(0, outcome.coverage().get("node-expired"));
     }
 
     private static SeedOutcome play(Course course) {
