@@ -43,7 +43,11 @@ final class DeploymentChecker {
     void check(AppliedEntry entry) {
         StateView view = entry.after();
         changedMs.values().removeIf(timeMs -> timeMs + STALE_MS < view.logTimeMs());
-        view.journal().jobs().forEach(key -> changedMs.put(key, view.logTimeMs()));
+        for (JobKey key : view.journal().jobs()) {
+            if (modifyIndexOf(view.job(key)) != modifyIndexOf(entry.before().job(key))) {
+                changedMs.put(key, view.logTimeMs());
+            }
+        }
         for (long id : view.journal().deployments()) {
             Deployment row = Objects.requireNonNull(view.deployment(id));
             Deployment old = entry.before().deployment(id);
@@ -70,6 +74,10 @@ final class DeploymentChecker {
         }
         replaced.forEach((group, count) -> checkUpdate(entry, group, count));
         drained.forEach(group -> checkDrain(view, group));
+    }
+
+    private static long modifyIndexOf(@Nullable JobVersion job) {
+        return job == null ? 0 : job.indexes().jobModifyIndex();
     }
 
     private void checkTransition(Deployment old, Deployment row) {

@@ -18,6 +18,9 @@ final class EngineRun {
     /** The time to the next chance of an event: events may follow each other before the first has had its effect. */
     private static final List<Long> GAPS_MS = List.of(400L, 0L, 3L, 30L);
 
+    /** About the time from a request to its plan. */
+    private static final long PLANNING_MS = 15;
+
     private static final int SEED_COUNT = 1 << 30;
 
     private final EngineWorld world;
@@ -37,8 +40,14 @@ final class EngineRun {
     SeedOutcome play(long faultsMs) {
         Setup.Rates rates = world.setup().rates();
         return play(() -> {
-            repeat("job event", rates.job(), jobs::act);
-            repeat("node event", rates.node(), new NodeOperator(world, fleet)::act);
+            NodeOperator nodes = new NodeOperator(world, fleet);
+            repeat("job event", rates.job(), random -> {
+                jobs.act(random);
+                if (random.hits(rates.node())) {
+                    world.after(random.between(1, PLANNING_MS), () -> nodes.invalidatePlans(random));
+                }
+            });
+            repeat("node event", rates.node(), nodes::act);
             repeat("server fault", rates.server(), world.faults()::strike);
             world.run(faultsMs);
         });

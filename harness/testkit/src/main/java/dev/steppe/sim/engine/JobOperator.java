@@ -85,9 +85,11 @@ final class JobOperator {
         long first = 1_000L * (1 + random.below(1_000));
         world.tell("operator", "submits " + count + " batch jobs from " + first);
         int size = 100 * (1 + random.below(15));
+        boolean haveParts = random.hits(300);
         for (int i = 0; i < count; i++) {
             JobKey key = RandomJobs.key(JobType.BATCH, first + i);
-            submit(jobs.plain(key, JobType.BATCH, 1 + (int) random.skewed(4), size, 200 + random.skewed(8_000)));
+            Job job = jobs.plain(key, JobType.BATCH, 1 + (int) random.skewed(4), size, 200 + random.skewed(8_000));
+            submit(haveParts ? jobs.withCoreOrDevice(job) : job);
         }
     }
 

@@ -12,6 +12,8 @@ import java.util.List;
 /** Lets nodes fail, return, join and change, and drains them. */
 final class NodeOperator {
     private static final long SILENCE_MAX_MS = 40_000;
+    private static final long CLOSED_MS = 200;
+    private static final int CHANGED_MAX = 8;
 
     private final EngineWorld world;
     private final SimFleet fleet;
@@ -38,10 +40,25 @@ final class NodeOperator {
         } else if (dice < 93) {
             world.tell(fleet.add().nodeId(), "joins");
         } else {
-            String rack = "r" + random.below(RandomJobs.RACK_COUNT);
-            world.tell(client.nodeId(), "moves to rack " + rack);
-            client.moveTo(rack);
+            move(List.of(client), random);
         }
+    }
+
+    /** Changes many nodes without harm to their allocations, so that plans in flight no longer hold. */
+    void invalidatePlans(SeededRandom random) {
+        List<SimClient> clients = some(random, Math.min(500, 1_000 * CHANGED_MAX / fleet.clients().size()));
+        if (random.hits(500)) {
+            move(clients, random);
+        } else {
+            propose(new Command.SetEligibility(ids(clients), NodeRow.Eligibility.INELIGIBLE));
+            world.after(CLOSED_MS, () -> propose(new Command.SetEligibility(ids(clients), NodeRow.Eligibility.ELIGIBLE)));
+        }
+    }
+
+    private void move(List<SimClient> clients, SeededRandom random) {
+        String rack = "r" + random.below(RandomJobs.RACK_COUNT);
+        world.tell("fleet", ids(clients) + " move to rack " + rack);
+        clients.forEach(client -> client.moveTo(rack));
     }
 
     /** At least this share of the nodes. */

@@ -107,9 +107,11 @@ final class PlacementChecker {
             findings.check(NodeUsage.admits(node.node(), version.spec(), group), "PL8", "breaks a constraint", row);
             findings.check(NodeUsage.isAsRequested(row, group, node.node()), "PL8", "is not as requested", row);
             if (NodeUsage.wantsDistinctHosts(group)) {
+                // A later placement of the entry may be of another version, which allows it to share.
                 List<Allocation> siblings =
                         NodeUsage.ofGroup(view.liveAllocationsOn(node.ordinal()), current.key(), group.name());
-                findings.check(siblings.size() <= 1, "PL8", "share a host", siblings);
+                boolean isFirst = siblings.stream().allMatch(other -> other.id().compareTo(row.id()) >= 0);
+                findings.check(isFirst, "PL8", "share a host", siblings);
             }
         }
         Allocation previous = row.previous() == null ? null : view.allocation(row.previous());

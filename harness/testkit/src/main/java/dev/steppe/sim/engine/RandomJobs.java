@@ -86,6 +86,16 @@ final class RandomJobs {
         return job(key, type, List.of(group.withReschedule(ALWAYS)));
     }
 
+    /** A {@link #plain} job whose allocations are small, and need a core or a device each. */
+    Job withCoreOrDevice(Job job) {
+        TaskNeeds needs = random.hits(600) ? new TaskNeeds(1, 0, 0, List.of()) : new TaskNeeds(0, 0, 0, gpus(1));
+        return job.withGroups(List.of(job.groups().get(0).withTasks(List.of(task(100, needs, 200 + random.skewed(3_000))))));
+    }
+
+    private static List<DeviceAsk> gpus(int count) {
+        return List.of(new DeviceAsk("gpu", count, 0, List.of(), List.of()));
+    }
+
     private static Job job(JobKey key, JobType type, List<TaskGroup> groups) {
         return Job.of(key.id(), groups.toArray(TaskGroup[]::new)).toBuilder()
                 .type(type)
@@ -139,9 +149,7 @@ final class RandomJobs {
 
     private TaskNeeds needs() {
         int coreCount = random.hits(80) ? 1 + random.below(2) : 0;
-        List<DeviceAsk> devices = random.hits(80)
-                ? List.of(new DeviceAsk("gpu", 1 + random.below(2), 0, List.of(), List.of()))
-                : List.of();
+        List<DeviceAsk> devices = random.hits(80) ? gpus(1 + random.below(2)) : List.of();
         return new TaskNeeds(coreCount, 0, 0, devices);
     }
 
