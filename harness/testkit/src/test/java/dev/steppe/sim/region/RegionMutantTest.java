@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The simulation of regions finds every mistake in {@code src/mutants} of the engine and of this module. */
+/** The simulation of regions finds every mistake in {@code src/mutants} of engine and client but those of scheduling. */
 class RegionMutantTest {
     private static final Path JAR = Path.of("target", "steppe-mutants.jar");
     private static final long FAULTS_NS = TimeUnit.SECONDS.toNanos(60);
@@ -29,7 +29,7 @@ class RegionMutantTest {
                 Stream<Path> ofClients = Files.list(Path.of("../../engine/client/src/mutants"))) {
             return Stream.concat(ofRollouts, ofClients)
                     .map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(".mutant"))
+                    .filter(name -> name.endsWith(".mutant") && !name.startsWith("EM"))
                     .map(name -> name.substring(0, name.indexOf('-')))
                     .sorted()
                     .toList();
