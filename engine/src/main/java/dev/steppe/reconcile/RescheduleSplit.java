@@ -59,7 +59,7 @@ final class RescheduleSplit {
             if (disconnecting && allocation.status().client() == ClientStatus.UNKNOWN) {
                 continue;
             }
-            if (allocation.history().next() != null && allocation.isTerminal()) {
+            if (allocation.history().next() != null && allocation.isTerminal() && !isDoneAfterReconnecting(allocation)) {
                 continue;
             }
             Choice choice = isBatch ? ofBatch(allocation) : ofService(allocation);
@@ -70,6 +70,16 @@ final class RescheduleSplit {
             }
         }
         return this;
+    }
+
+    /** Its replacement was stopped when it reconnected, so it keeps its name like any successful batch allocation. */
+    private boolean isDoneAfterReconnecting(Allocation allocation) {
+        History history = allocation.history();
+        return isBatch
+                && history.tasks().hasSucceeded()
+                && !allocation.isServerTerminal()
+                && !history.states().isEmpty()
+                && !DisconnectTimeouts.hasToReconnect(allocation);
     }
 
     private static Choice ofBatch(Allocation allocation) {

@@ -129,7 +129,9 @@ final class JobDemand {
         boolean hasFailedForGood = row.status().client() == ClientStatus.FAILED
                 && !row.isServerTerminal()
                 && !group.policies().reschedule().unlimited();
-        return row.history().next() == null && ((isBatch && isDone) || hasFailedForGood);
+        // An allocation that has reconnected still names the replacement that it has outlasted.
+        boolean hasSucceeded = isBatch && row.history().tasks().hasSucceeded() && !row.isServerTerminal();
+        return hasSucceeded || (row.history().next() == null && ((isBatch && isDone) || hasFailedForGood));
     }
 
     /** A node on which a missing allocation would fit; null if there is none. */
