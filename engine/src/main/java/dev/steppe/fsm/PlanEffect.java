@@ -146,7 +146,9 @@ final class PlanEffect {
             if (verdict.holdsStop(i)) {
                 Plan.Stop stop = stops.get(i);
                 AllocationEdit row = AllocationRows.named(entry, stop.id());
-                deltas.health(row, Health.UNKNOWN);
+                if (!row.isServerTerminal() || !entry.state().follows(ApplyRule.STOPS_COUNT_ONCE)) {
+                    deltas.health(row, Health.UNKNOWN);
+                }
                 AllocationRows.stop(entry, row, stop, followUps[stop.followUp()]);
                 hasChangedAllocations = true;
             }

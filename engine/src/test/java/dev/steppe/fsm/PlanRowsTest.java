@@ -122,6 +122,18 @@ final class PlanRowsTest {
     }
 
     @Test
+    void subtractsAStoppedAllocationFromItsDeploymentOnce() {
+        assertEquals(0, healthyCountAfterStopAndLoss());
+    }
+
+    @Test
+    void subtractsAStoppedAllocationAgainWhenItIsLostAtLevel1() {
+        world = FsmWorld.atLevel1();
+        fill();
+        assertEquals(-1, healthyCountAfterStopAndLoss());
+    }
+
+    @Test
     void keepsADisconnectedAllocationUntilItReconnects() {
         JobKey key = small.slot().job();
         long eval = world.triggers(key).size();
@@ -176,6 +188,24 @@ final class PlanRowsTest {
         world.apply(new Command.SetNodeStatus(List.of("n1"), NodeStatus.READY));
         world.report(small, ClientStatus.PENDING, Health.UNKNOWN);
         return world.state().allocation(small.id()).status().client();
+    }
+
+    private int healthyCountAfterStopAndLoss() {
+        stopOnANodeThatIsDown();
+        commitStop(new Plan.Stop(small.id(), true, Plan.StopReason.LOST));
+        return world.state().deployment(small.origin().deploymentId()).groups().get(0).healthyCount();
+    }
+
+    private void stopOnANodeThatIsDown() {
+        world.report(small, ClientStatus.RUNNING, Health.HEALTHY);
+        world.apply(new Command.SetNodeStatus(List.of("n1"), NodeStatus.DOWN));
+        commitStop(new Plan.Stop(small.id(), false, Plan.StopReason.NOT_NEEDED));
+    }
+
+    private void commitStop(Plan.Stop stop) {
+        JobKey key = small.slot().job();
+        long eval = world.state().evaluationsOfJob(key).get(0).id();
+        world.commitFully(world.plan(eval, key, List.of(), List.of(stop), Plan.DeploymentChange.NONE));
     }
 
     private void refuses(Plan plan) {

@@ -187,6 +187,11 @@ public enum ApplyRule {
      * took for a reconnection.
      */
     PENDING_REPORTS_RECONNECT(2),
+    /**
+     * An allocation leaves the counts of its deployment when it is first stopped. Before, it was subtracted again if it
+     * was lost afterwards, so that the deployment could not succeed.
+     */
+    STOPS_COUNT_ONCE(2),
 
     /**
      * What the allocations of a plan share enters the state's hash once, and plain jobs and evaluations enter it as

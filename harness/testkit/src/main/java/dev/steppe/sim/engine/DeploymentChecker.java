@@ -1,5 +1,7 @@
 package dev.steppe.sim.engine;
 
+import dev.steppe.model.config.ApplyRule;
+import java.util.HashSet;
 import dev.steppe.command.Command;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -34,6 +36,9 @@ final class DeploymentChecker {
     /** The log time of each job's last change. */
     private final SortedMap<JobKey, Long> changedMs = new TreeMap<>();
 
+    /** Deployments from which an allocation was subtracted twice, as is the rule of level 1. Look-up only. */
+    private final Set<Long> undercounted = new HashSet<>();
+
     private record Group(JobKey job, String name) {}
 
     DeploymentChecker(Findings findings) {
@@ -47,6 +52,9 @@ final class DeploymentChecker {
             if (modifyIndexOf(view.job(key)) != modifyIndexOf(entry.before().job(key))) {
                 changedMs.put(key, view.logTimeMs());
             }
+        }
+        if (entry.command() instanceof Command.CommitPlans && !view.follows(ApplyRule.STOPS_COUNT_ONCE)) {
+            noteSecondStops(entry);
         }
         for (long id : view.journal().deployments()) {
             Deployment row = Objects.requireNonNull(view.deployment(id));
@@ -78,6 +86,15 @@ final class DeploymentChecker {
 
     private static long modifyIndexOf(@Nullable JobVersion job) {
         return job == null ? 0 : job.indexes().jobModifyIndex();
+    }
+
+    private void noteSecondStops(AppliedEntry entry) {
+        for (Allocation row : entry.after().journal().allocationRows()) {
+            Allocation old = entry.before().allocation(row.id());
+            if (old != null && old.isServerTerminal() && old.status().health() != Health.UNKNOWN) {
+                undercounted.add(row.origin().deploymentId());
+            }
+        }
     }
 
     private void checkTransition(Deployment old, Deployment row) {
@@ -114,9 +131,9 @@ final class DeploymentChecker {
             long healthyCount = members.stream()
                     .filter(member -> !member.isTerminal() && member.status().health() == Health.HEALTHY)
                     .count();
+            boolean isExact = group.healthyCount() == healthyCount && group.unhealthyCount() >= 0;
             boolean isConsistent = group.placedCount() >= members.size()
-                    && group.healthyCount() == healthyCount
-                    && group.unhealthyCount() >= 0
+                    && (isExact || (undercounted.contains(row.id()) && group.healthyCount() <= healthyCount))
                     && group.healthyCount() + group.unhealthyCount() <= group.placedCount();
             findings.check(isConsistent, "PL9", members.size() + " allocations, " + healthyCount + " healthy", row);
         }
