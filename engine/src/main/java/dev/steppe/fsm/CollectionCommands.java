@@ -1,5 +1,7 @@
 package dev.steppe.fsm;
 
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.job.JobKey;
@@ -56,6 +58,9 @@ final class CollectionCommands {
         for (String nodeId : command.nodes()) {
             NodeRow row = state.node(nodeId);
             if (row != null && rules.isCollectable(row)) {
+                if (state.follows(ApplyRule.COLLECTED_NODES_LOSE_SHUTDOWNS)) {
+                    NodeCommands.loseShutdowns(entry, List.of(row), NodeStatus.DOWN);
+                }
                 state.removeNode(row);
             }
         }

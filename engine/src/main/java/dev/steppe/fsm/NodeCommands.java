@@ -138,7 +138,7 @@ final class NodeCommands {
      * Allocations that are shutting down on a node that goes down are lost: nobody will report their end. So are those
      * on a node that was down and returns.
      */
-    private static void loseShutdowns(EntryTx entry, List<NodeRow> nodes, NodeStatus next) {
+    static void loseShutdowns(EntryTx entry, List<NodeRow> nodes, NodeStatus next) {
         for (NodeRow node : nodes) {
             if (node.status() == NodeStatus.DOWN || next == NodeStatus.DOWN) {
                 for (Allocation row : entry.state().shuttingDownOn(node.ordinal())) {

@@ -1,5 +1,6 @@
 package dev.steppe.fsm;
 
+import dev.steppe.model.retention.Cutoffs;
 import static dev.steppe.state.StateSamples.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -134,6 +135,18 @@ final class PlanRowsTest {
     }
 
     @Test
+    void losesAnAllocationThatIsShuttingDownWhenItsNodeIsCollected() {
+        assertEquals(ClientStatus.LOST, statusAfterStopAndCollection());
+    }
+
+    @Test
+    void leavesAnAllocationShuttingDownWhenItsNodeIsCollectedAtLevel1() {
+        world = FsmWorld.atLevel1();
+        fill();
+        assertEquals(ClientStatus.RUNNING, statusAfterStopAndCollection());
+    }
+
+    @Test
     void keepsADisconnectedAllocationUntilItReconnects() {
         JobKey key = small.slot().job();
         long eval = world.triggers(key).size();
@@ -194,6 +207,14 @@ final class PlanRowsTest {
         stopOnANodeThatIsDown();
         commitStop(new Plan.Stop(small.id(), true, Plan.StopReason.LOST));
         return world.state().deployment(small.origin().deploymentId()).groups().get(0).healthyCount();
+    }
+
+    private ClientStatus statusAfterStopAndCollection() {
+        stopOnANodeThatIsDown();
+        Cutoffs cutoffs = new Cutoffs(0, 0, 0, 0, world.index());
+        world.apply(new Command.Collect(cutoffs, List.of(), List.of(), List.of(), List.of(), List.of("n1")));
+        assertEquals(0, world.state().nodeCount());
+        return world.state().allocation(small.id()).status().client();
     }
 
     private void stopOnANodeThatIsDown() {

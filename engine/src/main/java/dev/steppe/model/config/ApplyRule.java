@@ -192,6 +192,11 @@ public enum ApplyRule {
      * was lost afterwards, so that the deployment could not succeed.
      */
     STOPS_COUNT_ONCE(2),
+    /**
+     * Allocations that are shutting down on a node are lost when it is collected. Before, they stayed so, and were not
+     * among the allocations of the node when it registered again.
+     */
+    COLLECTED_NODES_LOSE_SHUTDOWNS(2),
 
     /**
      * What the allocations of a plan share enters the state's hash once, and plain jobs and evaluations enter it as

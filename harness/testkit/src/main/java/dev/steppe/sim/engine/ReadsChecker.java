@@ -38,6 +38,9 @@ final class ReadsChecker {
     private final SortedMap<AllocationId, Allocation> allocations = new TreeMap<>();
     private final SortedMap<Long, Evaluation> evaluations = new TreeMap<>();
     private final SortedMap<Long, Deployment> deployments = new TreeMap<>();
+    /** Allocations whose node was collected at level 1, which leaves them as they are. Look-up only. */
+    private final Set<AllocationId> orphans = new HashSet<>();
+
     private StateView earlier = StateStore.ofEmptyLog().view();
     private ViewRecords earlierRecords = ViewRecords.of(earlier);
 
@@ -68,17 +71,20 @@ final class ReadsChecker {
         StateView view = entry.after();
         for (String nodeId : collect.nodes()) {
             findings.metIf(view.node(nodeId) == null, EngineMark.NODE_COLLECTED);
+            if (view.node(nodeId) == null && !view.follows(ApplyRule.COLLECTED_NODES_LOSE_SHUTDOWNS)) {
+                by(allocations, Allocation::nodeId).getOrDefault(nodeId, List.of()).forEach(row -> orphans.add(row.id()));
+            }
         }
-        // No client reports the end of an allocation whose node is gone.
-        boolean hasDropped = drop(
-                allocations,
-                view::allocation,
-                row -> row.isTerminal()
-                        && (!row.isShuttingDown() || entry.before().node(row.nodeId()) == null));
+        boolean hasDropped = drop(allocations, view::allocation, row -> row.isTerminal() && !isHeld(row));
         findings.metIf(hasDropped, EngineMark.ALLOCATION_COLLECTED);
         hasDropped |= drop(evaluations, view::evaluation, row -> row.status().isTerminal());
         hasDropped |= drop(deployments, view::deployment, row -> row.status().isTerminal());
         return hasDropped || !collect.nodes().isEmpty();
+    }
+
+    /** Whether its node still waits for its end. */
+    private boolean isHeld(Allocation row) {
+        return row.isShuttingDown() && !orphans.contains(row.id());
     }
 
     private <K, T> boolean drop(SortedMap<K, T> table, Function<K, @Nullable T> lookUp, Predicate<T> hasEnded) {
@@ -140,7 +146,7 @@ final class ReadsChecker {
             if (view.follows(ApplyRule.HELD_UNTIL_ENDED)) {
                 expect(
                         "shutting down",
-                        rows.stream().filter(Allocation::isShuttingDown).toList(),
+                        rows.stream().filter(this::isHeld).toList(),
                         node.shuttingDown());
             }
         }
