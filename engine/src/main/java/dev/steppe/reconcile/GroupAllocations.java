@@ -391,13 +391,22 @@ final class GroupAllocations {
             reconcileDraft.stop(allocation, StopReason.LOST, followUps.getOrDefault(allocation.id(), 0));
             counts.stop++;
         }
-        BitSet working = AllocationColumns.where(
-                untainted,
-                position -> !(isCanarying && isCanary(position))
-                        && allocations.status(position).client() != ClientStatus.UNKNOWN);
-        if (working.cardinality() + migrating.size() + rescheduledNow.size() > group.count()) {
-            stopBeyondCount(allocations.records(working));
+        if (untainted.cardinality() + migrating.size() + rescheduledNow.size() > group.count()) {
+            stopBeyondCount(allocations.records(AllocationColumns.where(untainted, this::isWorking)));
         }
+    }
+
+    /** Whether an untainted allocation counts towards the surplus. */
+    private boolean isWorking(int position) {
+        return !(isCanarying && isCanary(position)) && allocations.status(position).client() != ClientStatus.UNKNOWN;
+    }
+
+    /** The unknown allocations that have no replacement. The caller owns the list. */
+    private List<Allocation> awaited() {
+        List<Allocation> awaited = new ArrayList<>(allocations.records(AllocationColumns.where(
+                untainted, position -> allocations.status(position).client() == ClientStatus.UNKNOWN)));
+        awaited.removeIf(allocation -> allocation.history().next() != null);
+        return awaited;
     }
 
     private void stopBeyondCount(List<Allocation> working) {
@@ -446,15 +455,9 @@ final class GroupAllocations {
         if (untainted.cardinality() + migrating.size() <= group.count()) {
             return;
         }
-        List<Allocation> unknown = new ArrayList<>();
-        int roomCount = group.count() - migrating.size();
-        for (int position = untainted.nextSetBit(0); position >= 0; position = untainted.nextSetBit(position + 1)) {
-            if (allocations.status(position).client() != ClientStatus.UNKNOWN) {
-                roomCount -= isCanarying && isCanary(position) ? 0 : 1;
-            } else if (allocations.record(position).history().next() == null) {
-                unknown.add(allocations.record(position));
-            }
-        }
+        int knownCount = AllocationColumns.where(untainted, this::isWorking).cardinality();
+        int roomCount = group.count() - migrating.size() - knownCount;
+        List<Allocation> unknown = awaited();
         unknown.sort(BY_ORDINAL);
         for (int i = Math.max(0, roomCount); i < unknown.size(); i++) {
             leaving.add(unknown.get(i).id());
@@ -494,7 +497,8 @@ final class GroupAllocations {
 
     /**
      * Stops old allocations whose canaries were promoted, as far as the group has too many. Allocations that are
-     * rescheduled now count as well: otherwise a successor would get the name of a canary, and be stopped at once.
+     * rescheduled now count as well: otherwise a successor would get the name of a canary, and be stopped at once. So do
+     * unknown allocations that keep their names, or the old allocation would be updated under its canary's name.
      */
     private void stopReplacedByCanaries(List<Allocation> working) {
         List<Allocation> namesakes = new ArrayList<>(working);
@@ -503,7 +507,7 @@ final class GroupAllocations {
                 namesakes.add(allocation);
             }
         }
-        int surplus = namesakes.size() + migrating.size() - group.count();
+        int surplus = namesakes.size() + migrating.size() + awaited().size() - group.count();
         BitSet promoted = new BitSet();
         canaries.values().forEach(allocation -> promoted.set(allocation.slot().ordinal()));
         namesakes.removeIf(allocation -> allocation.isServerTerminal()

@@ -234,6 +234,9 @@ final class GroupReconciler {
             if (allocation.history().next() == null && heldCount < countMax(allocation)) {
                 heldCount++;
                 items.add(new Item(nameOf(allocation), allocation, Cause.LOST));
+            } else if (allocation.history().next() == null) {
+                // An update may move the second holder of another name there.
+                groupAllocations.slots.release(allocation.slot().ordinal());
             }
         }
         extraCount = Math.max(0, heldCount - Math.max(held.cardinality(), group.count()));
