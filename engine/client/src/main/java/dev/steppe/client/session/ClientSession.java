@@ -58,7 +58,10 @@ public final class ClientSession implements Agent, ClientListener {
     private final NanoClock clock;
     private final Consumer<String> warnings;
     private final Map<AllocationId, Run> runs = new TreeMap<>();
-    /** Left when the servers wanted nothing here. They run on while the region is new: it may await its snapshot. */
+    /**
+     * Missing from a full response, and stopped unless a comparison shows them: the region may be new and await its
+     * snapshot, or withhold an allocation that it does not know to have started.
+     */
     private final Set<AllocationId> orphans = new TreeSet<>();
 
     private final Deque<AllocationId> ended = new ArrayDeque<>();
@@ -129,6 +132,12 @@ public final class ClientSession implements Agent, ClientListener {
         private boolean hasEnded;
         /** The newest report that was sent. */
         private @Nullable AllocationUpdate reported;
+        /** The index of the entry with its first report. */
+        private long reportedIndex = Long.MAX_VALUE;
+
+        void reportedAt(long index) {
+            reportedIndex = Math.min(reportedIndex, index);
+        }
     }
 
     /**
@@ -364,7 +373,8 @@ public final class ClientSession implements Agent, ClientListener {
         }
         orphans.clear();
         runs.forEach((id, run) -> {
-            if (wanted.isEmpty() && !run.isStopping && !run.hasEnded) {
+            boolean isInDoubt = wanted.isEmpty() || (!wanted.contains(id) && run.reportedIndex > assigned.index());
+            if (isInDoubt && !run.isStopping && !run.hasEnded) {
                 orphans.add(id);
             } else if (!wanted.contains(id)) {
                 stop(client, id, run);
@@ -547,9 +557,12 @@ public final class ClientSession implements Agent, ClientListener {
                     updates.stream()
                             .map(update -> AllocationReports.of(update, run(update.id()).deploymentId))
                             .toList());
-            servers.request(
-                    requestId -> new GatewayMessage.Propose(requestId, command),
-                    response -> onReported(client, updates, response instanceof GatewayMessage.Accepted));
+            servers.request(requestId -> new GatewayMessage.Propose(requestId, command), response -> {
+                if (response instanceof GatewayMessage.Accepted accepted) {
+                    updates.forEach(update -> run(update.id()).reportedAt(accepted.index()));
+                }
+                onReported(client, updates, response instanceof GatewayMessage.Accepted);
+            });
         }
     }
 

@@ -49,6 +49,8 @@ final class SimClient {
         private Health health = Health.UNKNOWN;
         private History.Tasks tasks = History.Tasks.UNHEARD;
         private boolean isAssigned = true;
+        /** The index of the entry with its first report. */
+        private long reportedIndex = Long.MAX_VALUE;
 
         private Run(AllocationId id) {
             this.id = id;
@@ -157,7 +159,7 @@ final class SimClient {
     private void watch(long sinceIndex) {
         send(id -> new GatewayMessage.Watch(id, node.id(), sinceIndex), response -> {
             if (response instanceof GatewayMessage.Assigned all && all.index() >= assignedIndex) {
-                assignAll(all.assignments());
+                assignAll(all.assignments(), all.index());
                 assignedIndex = all.index();
                 watch(assignedIndex);
             } else if (response instanceof GatewayMessage.AssignmentChanges changes
@@ -173,12 +175,19 @@ final class SimClient {
     }
 
     /** The servers may have missed reports, or have set a status of their own: all are repeated. */
-    private void assignAll(List<Assignment> assignments) {
+    private void assignAll(List<Assignment> assignments, long index) {
         SortedSet<AllocationId> withdrawn = new TreeSet<>(runs.keySet());
         assignments.forEach(assignment -> withdrawn.remove(assignment.id()));
+        withdrawn.removeIf(id -> isOnlyWithheld(Objects.requireNonNull(runs.get(id)), index));
         withdrawn.forEach(this::withdraw);
         List.copyOf(runs.values()).forEach(this::changed);
         assignments.forEach(this::assign);
+    }
+
+    /** Servers may withhold what they do not know to have started; the production client then requests its state. */
+    private boolean isOnlyWithheld(Run run, long index) {
+        Allocation row = run.reportedIndex > index ? world.view().allocation(run.id) : null;
+        return row != null && !row.isTerminal();
     }
 
     private void assign(Assignment assignment) {
@@ -261,12 +270,13 @@ final class SimClient {
                 .toList();
         List<Report> reports = reported.stream().map(Run::report).toList();
         send(id -> new GatewayMessage.Propose(id, new Command.ReportAllocations(node.id(), reports)), response -> {
-            if (!(response instanceof GatewayMessage.Accepted)) {
+            if (!(response instanceof GatewayMessage.Accepted accepted)) {
                 retry(this::report);
                 return;
             }
             for (int i = 0; i < reports.size(); i++) {
                 Run run = reported.get(i);
+                run.reportedIndex = Math.min(run.reportedIndex, accepted.index());
                 if (run.report().equals(reports.get(i))) {
                     unreported.remove(run.id);
                     forgetIfDone(run);

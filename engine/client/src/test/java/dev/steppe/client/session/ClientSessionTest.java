@@ -1,0 +1,113 @@
+package dev.steppe.client.session;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.steppe.client.ClientConfig;
+import dev.steppe.client.ClientRuntime;
+import dev.steppe.client.link.ServerRequests;
+import dev.steppe.command.Command;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Held;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A session whose servers are played by the test. */
+final class ClientSessionTest implements ServerRequests {
+    private static final AllocationId WITHHELD = new AllocationId(1, 1);
+    private static final AllocationId OTHER = new AllocationId(1, 2);
+
+    private final List<Map.Entry<Ask, Consumer<Answer>>> open = new ArrayList<>();
+    private final ClientSession session = new ClientSession(this, () -> 0, warning -> {});
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void keepsAnUnreportedAllocationThatAFullResponseWithholds() throws Exception {
+        assertEquals(List.of(), endedAfterWithholding(WITHHELD, OTHER));
+    }
+
+    @Test
+    void stopsAnUnreportedAllocationThatIsNoLongerLive() throws Exception {
+        assertEquals(List.of(WITHHELD), endedAfterWithholding(OTHER));
+    }
+
+    /** Assigns two allocations, omits the first from the next full response, and then names those that are live. */
+    private List<AllocationId> endedAfterWithholding(AllocationId... live) throws Exception {
+        Node node = Node.of("n1", "dc1", new Resources(0, 0, 0));
+        try (ClientRuntime client = ClientRuntime.open(ClientConfig.in(directory), node, session)) {
+            session.start(client);
+            respond(GatewayMessage.Propose.class, new GatewayMessage.Accepted(0, 1, 0));
+            respond(GatewayMessage.Watch.class, assigned(5, WITHHELD, OTHER));
+            respond(GatewayMessage.Watch.class, assigned(6, OTHER));
+            respond(GatewayMessage.ReadAllocationStates.class, states(live));
+            client.allocations().toCompletableFuture().get(); // The runtime has handled all earlier calls.
+            session.doWork();
+        }
+        List<AllocationId> ended = new ArrayList<>();
+        for (Map.Entry<Ask, Consumer<Answer>> request : open) {
+            if (request.getKey() instanceof GatewayMessage.Propose propose
+                    && propose.command() instanceof Command.ReportAllocations report) {
+                report.reports().forEach(row -> ended.add(row.id()));
+            }
+        }
+        return ended;
+    }
+
+    private void respond(Class<? extends Ask> type, Answer response) {
+        session.doWork();
+        Map.Entry<Ask, Consumer<Answer>> request = open.stream()
+                .filter(candidate -> type.isInstance(candidate.getKey()))
+                .findFirst()
+                .orElseThrow();
+        open.remove(request);
+        request.getValue().accept(response);
+    }
+
+    private static Answer assigned(long index, AllocationId... ids) {
+        Allocation.Slot slot = new Allocation.Slot(JobKey.of("shop"), "web", 0);
+        return new GatewayMessage.Assigned(
+                0,
+                index,
+                Stream.of(ids)
+                        .map(id -> new GatewayMessage.Assignment(id, "n1", slot, 0, 0, 0, 0, Held.NONE))
+                        .toList());
+    }
+
+    private static Answer states(AllocationId... ids) {
+        List<GatewayMessage.AllocationState> states = Stream.of(ids)
+                .map(id -> new GatewayMessage.AllocationState(
+                        id, Allocation.ClientStatus.PENDING, Allocation.Health.UNKNOWN, 0, 0, 0))
+                .toList();
+        return new GatewayMessage.AllocationStates(0, states, List.of(), false);
+    }
+
+    @Override
+    public String roleName() {
+        return "test";
+    }
+
+    @Override
+    public boolean post(Runnable work) {
+        return false;
+    }
+
+    @Override
+    public void request(LongFunction<Ask> request, Consumer<Answer> onResponse) {
+        open.add(Map.entry(request.apply(0), onResponse));
+    }
+}
