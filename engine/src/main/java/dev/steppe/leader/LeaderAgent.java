@@ -1,6 +1,5 @@
 package dev.steppe.leader;
 
-import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.access.Authorizer;
 import dev.steppe.access.Principal;
 import dev.steppe.access.RightsTransfer;
@@ -19,6 +18,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.queue.QueueView;
 import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.RaftServer;
+import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.region.FederationState;
 import dev.steppe.runtime.Mailbox;
 import dev.steppe.runtime.Published;

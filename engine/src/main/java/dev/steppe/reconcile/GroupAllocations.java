@@ -398,7 +398,8 @@ final class GroupAllocations {
 
     /** Whether an untainted allocation counts towards the surplus. */
     private boolean isWorking(int position) {
-        return !(isCanarying && isCanary(position)) && allocations.status(position).client() != ClientStatus.UNKNOWN;
+        return !(isCanarying && isCanary(position))
+                && allocations.status(position).client() != ClientStatus.UNKNOWN;
     }
 
     /** The unknown allocations that have no replacement. The caller owns the list. */
@@ -497,8 +498,8 @@ final class GroupAllocations {
 
     /**
      * Stops old allocations whose canaries were promoted, as far as the group has too many. Allocations that are
-     * rescheduled now count as well: otherwise a successor would get the name of a canary, and be stopped at once. So do
-     * unknown allocations that keep their names, or the old allocation would be updated under its canary's name.
+     * rescheduled now count as well: otherwise a successor would get the name of a canary, and be stopped at once. So
+     * do unknown allocations that keep their names, or the old allocation would be updated under its canary's name.
      */
     private void stopReplacedByCanaries(List<Allocation> working) {
         List<Allocation> namesakes = new ArrayList<>(working);

@@ -348,7 +348,8 @@ final class GroupReconciler {
         destructive.stream().map(allocations::ordinal).forEach(replaced::set);
         // A name that a promoted canary of an earlier version keeps must not get another holder that stays.
         groupAllocations.untainted.stream()
-                .filter(position -> !destructive.get(position) && allocations.status(position).client() != ClientStatus.UNKNOWN)
+                .filter(position -> !destructive.get(position)
+                        && allocations.status(position).client() != ClientStatus.UNKNOWN)
                 .forEach(position -> replaced.clear(allocations.ordinal(position)));
         BitSet lost = new BitSet(); // lost ones are replaced beside the canaries, and updated later
         groupAllocations

@@ -59,7 +59,9 @@ final class RescheduleSplit {
             if (disconnecting && allocation.status().client() == ClientStatus.UNKNOWN) {
                 continue;
             }
-            if (allocation.history().next() != null && allocation.isTerminal() && !isDoneAfterReconnecting(allocation)) {
+            if (allocation.history().next() != null
+                    && allocation.isTerminal()
+                    && !isDoneAfterReconnecting(allocation)) {
                 continue;
             }
             Choice choice = isBatch ? ofBatch(allocation) : ofService(allocation);

@@ -1,6 +1,5 @@
 package dev.steppe.fsm;
 
-import dev.steppe.model.retention.Cutoffs;
 import static dev.steppe.state.StateSamples.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -30,6 +29,7 @@ import dev.steppe.model.placement.Plan.Eviction;
 import dev.steppe.model.placement.Plan.Mark;
 import dev.steppe.model.placement.Plan.MarkKind;
 import dev.steppe.model.placement.Plan.Place;
+import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.state.StateSamples;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -206,7 +206,11 @@ final class PlanRowsTest {
     private int healthyCountAfterStopAndLoss() {
         stopOnANodeThatIsDown();
         commitStop(new Plan.Stop(small.id(), true, Plan.StopReason.LOST));
-        return world.state().deployment(small.origin().deploymentId()).groups().get(0).healthyCount();
+        return world.state()
+                .deployment(small.origin().deploymentId())
+                .groups()
+                .get(0)
+                .healthyCount();
     }
 
     private ClientStatus statusAfterStopAndCollection() {

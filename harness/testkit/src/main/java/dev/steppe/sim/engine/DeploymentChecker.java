@@ -1,8 +1,7 @@
 package dev.steppe.sim.engine;
 
-import dev.steppe.model.config.ApplyRule;
-import java.util.HashSet;
 import dev.steppe.command.Command;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -17,6 +16,7 @@ import dev.steppe.model.placement.Plan;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.state.StateView;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

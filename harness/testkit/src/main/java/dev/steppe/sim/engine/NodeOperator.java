@@ -46,12 +46,14 @@ final class NodeOperator {
 
     /** Changes many nodes without harm to their allocations, so that plans in flight no longer hold. */
     void invalidatePlans(SeededRandom random) {
-        List<SimClient> clients = some(random, Math.min(500, 1_000 * CHANGED_MAX / fleet.clients().size()));
+        List<SimClient> clients =
+                some(random, Math.min(500, 1_000 * CHANGED_MAX / fleet.clients().size()));
         if (random.hits(500)) {
             move(clients, random);
         } else {
             propose(new Command.SetEligibility(ids(clients), NodeRow.Eligibility.INELIGIBLE));
-            world.after(CLOSED_MS, () -> propose(new Command.SetEligibility(ids(clients), NodeRow.Eligibility.ELIGIBLE)));
+            world.after(
+                    CLOSED_MS, () -> propose(new Command.SetEligibility(ids(clients), NodeRow.Eligibility.ELIGIBLE)));
         }
     }
 

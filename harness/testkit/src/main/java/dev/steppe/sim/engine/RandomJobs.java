@@ -89,7 +89,8 @@ final class RandomJobs {
     /** A {@link #plain} job whose allocations are small, and need a core or a device each. */
     Job withCoreOrDevice(Job job) {
         TaskNeeds needs = random.hits(600) ? new TaskNeeds(1, 0, 0, List.of()) : new TaskNeeds(0, 0, 0, gpus(1));
-        return job.withGroups(List.of(job.groups().get(0).withTasks(List.of(task(100, needs, 200 + random.skewed(3_000))))));
+        return job.withGroups(List.of(
+                job.groups().get(0).withTasks(List.of(task(100, needs, 200 + random.skewed(3_000))))));
     }
 
     private static List<DeviceAsk> gpus(int count) {

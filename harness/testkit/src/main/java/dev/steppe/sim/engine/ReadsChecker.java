@@ -72,7 +72,9 @@ final class ReadsChecker {
         for (String nodeId : collect.nodes()) {
             findings.metIf(view.node(nodeId) == null, EngineMark.NODE_COLLECTED);
             if (view.node(nodeId) == null && !view.follows(ApplyRule.COLLECTED_NODES_LOSE_SHUTDOWNS)) {
-                by(allocations, Allocation::nodeId).getOrDefault(nodeId, List.of()).forEach(row -> orphans.add(row.id()));
+                by(allocations, Allocation::nodeId)
+                        .getOrDefault(nodeId, List.of())
+                        .forEach(row -> orphans.add(row.id()));
             }
         }
         boolean hasDropped = drop(allocations, view::allocation, row -> row.isTerminal() && !isHeld(row));
@@ -144,10 +146,7 @@ final class ReadsChecker {
                     rows.stream().filter(row -> !row.isTerminal()).toList(),
                     node.live());
             if (view.follows(ApplyRule.HELD_UNTIL_ENDED)) {
-                expect(
-                        "shutting down",
-                        rows.stream().filter(this::isHeld).toList(),
-                        node.shuttingDown());
+                expect("shutting down", rows.stream().filter(this::isHeld).toList(), node.shuttingDown());
             }
         }
     }

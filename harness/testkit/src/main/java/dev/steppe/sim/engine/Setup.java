@@ -22,7 +22,8 @@ import java.util.List;
  */
 record Setup(long seed, Swarm swarm, Scheduling scheduling, Rates rates, int nodeCount, int firstLevel) {
     static final int SERVER_COUNT = 3;
-    static final RaftConfig.Limits LIMITS = new RaftConfig.Limits(256 << 10, 64 << 10, 256 << 10, 256 << 10);
+    /** Short segments, so that a server that falls behind needs a snapshot. */
+    static final RaftConfig.Limits LIMITS = new RaftConfig.Limits(64 << 10, 16 << 10, 256 << 10, 256 << 10);
 
     /** Faults that damage disks are left to the simulation of the log. */
     private static final List<Nemesis> NEMESES = List.of(

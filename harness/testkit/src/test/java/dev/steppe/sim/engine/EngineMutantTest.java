@@ -23,8 +23,7 @@ class EngineMutantTest {
 
     private static List<String> mutants() throws Exception {
         try (Stream<Path> files = Files.list(Path.of("../../engine/src/mutants"))) {
-            return files
-                    .map(file -> file.getFileName().toString())
+            return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.startsWith("EM"))
                     .map(name -> name.substring(0, name.indexOf('-')))
                     .sorted()

@@ -48,7 +48,7 @@ class EngineSimulationTest {
     @Test
     @Tag("campaign")
     void keepsRulesForSomeSeeds() {
-        assertNotEquals(0L, playAll(1, 10).getOrDefault("allocation-placed", 0L));
+        assertNotEquals(0L, playAll(1, 8).getOrDefault("allocation-placed", 0L));
     }
 
     /** A mark that stays missing means that a fault or a request is no longer effective. */

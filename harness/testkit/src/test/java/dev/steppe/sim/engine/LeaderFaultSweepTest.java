@@ -1,7 +1,5 @@
 package dev.steppe.sim.engine;
 
-import dev.steppe.raft.api.RaftStatus;
-import java.util.Objects;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,11 +14,13 @@ import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.retention.Retention;
+import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.sim.Course;
 import dev.steppe.sim.SeedOutcome;
 import dev.steppe.transport.memory.PacketModel.Nature;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The simulation of regions finds every mistake in {@code src/mutants} of engine and client but those of scheduling. */
+/**
+ * The simulation of regions finds every mistake in {@code src/mutants} of engine and client but those of scheduling.
+ */
 class RegionMutantTest {
     private static final Path JAR = Path.of("target", "steppe-mutants.jar");
     private static final long FAULTS_NS = TimeUnit.SECONDS.toNanos(60);
