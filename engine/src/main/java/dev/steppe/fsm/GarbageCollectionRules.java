@@ -202,10 +202,13 @@ public final class GarbageCollectionRules {
      * open.
      */
     public boolean isCollectable(Evaluation row) {
+        if (!row.status().isTerminal()
+                || row.modifyIndex() > Math.max(cutoffs.batchIndex(), cutoffs.evaluationIndex())) {
+            return false; // Most rows of a pass, whose jobs are not read.
+        }
         JobVersion job = state.job(row.job());
         boolean runsToCompletion = job != null && job.spec().type().runsToCompletion();
-        return row.status().isTerminal()
-                && row.modifyIndex() <= (runsToCompletion ? cutoffs.batchIndex() : cutoffs.evaluationIndex())
+        return row.modifyIndex() <= (runsToCompletion ? cutoffs.batchIndex() : cutoffs.evaluationIndex())
                 && !state.isPlacedBetween(row.job(), row.createIndex(), row.modifyIndex());
     }
 

@@ -65,7 +65,7 @@ public final class RegionGauges {
         }
         drain("steppe_allocations", counts);
         for (int at = content.evaluationFrom(0); at != StateContent.NONE; at = content.evaluationFrom(at + 1)) {
-            counts.merge(content.evaluationAt(at).status(), 1, Integer::sum);
+            counts.merge(content.evaluationViewAt(at).status(), 1, Integer::sum);
         }
         drain("steppe_evaluations", counts);
         for (int at = content.deploymentFrom(0); at != StateContent.NONE; at = content.deploymentFrom(at + 1)) {

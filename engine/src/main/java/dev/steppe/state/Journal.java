@@ -94,6 +94,11 @@ public final class Journal {
         return jobs.ordered();
     }
 
+    /** Whether there is such a job; sorts nothing. */
+    public boolean hasJobs() {
+        return jobs.changeCount() > 0;
+    }
+
     /** Allocations that were placed or changed. */
     public List<AllocationId> allocations() {
         return new OnDemand<>(AllocationCursor::id);

@@ -8,6 +8,7 @@ import dev.steppe.codec.NodeCodecs;
 import dev.steppe.codec.PlacementCodecs;
 import dev.steppe.codec.RolloutCodecs;
 import dev.steppe.codec.WireReader;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.Drains;
@@ -72,7 +73,12 @@ final class RowReader {
 
     JobVersion version() throws MalformedBytes {
         JobVersion row = JobCodecs.VERSION.take(in);
-        return row.toBuilder().spec(templates.shared(row.spec())).build();
+        Job spec = templates.shared(row.spec());
+        int latest = in.jobs.size() - 1;
+        if (latest >= 0 && in.jobs.get(latest).equals(spec.key())) {
+            in.jobs.set(latest, spec.key()); // The rows of the job keep no key of their own.
+        }
+        return row.toBuilder().spec(spec).build();
     }
 
     /** @param hasCovered whether the format has versions that are covered by others */

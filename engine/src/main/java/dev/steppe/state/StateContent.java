@@ -157,6 +157,11 @@ public final class StateContent {
         return view.evaluationAt(ordinal).record();
     }
 
+    /** The same without a record, for scans. */
+    public EvaluationView evaluationViewAt(int ordinal) {
+        return new StoredEvaluation(view.evaluations(), ordinal);
+    }
+
     /** Number of deployments. */
     public int deploymentCount() {
         return view.deployments().rowCount();

@@ -19,7 +19,7 @@ import java.util.List;
  * <p>The numbers of the columns, and so the order of the constants in them, are part of the state's hash.
  */
 @SuppressWarnings("EnumOrdinal") // EvaluationPagesTest pins the order.
-public final class EvaluationRow extends RowCursor<Object> {
+public class EvaluationRow extends RowCursor<Object> {
     // Numbers
     private static final int KIND = 0; // from the high bits to the low: priority, HAS_NODE, trigger, type, status
     private static final int WAIT_UNTIL = 1;
@@ -85,27 +85,27 @@ public final class EvaluationRow extends RowCursor<Object> {
         return object();
     }
 
-    public long id() {
+    public final long id() {
         return low();
     }
 
-    public JobKey job() {
+    public final JobKey job() {
         return object() instanceof JobKey job ? job : ((Evaluation) object()).job();
     }
 
-    public Status status() {
+    public final Status status() {
         return STATUSES[(int) number(KIND) & ((1 << TYPE_SHIFT) - 1)];
     }
 
-    public long createIndex() {
+    public final long createIndex() {
         return Evaluation.indexOf(id()) + number(CREATE_INDEX);
     }
 
-    public long modifyIndex() {
+    public final long modifyIndex() {
         return createIndex() + number(MODIFY_INDEX);
     }
 
-    public Evaluation record() {
+    public final Evaluation record() {
         if (!(object() instanceof JobKey job)) {
             return (Evaluation) object();
         }

@@ -33,6 +33,9 @@ public final class JobPages {
     /** Of the selected job; {@link Rows#ABSENT} if it is not in the table. */
     private int ordinal = Rows.ABSENT;
 
+    /** Whether it follows the job selected before. Plans come so, and the next row then saves a search. */
+    private boolean isInOrder;
+
     /** At the selected row, unless {@link #isReaderStale}. */
     private final JobRow reader = new JobRow(table.rows());
 
@@ -233,9 +236,12 @@ public final class JobPages {
     }
 
     private void lookUp(JobKey key) {
-        if (selected == null || key.hashCode() != selected.hashCode() || !key.equals(selected)) {
+        if (!key.equals(selected)) {
             flush();
-            ordinal = index.find(key, table.rows());
+            int next = ordinal + 1;
+            Object guess = isInOrder ? table.rows().orNull(next) : null;
+            ordinal = guess != null && JobRow.keyOf(guess).equals(key) ? next : index.find(key, table.rows());
+            isInOrder = ordinal == next;
             isReaderStale = true;
             storedKey = ordinal == Rows.ABSENT ? key : stored().key();
         }

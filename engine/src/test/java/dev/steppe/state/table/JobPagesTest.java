@@ -125,6 +125,18 @@ final class JobPagesTest {
     }
 
     @Test
+    void findsJobsInTheOrderOfTheirRowsAndOutOfIt() {
+        IntStream.range(0, 8).forEach(number -> pages.create(plain(JobKey.of("job-" + number))));
+        pages.put(JobSlot.empty(JobKey.of("job-3")));
+        pages.removeIfEmpty(JobKey.of("job-3"));
+        for (int number : new int[] {0, 1, 2, 3, 4, 5, 7, 0, 1, 8, 6, 7, 8}) {
+            JobKey key = JobKey.of("job-" + number);
+            JobRow row = pages.find(key);
+            assertEquals(number == 3 || number == 8 ? null : key, row == null ? null : row.key());
+        }
+    }
+
+    @Test
     void keepsEarlierRowsAndTheSumOfHashesWhateverIsWritten() {
         List<Runnable> checks = new ArrayList<>();
         for (int batch = 0; batch < 90; batch++) {

@@ -28,6 +28,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.EvaluationView;
 import dev.steppe.state.StateContent;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,12 +92,12 @@ final class EvaluationRoutes {
         List<Evaluation> rows = new ArrayList<>();
         StateContent content = state.view().content();
         for (int at = content.evaluationFrom(0); at != StateContent.NONE; at = content.evaluationFrom(at + 1)) {
-            Evaluation row = content.evaluationAt(at);
+            EvaluationView row = content.evaluationViewAt(at);
             boolean isNamed = namespaces.test(row.job().namespace())
                     && (job.isEmpty() || job.equals(row.job().id()))
                     && (status.isEmpty() || status.equals(row.status().name().toLowerCase(Locale.ROOT)));
             if (isNamed && prefix.matchesEvaluation(row.id())) {
-                rows.add(row);
+                rows.add(row.record());
             }
         }
         return rows;

@@ -177,9 +177,11 @@ final class SearchRoutes {
                 for (int at = content.evaluationFrom(0);
                         at != StateContent.NONE && found.size() <= MATCHES_MAX;
                         at = content.evaluationFrom(at + 1)) {
-                    if (prefix.matchesEvaluation(content.evaluationAt(at).id())
-                            && namespaces.test(content.evaluationAt(at).job().namespace())) {
-                        found.add(ids.evaluationText(content.evaluationAt(at).id()));
+                    if (prefix.matchesEvaluation(content.evaluationViewAt(at).id())
+                            && namespaces.test(
+                                    content.evaluationViewAt(at).job().namespace())) {
+                        found.add(
+                                ids.evaluationText(content.evaluationViewAt(at).id()));
                     }
                 }
             }

@@ -52,7 +52,7 @@ public record RegionState(RegionRows rows, Changes changes) {
                     .filter(key -> key.startsWith(TaskStateKeys.PREFIX))
                     .count();
             return new Changes(
-                    journal.jobs().isEmpty() ? jobs : at,
+                    journal.hasJobs() ? at : jobs,
                     journal.allocations().isEmpty() && taskStateCount == 0 ? allocations : at,
                     journal.evaluations().length == 0 ? evaluations : at,
                     journal.deployments().length == 0 ? deployments : at,
