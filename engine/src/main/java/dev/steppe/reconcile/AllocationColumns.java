@@ -1,5 +1,6 @@
 package dev.steppe.reconcile;
 
+import java.util.Arrays;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
@@ -149,10 +150,14 @@ public final class AllocationColumns {
 
     /** These positions in the order of {@link GroupAllocations#BY_ORDINAL}. */
     int[] byOrdinal(BitSet positions) {
-        return positions.stream()
-                .mapToLong(position -> (long) ordinals[position] << Integer.SIZE | position)
-                .sorted()
-                .mapToInt(key -> (int) key)
-                .toArray();
+        long[] keys = new long[positions.cardinality()];
+        for (int i = 0, position = -1; i < keys.length; i++) {
+            position = positions.nextSetBit(position + 1);
+            keys[i] = (long) ordinals[position] << Integer.SIZE | position;
+        }
+        Arrays.sort(keys);
+        int[] sorted = new int[keys.length];
+        Arrays.setAll(sorted, i -> (int) keys[i]);
+        return sorted;
     }
 }
