@@ -61,11 +61,18 @@ public class WireWriter implements ValueWriter {
     @Override
     public WireWriter var(long value) {
         long left = value << 1 ^ value >> 63;
-        while ((left & ~0x7fL) != 0) {
-            u8((int) (left & 0x7f) | 0x80);
-            left >>>= 7;
+        for (; (left & ~0x3fffL) != 0; left >>>= 14) {
+            twoBytes(left, 0x8080);
         }
-        return u8((int) left);
+        return left <= 0x7f ? u8((int) left) : twoBytes(left, 0x80);
+    }
+
+    /** The lowest 14 bits, seven in each byte, with one check of the buffer's bounds. */
+    private WireWriter twoBytes(long value, int continuationBits) {
+        buffer.putShort(
+                atOffset, (short) ((value & 0x7f) | (value & 0x3f80) << 1 | continuationBits), ByteOrder.LITTLE_ENDIAN);
+        atOffset += Short.BYTES;
+        return this;
     }
 
     /** A string: length in bytes, then UTF-8. An unpaired surrogate becomes {@code ?}. */

@@ -61,7 +61,7 @@ public final class GarbageCollectionRules {
                 || (row.isTerminal() && row.modifyIndex() <= Math.max(cutoffs.batchIndex(), cutoffs.evaluationIndex()));
     }
 
-    /** Whether an allocation may be collected. The first call for a job reads all of its rows. */
+    /** Whether an allocation may be collected. The first call for a job may read all of its rows. */
     public boolean isCollectable(Allocation row) {
         JobVersion job = state.job(row.slot().job());
         boolean runsToCompletion = job != null && job.spec().type().runsToCompletion();
@@ -81,15 +81,13 @@ public final class GarbageCollectionRules {
         if (group == null) {
             return row.isServerTerminal(); // Otherwise a planner still has to stop it.
         }
-        if (awaitsReplacement(row) || summaryOf(job.key()).isLastHolder(row) || hasLeftData(row)) {
+        boolean isDone =
+                runsToCompletion ? isObsolete(row, job) : isNeverRescheduled(row, group) && !isCountedCanary(row, job);
+        if (!isDone || awaitsReplacement(row) || hasLeftData(row)) {
             return false;
         }
-        if (runsToCompletion) {
-            return isObsolete(row, job);
-        }
-        return isNeverRescheduled(row, group)
-                && !isCountedCanary(row, job)
-                && !summaryOf(job.key()).isLastOfVersion(row);
+        JobSummary summary = summaryOf(job.key());
+        return !summary.isLastHolder(row) && (runsToCompletion || !summary.isLastOfVersion(row));
     }
 
     /**

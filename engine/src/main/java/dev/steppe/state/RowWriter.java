@@ -27,6 +27,7 @@ import dev.steppe.model.time.Timeline;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.table.NodeClass;
 import org.agrona.ExpandableArrayBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes records into its buffer, one after the other. Owned by the image. Counterpart of {@link RowReader}. */
 final class RowWriter {
@@ -44,6 +45,8 @@ final class RowWriter {
     /** Writes jobs and nodes as their positions in the image. */
     private static final class ReferenceWriter extends WireWriter {
         private final StateContent content;
+        private @Nullable JobKey lastJob; // the allocations of a plan follow each other
+        private int lastJobPlace;
 
         private ReferenceWriter(ExpandableArrayBuffer buffer, StateContent content) {
             super(buffer);
@@ -52,7 +55,11 @@ final class RowWriter {
 
         @Override
         public ReferenceWriter job(JobKey key) {
-            var(content.jobPlace(key));
+            if (!key.equals(lastJob)) {
+                lastJob = key;
+                lastJobPlace = content.jobPlace(key);
+            }
+            var(lastJobPlace);
             return this;
         }
 

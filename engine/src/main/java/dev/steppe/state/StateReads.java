@@ -184,14 +184,9 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return nodeRows().pageOf(nodeOrdinal).live(Page.placeOf(nodeOrdinal)).rowCount();
     }
 
-    /** Whether {@link #liveAllocationsOn} would return these allocations, unchanged. Creates no records. */
-    public final boolean areLiveOn(int nodeOrdinal, Allocation[] rows) {
-        StoredCursor live = new StoredCursor(allocations(), liveOn(nodeOrdinal));
-        boolean areSame = live.count() == rows.length;
-        while (areSame && live.next()) {
-            areSame = live.isSameAs(rows[live.position()]);
-        }
-        return areSame;
+    /** An object that is another one as soon as the node has other live allocations, or the state was loaded. */
+    public final Object liveMarkOn(int nodeOrdinal) {
+        return liveOn(nodeOrdinal);
     }
 
     @Override

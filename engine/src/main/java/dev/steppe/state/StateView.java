@@ -34,6 +34,7 @@ public final class StateView extends StateReads {
     private final Rows<Object> jobRows;
     private final ChildRows childRows;
     private final Rows<AllocationShape> allocations;
+    private final long originChangeCount;
     private final Rows<Object> evaluations;
     private final Rows<Deployment> deployments;
     private final Settings settings;
@@ -54,6 +55,7 @@ public final class StateView extends StateReads {
         jobRows = tx.jobRows();
         childRows = tx.childRows();
         allocations = tx.allocations();
+        originChangeCount = tx.originChangeCount();
         evaluations = tx.evaluations();
         deployments = tx.deployments();
         settings = tx.publishedSettings();
@@ -64,6 +66,14 @@ public final class StateView extends StateReads {
     /** Last entry contained; 0 = empty. */
     public long index() {
         return index;
+    }
+
+    /**
+     * How often an allocation has got another version or deployment, as by an update in place. Not part of the state:
+     * it starts again when the state is loaded.
+     */
+    public long originChangeCount() {
+        return originChangeCount;
     }
 
     /** Whether allocations exist that were placed for the job of {@code evaluation} while that was open. */

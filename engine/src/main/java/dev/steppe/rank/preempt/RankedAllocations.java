@@ -7,7 +7,6 @@ import dev.steppe.rank.PreemptionLoss;
 import dev.steppe.rank.score.DeviceCapacity;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
-import dev.steppe.state.table.NodeColumns;
 import java.util.List;
 
 /**
@@ -18,7 +17,7 @@ final class RankedAllocations {
     private static final int MEASURES = GroupNeed.MEASURES;
 
     private final Node node;
-    private final Object live; // see NodeColumns.Page.live
+    private final Object live; // see StateView.liveMarkOn
     private final Allocation.Origin[] origins; // in the order of the view
     private final boolean isLongRunning;
     private final int[] priorities;
@@ -27,11 +26,13 @@ final class RankedAllocations {
     private final long[][] freed; // by measure, then by allocation
     private final int freeCores;
     private final int freeDevices;
+    private long originChangeCount; // of the view in which the origins were last compared
 
     RankedAllocations(StateView view, int nodeOrdinal, ProposedNeighbours neighbours) {
         List<Allocation> records = view.liveAllocationsOn(nodeOrdinal);
         node = view.nodeAt(nodeOrdinal).node();
-        live = liveIn(view, nodeOrdinal);
+        live = view.liveMarkOn(nodeOrdinal);
+        originChangeCount = view.originChangeCount();
         origins = records.stream().map(Allocation::origin).toArray(Allocation.Origin[]::new);
         isLongRunning = records.stream().allMatch(neighbours::isVersionKept);
         List<Victim> ranked = records.stream()
@@ -59,17 +60,21 @@ final class RankedAllocations {
     /** Whether it is still valid; an allocation whose version was deleted may have another priority now. */
     @SuppressWarnings("ReferenceEquality") // A node that was registered again is another object.
     boolean isValidFor(StateView view, int nodeOrdinal, Node now) {
-        boolean isValid = isLongRunning && node == now && live == liveIn(view, nodeOrdinal);
-        for (AllocationCursor cursor = view.liveCursorOn(nodeOrdinal); isValid && cursor.next(); ) {
-            isValid = cursor.origin().equals(origins[cursor.position()]);
+        boolean isValid = isLongRunning && node == now && live == view.liveMarkOn(nodeOrdinal);
+        if (isValid && originChangeCount != view.originChangeCount()) {
+            isValid = hasOrigins(view.liveCursorOn(nodeOrdinal));
+            originChangeCount = isValid ? view.originChangeCount() : originChangeCount;
         }
         return isValid;
     }
 
-    private static Object liveIn(StateView view, int nodeOrdinal) {
-        return view.nodes()
-                .page(nodeOrdinal >>> NodeColumns.PAGE_SHIFT)
-                .live(nodeOrdinal & (NodeColumns.PAGE_ROWS - 1));
+    private boolean hasOrigins(AllocationCursor cursor) {
+        while (cursor.next()) {
+            if (!cursor.origin().equals(origins[cursor.position()])) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Unreserved cores. */

@@ -2,6 +2,7 @@ package dev.steppe.state.proposal;
 
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -24,14 +25,25 @@ public final class RecordCache {
     /** The records of a node, and the number of the view in which they were last compared. */
     private static final class OfNode {
         private Allocation[] records = {};
+        private @Nullable Object liveMark;
         private long viewNumber;
+
+        @SuppressWarnings("ReferenceEquality") // A mark has nothing but its identity.
+        boolean isValidIn(StateView view, int nodeOrdinal) {
+            boolean isValid = liveMark == view.liveMarkOn(nodeOrdinal);
+            for (AllocationCursor cursor = view.liveCursorOn(nodeOrdinal); isValid && cursor.next(); ) {
+                isValid = cursor.modifyIndex() == records[cursor.position()].modifyIndex();
+            }
+            return isValid;
+        }
     }
 
     /** See {@link StateView#liveAllocationsOn}; the list must not be modified. */
     List<Allocation> liveOn(int nodeOrdinal, StateView view) {
         show(view);
         OfNode node = byNode.computeIfAbsent(nodeOrdinal, (int unused) -> new OfNode());
-        if (node.viewNumber != viewCount && !view.areLiveOn(nodeOrdinal, node.records)) {
+        if (node.viewNumber != viewCount && !node.isValidIn(view, nodeOrdinal)) {
+            node.liveMark = view.liveMarkOn(nodeOrdinal);
             node.records = view.liveAllocationsOn(nodeOrdinal).toArray(Allocation[]::new);
         }
         node.viewNumber = viewCount;

@@ -26,12 +26,18 @@ public final class AllocationPages {
     private final Cells scratch = new Cells();
     private boolean hashesShapes;
     private long hashSum;
+    private long originChangeCount;
     private long lastTerm;
     private long lastSequence;
 
     /** The current rows. Immutable once their batch has ended. */
     public Rows<AllocationShape> rows() {
         return table.rows();
+    }
+
+    /** How often a row was replaced by one of another origin. */
+    public long originChangeCount() {
+        return originChangeCount;
     }
 
     /** Sum of the hashes of all rows, modulo 2^64. */
@@ -97,6 +103,7 @@ public final class AllocationPages {
     public void replace(int ordinal, AllocationDraft row) {
         hashSum -= hashAt(ordinal);
         AllocationShape shape = shapeOf(row, ordinal);
+        originChangeCount += table.rows().at(ordinal).origin.equals(shape.origin) ? 0 : 1;
         table.replace(ordinal, shape, row.cells, !row.isTerminal());
         hashSum += hashOfWritten(ordinal, row, shape);
     }

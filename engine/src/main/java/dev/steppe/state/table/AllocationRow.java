@@ -214,16 +214,6 @@ public class AllocationRow extends RowCursor<AllocationShape> {
                 && (status.client() != Allocation.ClientStatus.PENDING || hasTasks());
     }
 
-    /** Whether {@code row} is this allocation, as the same entry wrote it. Allocates nothing. */
-    public final boolean isSameAs(Allocation row) {
-        return low() == row.id().sequence()
-                && high() == row.id().term()
-                && modifyIndex() == row.modifyIndex()
-                && status().equals(row.status())
-                && origin().equals(row.origin())
-                && resources().equals(row.resources());
-    }
-
     public final Allocation record() {
         return new Allocation(
                 id(),

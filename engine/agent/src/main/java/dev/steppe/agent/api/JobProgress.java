@@ -42,10 +42,17 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
         row.spec().groups().stream().map(TaskGroup::name).forEach(name -> groups.put(name, new Counts()));
         long modifyIndex = row.indexes().modifyIndex();
         boolean isRunning = false;
+        boolean mayHaveTasks = ReportedTasks.anyExist(view);
+        String group = null;
+        Counts counts = null; // of that group: neighbours mostly have the same
         for (AllocationCursor allocation = view.cursorOfJob(row.key()); allocation.next(); ) {
-            KeyValue tasks = ReportedTasks.stored(view, allocation.id());
+            KeyValue tasks = mayHaveTasks ? ReportedTasks.stored(view, allocation.id()) : null;
             if (allocation.origin().jobCreateIndex() == row.indexes().createIndex()) {
-                count(groups.computeIfAbsent(allocation.group(), unused -> new Counts()), allocation, tasks);
+                if (counts == null || !allocation.group().equals(group)) {
+                    group = allocation.group();
+                    counts = groups.computeIfAbsent(group, unused -> new Counts());
+                }
+                count(counts, allocation, tasks);
                 isRunning |= !allocation.status().client().isTerminal() && !isStoppedUnstarted(allocation);
             }
             modifyIndex =

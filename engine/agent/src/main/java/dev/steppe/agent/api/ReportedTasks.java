@@ -29,6 +29,11 @@ public final class ReportedTasks {
         return view.keyValue(TaskStateKeys.of(id));
     }
 
+    /** Whether any client has stored states; simulated nodes and those of embedders may store none. */
+    static boolean anyExist(StateView view) {
+        return !view.keyValues(TaskStateKeys.PREFIX, "", 1).isEmpty();
+    }
+
     /** Whether the client of the allocation has stored the states of its tasks. */
     public static boolean exist(StateView view, Allocation row) {
         return stored(view, row.id()) != null;
