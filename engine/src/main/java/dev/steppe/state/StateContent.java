@@ -30,6 +30,8 @@ public final class StateContent {
 
     private final StateView view;
     private @Nullable RowRanks jobRanks;
+    private @Nullable JobKey latestJob;
+    private int latestJobPlace;
 
     StateContent(StateView view) {
         this.view = view;
@@ -87,7 +89,8 @@ public final class StateContent {
 
     /** Ordinal of the node with that id; -1 if it no longer exists. */
     public int nodeOrdinal(String nodeId) {
-        return view.nodeRows().ordinals().get(nodeId);
+        NodeRow node = view.node(nodeId);
+        return node == null ? NONE : node.ordinal();
     }
 
     /** Number of job keys that the state knows, with or without a version. */
@@ -117,9 +120,13 @@ public final class StateContent {
 
     /** Number of jobs before the given one, which must exist. For one thread only. */
     public int jobPlace(JobKey key) {
-        RowRanks known = jobRanks == null ? new RowRanks(view.jobRows()) : jobRanks;
-        jobRanks = known;
-        return known.of(view.jobOrdinal(key));
+        if (!key.equals(latestJob)) { // The rows of a job are mostly adjacent.
+            RowRanks known = jobRanks == null ? new RowRanks(view.jobRows()) : jobRanks;
+            jobRanks = known;
+            latestJobPlace = known.of(view.jobOrdinal(key));
+            latestJob = key;
+        }
+        return latestJobPlace;
     }
 
     /** Number of allocations. */
