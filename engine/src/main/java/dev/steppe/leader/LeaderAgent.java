@@ -210,6 +210,8 @@ public final class LeaderAgent implements WakeableAgent {
         leading = true;
         term = newTerm;
         raftTerm = raft.status().term();
+        markMs = raft.logTimeMs(); // An earlier leadership may have counted further.
+        handledUntilMs = markMs;
         leaderId = raft.status().memberId();
         levelUpgrade.lead(seen.level(), raft.logTimeMs());
         if (epochs != null) {

@@ -213,6 +213,7 @@ final class NodeWatches {
         changed.clear();
         delaying.clear();
         byDeadline.clear();
+        nextMs = 0;
         all.forEach(waiter -> again.accept(new LeaderMessage.Request(waiter.watch(), true, waiter.onResponse())));
     }
 

@@ -442,6 +442,11 @@ public final class RaftNode<R> implements RaftServer<R> {
     public long logTimeMs() {
         LogAgent.TimeAnchor anchor = log.anchor().get();
         long nowMs = Math.max(anchor.logTimeMs(world.clock().nanoTime()), apply.lastLogTimeMs());
+        if (anchor.isRunning()) {
+            // An earlier leadership may have counted beyond its last entry, and that time was never stored.
+            seenLogTimeMs.lazySet(nowMs);
+            return nowMs;
+        }
         return seenLogTimeMs.accumulateAndGet(nowMs, Math::max);
     }
 

@@ -1,5 +1,6 @@
 package dev.steppe.raft.node;
 
+import dev.steppe.raft.api.ChangeWords;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -367,6 +368,27 @@ class InvokedGroupTest {
             assertTrue(now >= seen);
             seen = now;
         }
+    }
+
+    @Test
+    void advancesLogTimeOnALeaderThatHasLedAQuietGroupBefore() {
+        InvokedGroup group = new InvokedGroup(3, 13);
+        commit(group, 10);
+        Server first = group.leader();
+        Server second = group.follower();
+        long quietUntilMs = first.node.logTimeMs() + 5_000;
+        group.until(() -> first.node.logTimeMs() >= quietUntilMs, "log time does not advance");
+        first.node.transferLeadership(second.id, new ChangeWords());
+        group.until(second::leads, "the first transfer fails");
+        commit(group, 1);
+        second.node.transferLeadership(first.id, new ChangeWords());
+        group.until(first::leads, "the second transfer fails");
+        commit(group, 1);
+        long beforeMs = first.node.logTimeMs();
+        for (int round = 0; round < 100; round++) {
+            group.round();
+        }
+        assertTrue(first.node.logTimeMs() > beforeMs, "log time stands still");
     }
 
     /** The state machines reject an entry that is older than the one before. */
