@@ -1,11 +1,11 @@
 package dev.steppe.raft.node;
 
-import dev.steppe.raft.api.ChangeWords;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.raft.api.ChangeWords;
 import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.api.RaftStatus.Role;

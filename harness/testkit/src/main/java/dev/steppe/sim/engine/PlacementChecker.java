@@ -155,7 +155,7 @@ final class PlacementChecker {
     }
 
     private static int priorityOfVictim(Allocation row, StateView view) {
-        return JobDemand.versionOf(row, view) == null
+        return view.job(row.slot().job()) == null
                 ? PURGED_PRIORITY
                 : RandomJobs.priorityOf(row.slot().job());
     }

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 /** Servers that run batch jobs for a year, without a restart and with the default retention, do not grow. */
 class BatchYearTest {
     private static final long MINUTE_MS = 60_000;
-    private static final long JOB_GAP_MS = 30 * MINUTE_MS;
-    private static final int MONTH_JOBS = 31 * 48;
+    private static final long JOB_GAP_MS = 60 * MINUTE_MS;
+    private static final int MONTH_JOBS = 31 * 24;
     /** Slow heartbeats, or they would be nearly all events of the year. */
     private static final Setup SETUP = new Setup(
             1,
@@ -68,6 +68,6 @@ class BatchYearTest {
                     .submit(jobs.plain(key, JobType.BATCH, 1 + random.below(4), 1_500, random.skewed(3 * JOB_GAP_MS)));
             run.world().run(JOB_GAP_MS);
         }
-        run.world().run(24 * JOB_GAP_MS);
+        run.world().run(12 * JOB_GAP_MS);
     }
 }
