@@ -98,7 +98,8 @@ public class WireWriter implements ValueWriter {
     /** Length, then the bytes. */
     @Override
     public WireWriter bytes(byte[] value) {
-        return var(value.length).append(value);
+        var(value.length);
+        return value.length == 0 ? this : append(value); // A job has several empty values, and a copy is a call.
     }
 
     /** Bytes that are encoded already. */
