@@ -1,13 +1,17 @@
 package dev.steppe.load;
 
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -17,10 +21,12 @@ import java.util.Set;
  * @param violations one message each
  */
 record FinalState(long placedCount, List<String> violations) {
+    private record Group(JobKey job, String name) {}
+
     /** Checks every node of {@code view} and counts the allocations of jobs whose ids begin with {@code jobPrefix}. */
     static FinalState of(StateView view, String jobPrefix) {
         List<String> violations = new ArrayList<>();
-        Set<Allocation.Slot> slots = new HashSet<>();
+        Map<Group, BitSet> ordinals = new HashMap<>(); // A set of ten million names would be larger than the state.
         long placedCount = 0;
         for (int ordinal = 0; ordinal < view.nodes().nodeCount(); ordinal++) {
             List<Allocation> live = view.liveAllocationsOn(ordinal);
@@ -28,9 +34,12 @@ record FinalState(long placedCount, List<String> violations) {
             checkPorts(view.nodeAt(ordinal), live, violations);
             for (Allocation allocation : live) {
                 placedCount += allocation.slot().job().id().startsWith(jobPrefix) ? 1 : 0;
-                if (!slots.add(allocation.slot())) {
-                    violations.add(allocation.slot().name() + " runs twice");
+                Allocation.Slot slot = allocation.slot();
+                BitSet taken = ordinals.computeIfAbsent(new Group(slot.job(), slot.group()), unused -> new BitSet());
+                if (taken.get(slot.ordinal())) {
+                    violations.add(slot.name() + " runs twice");
                 }
+                taken.set(slot.ordinal());
             }
         }
         return new FinalState(placedCount, violations);

@@ -73,6 +73,7 @@ final class LoadRun {
             timeline = null;
             double cpuSeconds = meter.cpuSeconds();
             double clientCpuSeconds = meter.clientCpuSeconds();
+            long maxPauseMs = meter.maxPauseMs(); // before the final check, which is no part of the load
             RaftStatus status = region.leader().status();
             return new LoadReport(
                     options,
@@ -86,7 +87,7 @@ final class LoadRun {
                             electionCount(region) - electionCount,
                             cpuSeconds,
                             clientCpuSeconds,
-                            meter.maxPauseMs(),
+                            maxPauseMs,
                             meter.heapUsedMb()),
                     course,
                     Machine.environment(MachineFiles.REAL),

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * {@code FINISHED} are in the archive, and then at a steady rate for {@code SECONDS}. Prints the pauses of these
  * seconds, the live set, and the cost of look-ups. With 0 finished allocations there is no archive.
  *
- * <p>Expected: at most 190 bytes each; the same live set with and without a history, pauses at most 1.5 times as long,
+ * <p>Expected: at most 64 bytes each; the same live set with and without a history, pauses at most 1.5 times as long,
  * and a look-up within 5 us.
  */
 public final class HistoryMain {
