@@ -14,13 +14,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * The records of the live allocations that a planner has read. A scorer or a volume may read them for every node and
  * placement, and a view would create them anew each time. Those of a node are kept for as long as later views have the
- * same. Owned by one planner.
+ * same. Once the cache is full, the records of further nodes are not kept: evicting would not help a scan of the fleet.
+ * Owned by one planner.
  */
 public final class RecordCache {
+    /** About 13 MB. */
+    private static final int RECORDS_MAX = 1 << 16;
+
+    private final int recordsMax;
     private final Int2ObjectHashMap<OfNode> byNode = new Int2ObjectHashMap<>(); // never iterated
     private final Map<JobKey, List<Allocation>> byJob = new HashMap<>(); // of the latest view; never iterated
     private @Nullable StateView latest;
     private long viewCount;
+    private int recordCount; // in byNode
+
+    /** An empty cache. */
+    public RecordCache() {
+        this(RECORDS_MAX);
+    }
+
+    RecordCache(int recordsMax) {
+        this.recordsMax = recordsMax;
+    }
 
     /** The records of a node, and the number of the view in which they were last compared. */
     private static final class OfNode {
@@ -43,8 +58,15 @@ public final class RecordCache {
         show(view);
         OfNode node = byNode.computeIfAbsent(nodeOrdinal, (int unused) -> new OfNode());
         if (node.viewNumber != viewCount && !node.isValidIn(view, nodeOrdinal)) {
+            List<Allocation> live = view.liveAllocationsOn(nodeOrdinal);
+            recordCount -= node.records.length;
+            if (recordCount + live.size() > recordsMax) {
+                byNode.remove(nodeOrdinal);
+                return live;
+            }
+            recordCount += live.size();
             node.liveMark = view.liveMarkOn(nodeOrdinal);
-            node.records = view.liveAllocationsOn(nodeOrdinal).toArray(Allocation[]::new);
+            node.records = live.toArray(Allocation[]::new);
         }
         node.viewNumber = viewCount;
         return Arrays.asList(node.records);

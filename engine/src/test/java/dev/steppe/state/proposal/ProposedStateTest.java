@@ -1,6 +1,8 @@
 package dev.steppe.state.proposal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
 import dev.steppe.feasible.FeasibleWorld;
 import dev.steppe.model.job.Job;
@@ -172,6 +174,22 @@ final class ProposedStateTest {
                 model.checkFirstJob();
             }
         }
+    }
+
+    @Test
+    void keepsNoMoreRecordsThanItsLimit() {
+        FeasibleWorld world = new FeasibleWorld();
+        world.with(JOBS.get(0));
+        for (int node = 0; node < 2; node++) {
+            world.with(FeasibleWorld.node("n" + node, Map.of()));
+            world.run(JOBS.get(0), "web", node, "n" + node);
+        }
+        StateView view = world.view();
+        ProposedState proposal = new ProposedState(view, new RecordCache(1));
+
+        assertSame(proposal.liveOn(0).get(0), proposal.liveOn(0).get(0));
+        assertNotSame(proposal.liveOn(1).get(0), proposal.liveOn(1).get(0));
+        assertEquals(view.liveAllocationsOn(1), proposal.liveOn(1));
     }
 
     @Test

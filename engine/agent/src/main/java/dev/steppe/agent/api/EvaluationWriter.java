@@ -3,21 +3,24 @@ package dev.steppe.agent.api;
 import dev.steppe.agent.object.ApiEvaluation;
 import dev.steppe.agent.object.PlacementFailure;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.queue.QueueReport;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes evaluations. */
+/** Writes evaluations. Used by one thread. */
 public final class EvaluationWriter {
     private final RegionRows rows;
+    private final Map<JobKey, EvaluationLinks> linksByJob = new HashMap<>(); // look-up only, never iterated
 
     public EvaluationWriter(RegionRows rows) {
         this.rows = rows;
@@ -37,7 +40,7 @@ public final class EvaluationWriter {
     }
 
     private ApiEvaluation evaluation(Evaluation row, QueueStatus.@Nullable WaitingJob waiting, boolean withRelated) {
-        EvaluationLinks links = new EvaluationLinks(rows.view(), row.job());
+        EvaluationLinks links = linksByJob.computeIfAbsent(row.job(), key -> new EvaluationLinks(rows.view(), key));
         JobVersion cause = links.versionAt(row.createIndex());
         JobVersion planned = links.versionAt(Math.max(row.createIndex(), row.snapshotIndex()));
         Job job = planned == null ? null : planned.spec();
