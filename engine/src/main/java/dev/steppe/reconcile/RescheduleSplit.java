@@ -116,8 +116,10 @@ final class RescheduleSplit {
 
     private void consider(Allocation allocation, boolean disconnecting) {
         long dueMs = dueMs(allocation, disconnecting);
-        boolean isFollowUp = allocationClassifier.isFollowUpOf(allocation);
-        if (dueMs != Rescheduling.NEVER && (isFollowUp || dueMs - nowMs <= NEAR_MS)) {
+        // A follow-up may come early. If it finds no node, no other one follows.
+        boolean hasHadItsTurn = allocationClassifier.isFollowUpOf(allocation)
+                || allocation.history().tracker().last() == History.Last.FOUND_NO_NODE;
+        if (dueMs != Rescheduling.NEVER && (hasHadItsTurn || dueMs - nowMs <= NEAR_MS)) {
             rescheduledNow.put(allocation.id(), allocation);
             return;
         }
