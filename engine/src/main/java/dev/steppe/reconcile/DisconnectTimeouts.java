@@ -26,6 +26,12 @@ public final class DisconnectTimeouts {
         return !states.isEmpty() && states.get(states.size() - 1).client() == ClientStatus.UNKNOWN;
     }
 
+    /** Whether it was unknown, and has been accepted again. */
+    static boolean hasReconnected(Allocation allocation) {
+        List<ServerState> states = allocation.history().states();
+        return !states.isEmpty() && states.get(states.size() - 1).client() == ClientStatus.RUNNING;
+    }
+
     /** When its node last disconnected; the last change of the row if that was not recorded. */
     static long sinceMs(Allocation allocation) {
         List<ServerState> states = allocation.history().states();

@@ -440,7 +440,9 @@ final class GroupReconciler {
             boolean isOnlyStopped = job.spec().type().runsToCompletion()
                     && (allocation.history().transition().reschedule()
                             || allocation.history().transition().migrateDisablePlacement());
-            if (!isOnlyStopped && allocation.history().next() == null) {
+            // An allocation that has reconnected still names the replacement that was stopped then.
+            boolean isReplaced = allocation.history().next() != null && !DisconnectTimeouts.hasReconnected(allocation);
+            if (!isOnlyStopped && !isReplaced) {
                 places.add(wanted(new Item(nameOf(allocation), allocation, Cause.MIGRATED), null));
             }
         }

@@ -76,12 +76,10 @@ final class RescheduleSplit {
 
     /** Its replacement was stopped when it reconnected, so it keeps its name like any successful batch allocation. */
     private boolean isDoneAfterReconnecting(Allocation allocation) {
-        History history = allocation.history();
         return isBatch
-                && history.tasks().hasSucceeded()
+                && allocation.history().tasks().hasSucceeded()
                 && !allocation.isServerTerminal()
-                && !history.states().isEmpty()
-                && !DisconnectTimeouts.hasToReconnect(allocation);
+                && DisconnectTimeouts.hasReconnected(allocation);
     }
 
     private static Choice ofBatch(Allocation allocation) {
