@@ -79,7 +79,16 @@ final class AllocationSlots {
      * another one is free.
      */
     int forReplacement(int ordinal) {
-        int free = isShared(ordinal) ? nextFree() : -1;
+        return isShared(ordinal) ? moveToFree(ordinal) : ordinal;
+    }
+
+    /** The same for a replacement that stays after the promotion, so that a canary counts as another holder. */
+    int forReplacementBesideCanaries(int ordinal) {
+        return canaries.get(ordinal) ? moveToFree(ordinal) : forReplacement(ordinal);
+    }
+
+    private int moveToFree(int ordinal) {
+        int free = nextFree();
         if (free < 0) {
             return ordinal;
         }

@@ -315,8 +315,12 @@ final class GroupReconciler {
 
     private int nameOf(Allocation allocation) {
         int ordinal = allocation.slot().ordinal();
-        return isCanarying && groupAllocations.isCanary(allocation)
-                ? ordinal
+        if (isCanarying && groupAllocations.isCanary(allocation)) {
+            return ordinal;
+        }
+        boolean outlastsPromotion = isCanarying && groupAllocations.serving().versionFor(allocation).equals(job);
+        return outlastsPromotion
+                ? groupAllocations.slots.forReplacementBesideCanaries(ordinal)
                 : groupAllocations.slots.forReplacement(ordinal);
     }
 
