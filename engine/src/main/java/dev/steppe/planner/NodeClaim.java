@@ -60,7 +60,8 @@ public record NodeClaim(List<Grant> grants, @Nullable Reservation reservation) {
         return false;
     }
 
-    int grantedTo(JobKey job) {
+    /** How many allocations of the job the node is granted for. */
+    public int grantedTo(JobKey job) {
         int count = 0;
         for (Grant grant : grants) {
             count += grant.job().equals(job) ? grant.allocationCount() : 0;

@@ -1,5 +1,6 @@
 package dev.steppe.queue;
 
+import dev.steppe.model.job.JobKey;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.QueuePosition;
@@ -85,22 +86,32 @@ final class ClaimTable {
         }
         NodeClaim.Reservation reservation = then.reservation();
         Hold hold = holds.get(ordinal);
-        return hasGrantEndedBefore(waiter.position, then, ordinal)
+        return hasGrantShrunkBefore(waiter.position, then, ordinal)
                 || (reservation != null
                         && !reservation.job().equals(waiter.job)
                         && reservation.lastAdmitted().isBefore(waiter.position)
                         && (hold == null || !hold.reservation().equals(reservation)));
     }
 
-    /** While the same jobs ahead still have their grants, another attempt would fail as the last one did. */
-    private boolean hasGrantEndedBefore(QueuePosition position, NodeClaim then, int ordinal) {
+    /** While the jobs ahead have all that they had, another attempt would fail as the last one did. */
+    private boolean hasGrantShrunkBefore(QueuePosition position, NodeClaim then, int ordinal) {
         for (NodeClaim.Grant earlier : then.grants()) {
-            if (earlier.position().isBefore(position)
-                    && grantsOn(ordinal).stream().noneMatch(grant -> grant.demand.waiter.job.equals(earlier.job()))) {
+            if (earlier.position().isBefore(position) && grantedTo(earlier.job(), ordinal) < then.grantedTo(earlier.job())) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** -1 if the job has no grant: one that is used up still keeps later jobs off the node. */
+    private int grantedTo(JobKey job, int ordinal) {
+        int count = -1;
+        for (Grant grant : grantsOn(ordinal)) {
+            if (grant.demand.waiter.job.equals(job)) {
+                count = Math.max(0, count) + grant.count;
+            }
+        }
+        return count;
     }
 
     List<Grant> grantsOn(int ordinal) {

@@ -153,10 +153,20 @@ final class QuotaHeadroom {
             return false;
         }
         account.hasRefused = true;
+        Usage grantedThen = failedUnder.grantedBefore(account.name, waiter.job, waiter.position);
         return account.freedIndex > failedUnder.viewIndex()
-                || !failedUnder
-                        .grantedBefore(account.name, waiter.job, waiter.position)
-                        .equals(Usage.NONE);
+                || (!grantedThen.equals(Usage.NONE) && !grantedThen.equals(grantedBefore(waiter, account)));
+    }
+
+    private Usage grantedBefore(Waiter waiter, Account account) {
+        Usage sum = Usage.NONE;
+        for (Map.Entry<Waiter, Usage> grant : grants.entrySet()) {
+            Waiter other = grant.getKey();
+            if (other.position.isBefore(waiter.position) && account.name.equals(view.quotaOf(other.job.namespace()))) {
+                sum = sum.plus(grant.getValue());
+            }
+        }
+        return sum;
     }
 
     /** Whether the quota lacks room for some allocations of the waiter, and its last planner saw another usage. */

@@ -1,5 +1,9 @@
 package dev.steppe.queue;
 
+import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.keyvalue.Quota;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static dev.steppe.queue.QueueWorld.batch;
 import static dev.steppe.queue.QueueWorld.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -64,8 +68,13 @@ final class QueueOrderTest {
         assertEquals(index + 1, world.view().index(), "the report alone");
     }
 
-    @Test
-    void doesNotTryAJobAgainWhileTheJobAheadOfItIsBeingPlanned() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void doesNotTryAJobAgainWhileTheJobAheadOfItIsBeingPlanned(boolean hasQuota) {
+        if (hasQuota) {
+            world.write(Quota.TABLE.put("q", Quota.of(QuotaLimit.of(0, 1_000)), Command.ANY_INDEX));
+            world.write(Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX));
+        }
         world.register(node("n", 3));
         world.run(batch("first", 1, 3), batch("ahead", 1, 1), apart("gang"));
         int attemptCount = world.attemptCount();
