@@ -242,7 +242,7 @@ public final class FederationTasks {
                 return;
             }
         }
-        state.received(peer.region(), memberId, message, raft.logTimeMs(), output);
+        state.received(peer.region(), memberId, message, raft.entryTimeMs(), output);
         execute();
     }
 
@@ -267,7 +267,7 @@ public final class FederationTasks {
     /** Passes on the intents that the state accepts now, in order; returns how many. */
     private int acceptIntents() {
         int acceptedCount = 0;
-        while (!waitingIntents.isEmpty() && state.intent(waitingIntents.getFirst(), raft.logTimeMs(), output)) {
+        while (!waitingIntents.isEmpty() && state.intent(waitingIntents.getFirst(), raft.entryTimeMs(), output)) {
             waitingIntents.removeFirst();
             acceptedCount++;
         }
@@ -276,7 +276,7 @@ public final class FederationTasks {
 
     /** Does the work that is due; returns its amount. */
     int doWork() {
-        long nowMs = raft.logTimeMs();
+        long nowMs = raft.entryTimeMs();
         if (watcher != null) {
             watch(watcher, nowMs);
         }
@@ -309,7 +309,7 @@ public final class FederationTasks {
 
     /** The watcher cannot go on: it is started again after a while. */
     private void fail(String message) {
-        long nowMs = raft.logTimeMs();
+        long nowMs = raft.entryTimeMs();
         backOffMs = nowMs - failedMs > SOUND_MS ? RESTART_MIN_MS : Math.min(RESTART_MAX_MS, 2 * backOffMs);
         failedMs = nowMs;
         restartMs = nowMs + backOffMs;
@@ -411,7 +411,7 @@ public final class FederationTasks {
 
     void onReadReady(long token) {
         openReadCount--;
-        state.readable(token, published.get(), raft.logTimeMs(), output);
+        state.readable(token, published.get(), raft.entryTimeMs(), output);
         execute();
     }
 
@@ -459,7 +459,7 @@ public final class FederationTasks {
 
         @Override
         public void applied(CommandOutcome outcome) {
-            state.decided(token, outcome, published.get(), raft.logTimeMs(), output);
+            state.decided(token, outcome, published.get(), raft.entryTimeMs(), output);
             execute();
         }
 

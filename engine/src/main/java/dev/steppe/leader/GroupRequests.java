@@ -138,7 +138,7 @@ final class GroupRequests {
         } else if (openCount >= OPEN_MAX) {
             onResponse.accept(new Busy(request.requestId()));
         } else {
-            new Change(request, opened(onResponse), raft.logTimeMs() + TIMEOUT_MS).request();
+            new Change(request, opened(onResponse), raft.entryTimeMs() + TIMEOUT_MS).request();
         }
     }
 
@@ -202,7 +202,7 @@ final class GroupRequests {
     /** Requests delayed changes again; returns their number. */
     int doWork() {
         int againCount = 0;
-        while (!delayed.isEmpty() && delayed.getFirst().notBeforeMs <= raft.logTimeMs()) {
+        while (!delayed.isEmpty() && delayed.getFirst().notBeforeMs <= raft.entryTimeMs()) {
             delayed.removeFirst().request();
             againCount++;
         }
@@ -274,7 +274,7 @@ final class GroupRequests {
         }
 
         private void delay(Answer refusal) {
-            long nowMs = raft.logTimeMs();
+            long nowMs = raft.entryTimeMs();
             if (nowMs >= deadlineMs) {
                 onResponse.accept(refusal);
             } else {

@@ -210,19 +210,19 @@ public final class LeaderAgent implements WakeableAgent {
         leading = true;
         term = newTerm;
         raftTerm = raft.status().term();
-        markMs = raft.logTimeMs(); // An earlier leadership may have counted further.
+        markMs = raft.entryTimeMs(); // An earlier leadership may have counted further.
         handledUntilMs = markMs;
         leaderId = raft.status().memberId();
-        levelUpgrade.lead(seen.level(), raft.logTimeMs());
+        levelUpgrade.lead(seen.level(), raft.entryTimeMs());
         if (epochs != null) {
-            epochs.lead(levelUpgrade.level(), raft.logTimeMs());
+            epochs.lead(levelUpgrade.level(), raft.entryTimeMs());
         }
         if (namespaces != null) {
-            namespaces.lead(seen, levelUpgrade.level(), raft.logTimeMs());
+            namespaces.lead(seen, levelUpgrade.level(), raft.entryTimeMs());
         }
         newRegion.lead(seen, levelUpgrade.level());
-        autopilot.lead(raft.logTimeMs());
-        leaderTasks.lead(term, seen, raft.logTimeMs());
+        autopilot.lead(raft.entryTimeMs());
+        leaderTasks.lead(term, seen, raft.entryTimeMs());
         federation.lead(term, seen);
         replication.lead(term);
         nodeWatches.onAcls(replication.hasAclsIn(seen));
@@ -270,9 +270,9 @@ public final class LeaderAgent implements WakeableAgent {
         } else if (request.message() instanceof GatewayMessage.FindApiAddresses) {
             onResponse.accept(apiAddresses(requestId, published.get()));
         } else if (request.message() instanceof GatewayMessage.Watch watch) {
-            nodeWatches.add(watch, onResponse, seen, raft.logTimeMs());
+            nodeWatches.add(watch, onResponse, seen, raft.entryTimeMs());
         } else if (request.message() instanceof GatewayMessage.WatchVariables watch) {
-            variables.watches().add(watch, onResponse, seen, raft.logTimeMs());
+            variables.watches().add(watch, onResponse, seen, raft.entryTimeMs());
         } else if (request.message() instanceof GatewayMessage.ReadRights read) {
             StateView view = published.get();
             onResponse.accept(
@@ -392,19 +392,19 @@ public final class LeaderAgent implements WakeableAgent {
         federation.onTime(members.clockMs());
         workCount += registration.doWork(seen, members.clockMs()) + (relay == null ? 0 : relay.doWork());
         if (leading) {
-            workCount += levelUpgrade.doWork(raft.logTimeMs());
-            workCount += epochs == null ? 0 : epochs.doWork(levelUpgrade.level(), raft.logTimeMs());
-            workCount += namespaces == null ? 0 : namespaces.doWork(seen, levelUpgrade.level(), raft.logTimeMs());
+            workCount += levelUpgrade.doWork(raft.entryTimeMs());
+            workCount += epochs == null ? 0 : epochs.doWork(levelUpgrade.level(), raft.entryTimeMs());
+            workCount += namespaces == null ? 0 : namespaces.doWork(seen, levelUpgrade.level(), raft.entryTimeMs());
             workCount += newRegion.doWork(levelUpgrade.level());
-            workCount += autopilot.doWork(seen, raft.logTimeMs());
-            workCount += leaderTasks.doWork(raft.logTimeMs());
+            workCount += autopilot.doWork(seen, raft.entryTimeMs());
+            workCount += leaderTasks.doWork(raft.entryTimeMs());
             if (isStillElected()) {
                 leaderTasks.expireNodes(handledUntilMs);
             }
             workCount += federation.doWork() + replication.doWork(published.get()) + group.doWork();
             nodeWatches.onForcedCollection(leaderTasks.forcedCollectionIndex());
-            workCount += nodeWatches.doWork(seen, raft.logTimeMs());
-            workCount += variables.watches().doWork(seen, raft.logTimeMs());
+            workCount += nodeWatches.doWork(seen, raft.entryTimeMs());
+            workCount += variables.watches().doWork(seen, raft.entryTimeMs());
         }
         return workCount
                 + handler.doWork(levelUpgrade.level())
@@ -426,7 +426,7 @@ public final class LeaderAgent implements WakeableAgent {
         int waitingCount = requests.waitingCount();
         if (aheadCount == 0) {
             aheadCount = waitingCount;
-            markMs = raft.logTimeMs();
+            markMs = raft.entryTimeMs();
         }
         int drainedCount = requests.drain(delivery, Math.min(DRAIN_MAX, waitingCount));
         aheadCount = Math.max(0, aheadCount - drainedCount);

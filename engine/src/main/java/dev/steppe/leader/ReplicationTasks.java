@@ -91,7 +91,7 @@ final class ReplicationTasks {
                     : new RegionMessage.Pulled(pull.id(), refusal(wiring.authority()), "", false, List.of());
             wiring.links().send(peer.region(), memberId, response);
         } else if (replicator != null) {
-            replicator.onMessage(peer.region(), memberId, message, raft.logTimeMs());
+            replicator.onMessage(peer.region(), memberId, message, raft.entryTimeMs());
         }
     }
 
@@ -111,10 +111,10 @@ final class ReplicationTasks {
             Authority authority = wiring.authority();
             ServerEffects effects = new ServerEffects(wiring.links());
             replicator = authority.isElsewhere()
-                    ? new Follower(authority.source(), wiring.directory(), effects, term, raft.logTimeMs())
+                    ? new Follower(authority.source(), wiring.directory(), effects, term, raft.entryTimeMs())
                     : new Publisher(authority.region(), effects, wiring.entropy());
         }
-        return replicator.doWork(view, raft.logTimeMs());
+        return replicator.doWork(view, raft.entryTimeMs());
     }
 
     private final class ServerEffects implements Replicator.Effects {

@@ -64,7 +64,7 @@ final class WatcherAgent implements WakeableAgent {
 
     @Override
     public boolean isDormant() {
-        return deadlineMs > raft.logTimeMs() + NEAR_MS;
+        return deadlineMs > raft.entryTimeMs() + NEAR_MS;
     }
 
     @Override
@@ -102,7 +102,7 @@ final class WatcherAgent implements WakeableAgent {
         }
         started = true;
         watcher.onRegions(regions);
-        watcher.onStart(start.region(), start.term(), raft.logTimeMs(), intents::test);
+        watcher.onStart(start.region(), start.term(), raft.entryTimeMs(), intents::test);
     }
 
     void onRegions(List<String> names) {
@@ -122,7 +122,7 @@ final class WatcherAgent implements WakeableAgent {
 
     void onEvent(RolloutEvent event) {
         if (started && !isFailed) {
-            watcher.onEvent(event, raft.logTimeMs(), intents::test);
+            watcher.onEvent(event, raft.entryTimeMs(), intents::test);
         }
     }
 
@@ -135,8 +135,8 @@ final class WatcherAgent implements WakeableAgent {
         try {
             int workCount = inbox.drain(delivery, DRAIN_MAX);
             deadlineMs = started && !isFailed ? watcher.nextDeadlineMs() : Long.MAX_VALUE;
-            if (raft.logTimeMs() >= deadlineMs) {
-                watcher.onTime(raft.logTimeMs(), intents::test);
+            if (raft.entryTimeMs() >= deadlineMs) {
+                watcher.onTime(raft.entryTimeMs(), intents::test);
                 workCount++;
             }
             return workCount;

@@ -96,7 +96,8 @@ final class ClaimTable {
     /** While the jobs ahead have all that they had, another attempt would fail as the last one did. */
     private boolean hasGrantShrunkBefore(QueuePosition position, NodeClaim then, int ordinal) {
         for (NodeClaim.Grant earlier : then.grants()) {
-            if (earlier.position().isBefore(position) && grantedTo(earlier.job(), ordinal) < then.grantedTo(earlier.job())) {
+            if (earlier.position().isBefore(position)
+                    && grantedTo(earlier.job(), ordinal) < then.grantedTo(earlier.job())) {
                 return true;
             }
         }

@@ -318,7 +318,8 @@ final class GroupReconciler {
         if (isCanarying && groupAllocations.isCanary(allocation)) {
             return ordinal;
         }
-        boolean outlastsPromotion = isCanarying && groupAllocations.serving().versionFor(allocation).equals(job);
+        boolean outlastsPromotion =
+                isCanarying && groupAllocations.serving().versionFor(allocation).equals(job);
         return outlastsPromotion
                 ? groupAllocations.slots.forReplacementBesideCanaries(ordinal)
                 : groupAllocations.slots.forReplacement(ordinal);

@@ -29,6 +29,11 @@ record ShiftedLog(RaftServer<CommandOutcome> raft, Published<StateView> publishe
     }
 
     @Override
+    public long entryTimeMs() {
+        return raft.entryTimeMs() + published.get().shift().logTimeMs();
+    }
+
+    @Override
     public ProposeVerdict read(ReadListener listener) {
         return raft.read(new ReadListener() {
             @Override

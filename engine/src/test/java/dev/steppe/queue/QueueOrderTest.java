@@ -1,15 +1,12 @@
 package dev.steppe.queue;
 
-import dev.steppe.model.quota.QuotaLimit;
-import dev.steppe.keyvalue.Quota;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static dev.steppe.queue.QueueWorld.batch;
 import static dev.steppe.queue.QueueWorld.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
+import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -17,11 +14,14 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.quota.QuotaLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who gets freed capacity, and what that costs. */
 final class QueueOrderTest {

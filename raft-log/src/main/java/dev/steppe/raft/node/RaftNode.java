@@ -440,14 +440,12 @@ public final class RaftNode<R> implements RaftServer<R> {
 
     @Override
     public long logTimeMs() {
-        LogAgent.TimeAnchor anchor = log.anchor().get();
-        long nowMs = Math.max(anchor.logTimeMs(world.clock().nanoTime()), apply.lastLogTimeMs());
-        if (anchor.isRunning()) {
-            // An earlier leadership may have counted beyond its last entry, and that time was never stored.
-            seenLogTimeMs.lazySet(nowMs);
-            return nowMs;
-        }
-        return seenLogTimeMs.accumulateAndGet(nowMs, Math::max);
+        return seenLogTimeMs.accumulateAndGet(entryTimeMs(), Math::max);
+    }
+
+    @Override
+    public long entryTimeMs() {
+        return Math.max(log.anchor().get().logTimeMs(world.clock().nanoTime()), apply.lastLogTimeMs());
     }
 
     @Override

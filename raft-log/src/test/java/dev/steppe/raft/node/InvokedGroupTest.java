@@ -384,11 +384,12 @@ class InvokedGroupTest {
         second.node.transferLeadership(first.id, new ChangeWords());
         group.until(first::leads, "the second transfer fails");
         commit(group, 1);
-        long beforeMs = first.node.logTimeMs();
+        long beforeMs = first.node.entryTimeMs();
         for (int round = 0; round < 100; round++) {
             group.round();
         }
-        assertTrue(first.node.logTimeMs() > beforeMs, "log time stands still");
+        assertTrue(first.node.entryTimeMs() > beforeMs, "log time stands still");
+        assertTrue(first.node.logTimeMs() >= quietUntilMs, "the highest time has decreased");
     }
 
     /** The state machines reject an entry that is older than the one before. */

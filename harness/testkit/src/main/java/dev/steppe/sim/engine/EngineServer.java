@@ -135,7 +135,7 @@ final class EngineServer implements ServerProgram.ServerProcess {
         openRequests.put(id, onResponse);
         Consumer<Answer> respond = response -> {
             world.findings().check(openRequests.remove(id) != null, "C2", "a second response", response);
-            world.leadership().responded(request, response, ledTerm, node.logTimeMs());
+            world.leadership().responded(request, response, ledTerm, node.entryTimeMs());
             onResponse.accept(response);
         };
         if (!leader.post(new LeaderMessage.Request(request, false, respond))) {
@@ -192,7 +192,7 @@ final class EngineServer implements ServerProgram.ServerProcess {
             ledTerm = term;
             activeAgentCount = agents.size();
             world.tell("server " + memberId, "leads term " + term);
-            world.leadership().began(term, node.logTimeMs());
+            world.leadership().began(term, node.entryTimeMs());
             wiring.onLeader(term);
         }
 
