@@ -8,6 +8,8 @@ import java.util.List;
 final class ServerFaults {
     /** Longer than any election. */
     private static final long ISOLATION_MS = 3_500;
+    /** Long enough for the others to remove the entries that a follower lacks. */
+    private static final long ABSENCE_MS = 30_000;
     /** Longer than a lease. */
     private static final long HANG_MS = 70_000;
 
@@ -42,7 +44,9 @@ final class ServerFaults {
             world.findings().met(EngineMark.PLANNER_HUNG);
             world.leadership().leasesMayExpire();
             stall(memberId, "planner-0", HANG_MS);
-        } else if (dice < 8) {
+        } else if (dice < 4 && leader != null) {
+            world.group().isolate(leader.memberId() % Setup.SERVER_COUNT + 1, ABSENCE_MS);
+        } else if (dice < 10) {
             stall(memberId, anyAgent(random), 1 + random.skewed(STALL_MAX_MS));
         } else {
             Nemesis nemesis = random.of(world.setup().swarm().nemeses());
