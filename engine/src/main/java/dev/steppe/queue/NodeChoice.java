@@ -1,5 +1,7 @@
 package dev.steppe.queue;
 
+import dev.steppe.model.rollout.Deployment;
+import java.util.Objects;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
@@ -101,6 +103,10 @@ final class NodeChoice {
      */
     SortedMap<Integer, Long> choose(boolean waitsForServices) {
         long horizonMs = waitsForServices ? WHEN_STOPPED : SOME_TIME;
+        if (waitsOnlyInOlderVersion()) {
+            isUnplaceable = false;
+            return new TreeMap<>();
+        }
         boolean isAllAtOnce = waiter.demands.get(0).isAllAtOnce();
         for (Demand demand : waiter.demands) {
             Demand.Needs needs = demand.needs;
@@ -128,6 +134,25 @@ final class NodeChoice {
      */
     boolean isUnplaceable() {
         return isUnplaceable;
+    }
+
+    /**
+     * Whether its canaries are placed or given up, and not promoted. The job would never use nodes that suit the
+     * current version then, and would hold them for good.
+     */
+    private boolean waitsOnlyInOlderVersion() {
+        JobVersion job = Objects.requireNonNull(waiter.version);
+        Deployment.Version current = new Deployment.Version(job.indexes().createIndex(), job.version());
+        for (Deployment deployment : view.deploymentsOfJob(waiter.job)) {
+            for (Deployment.GroupState group : deployment.groups()) {
+                Deployment.Canaries canaries = group.canaries();
+                boolean needsNoMore = deployment.status().isTerminal() || canaries.placed().size() >= canaries.desiredCount();
+                if (deployment.version().equals(current) && canaries.isWaiting() && needsNoMore) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Returns whether all allocations found a node. */

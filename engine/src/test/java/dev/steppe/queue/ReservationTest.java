@@ -1,5 +1,7 @@
 package dev.steppe.queue;
 
+import dev.steppe.reconcile.JobFixture;
+import dev.steppe.model.job.policy.Update;
 import static dev.steppe.queue.QueueWorld.batch;
 import static dev.steppe.queue.QueueWorld.limited;
 import static dev.steppe.queue.QueueWorld.node;
@@ -30,6 +32,20 @@ final class ReservationTest {
         world.run(batch("first", 2, 1), batch("large", 1, 2).withPriority(90), batch("small", 1, 1));
         world.finish("first");
         assertEquals(Set.of("first", "small"), world.running());
+    }
+
+    @Test
+    void holdsNoNodeForAVersionThatAwaitsItsPromotion() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(node("n", 8));
+        Update update = JobFixture.rolling(1).withCanary(1, false);
+        Constraint apart = new Constraint("", Constraint.Operator.DISTINCT_HOSTS, "true");
+        world.run(JobFixture.job("web", JobFixture.group("web", 2, update, "a").withConstraints(List.of(apart)))
+                .withPriority(90));
+        world.run(JobFixture.job("web", JobFixture.group("web", 2, update, "b")).withPriority(90));
+        assertEquals(1, world.blocked().size(), "the serving version lacks a second node");
+        world.run(batch("lower", 1, 1));
+        assertEquals(Set.of("web", "lower"), world.running());
     }
 
     @Test
