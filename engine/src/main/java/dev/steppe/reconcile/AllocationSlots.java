@@ -71,6 +71,12 @@ final class AllocationSlots {
                 return ordinal;
             }
         }
+        for (int ordinal = 0; nextFree() < 0 && ordinal < otherCount; ordinal++) {
+            if (ordinal >= holders.length || holders[ordinal] == 0) {
+                take(ordinal); // A canary has this name, and may share it.
+                return ordinal;
+            }
+        }
         return next();
     }
 

@@ -22,6 +22,15 @@ final class AllocationSlotsTest {
     }
 
     @Test
+    void givesTheServingVersionTheNameOfACanaryBeforeANameThatItHolds() {
+        AllocationSlots single = new AllocationSlots(1);
+        single.takeForCanary(0);
+        single.takeForCanary(1);
+        assertEquals(0, single.next());
+        assertEquals(1, single.nextBeyond(2));
+    }
+
+    @Test
     void renamesOnlyAllocationsWithSharedNames() {
         slots.take(1);
         slots.take(1);
