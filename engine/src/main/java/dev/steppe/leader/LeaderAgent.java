@@ -397,8 +397,8 @@ public final class LeaderAgent implements WakeableAgent {
             workCount += namespaces == null ? 0 : namespaces.doWork(seen, levelUpgrade.level(), raft.entryTimeMs());
             workCount += newRegion.doWork(levelUpgrade.level());
             workCount += autopilot.doWork(seen, raft.entryTimeMs());
-            workCount += leaderTasks.doWork(raft.entryTimeMs());
             if (isStillElected()) {
+                workCount += leaderTasks.doWork(raft.entryTimeMs());
                 leaderTasks.expireNodes(handledUntilMs);
             }
             workCount += federation.doWork() + replication.doWork(published.get()) + group.doWork();
@@ -413,7 +413,7 @@ public final class LeaderAgent implements WakeableAgent {
     }
 
     /**
-     * Changes of role arrive through the apply agent, which may be far behind. Meanwhile heartbeats may have gone to
+     * Changes of role arrive through the apply agent, which may be far behind. Meanwhile the view is stale, heartbeats may have gone to
      * another leader, and the log accepts proposals again once this server is elected anew.
      */
     private boolean isStillElected() {

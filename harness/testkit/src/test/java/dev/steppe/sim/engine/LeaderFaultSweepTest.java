@@ -1,5 +1,11 @@
 package dev.steppe.sim.engine;
 
+import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.node.DrainSpec;
+import dev.steppe.command.Command;
+import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -58,23 +64,44 @@ class LeaderFaultSweepTest {
     @Test
     void leaderThatMissedItsReelectionGivesNoNodeUp() {
         EngineRun run = new EngineRun(SETUP, Course.of(new TreeMap<>()), null);
-        EngineWorld world = run.world();
-        SeedOutcome outcome = run.play(() -> {
-            // A server that has never followed would refuse to lead again while its state is behind.
-            Objects.requireNonNull(world.leader()).transferLeadership(0);
-            world.run(3_000);
-            EngineServer first = Objects.requireNonNull(world.leader());
-            run.fleet().clients().forEach(client -> client.fallSilent(6_000, false));
-            world.run(1_200);
-            world.group().stall(first.memberId(), "apply", 5_000);
-            first.transferLeadership(first.memberId() % Setup.SERVER_COUNT + 1);
-            world.run(300);
-            Objects.requireNonNull(world.leader()).transferLeadership(first.memberId());
-            world.run(100);
-            assertEquals(RaftStatus.Role.LEADER, first.node().status().role());
-        });
+        SeedOutcome outcome = run.play(() -> reelectUnnoticed(
+                run.world(), () -> run.fleet().clients().forEach(client -> client.fallSilent(6_000, false))));
         assertNull(outcome.failure());
         assertEquals(0, outcome.coverage().get("node-expired"));
+    }
+
+    @Test
+    void leaderThatMissedItsReelectionEnforcesNoDeadline() {
+        EngineRun run = new EngineRun(SETUP, Course.of(new TreeMap<>()), null);
+        EngineWorld world = run.world();
+        JobKey key = RandomJobs.key(JobType.BATCH, 0);
+        SeedOutcome outcome = run.play(() -> {
+            run.jobs().submit(new RandomJobs(new SeededRandom(1)).plain(key, JobType.BATCH, 1, 100, 20_000));
+            world.run(100);
+            List<String> nodeIds = List.of(world.view().allocationsOfJob(key).get(0).nodeId());
+            Command drain = new Command.DrainNodes(nodeIds, DrainSpec.within(Duration.ofSeconds(2)));
+            reelectUnnoticed(world, () -> world.propose(drain));
+            world.run(3_000);
+            Allocation row = world.view().allocationsOfJob(key).get(0);
+            assertEquals(History.Transition.NONE, row.history().transition());
+        });
+        assertNull(outcome.failure());
+    }
+
+    /** Soon after {@code prelude}, the leader's apply agent hangs for 5 s, and its server is replaced and elected again. */
+    private static void reelectUnnoticed(EngineWorld world, Runnable prelude) {
+        // A server that has never followed would refuse to lead again while its state is behind.
+        Objects.requireNonNull(world.leader()).transferLeadership(0);
+        world.run(3_000);
+        EngineServer first = Objects.requireNonNull(world.leader());
+        prelude.run();
+        world.run(1_200);
+        world.group().stall(first.memberId(), "apply", 5_000);
+        first.transferLeadership(first.memberId() % Setup.SERVER_COUNT + 1);
+        world.run(300);
+        Objects.requireNonNull(world.leader()).transferLeadership(first.memberId());
+        world.run(100);
+        assertEquals(RaftStatus.Role.LEADER, first.node().status().role());
     }
 
     private static SeedOutcome play(Course course) {
