@@ -413,8 +413,8 @@ public final class LeaderAgent implements WakeableAgent {
     }
 
     /**
-     * Changes of role arrive through the apply agent, which may be far behind. Meanwhile the view is stale, heartbeats may have gone to
-     * another leader, and the log accepts proposals again once this server is elected anew.
+     * Changes of role arrive through the apply agent, which may be far behind. Meanwhile the view is stale, heartbeats
+     * may have gone to another leader, and the log accepts proposals again once this server is elected anew.
      */
     private boolean isStillElected() {
         RaftStatus status = raft.status();

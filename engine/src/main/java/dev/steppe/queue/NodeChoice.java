@@ -1,12 +1,11 @@
 package dev.steppe.queue;
 
-import dev.steppe.model.rollout.Deployment;
-import java.util.Objects;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.time.Timeline;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.state.StateView;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -146,7 +146,8 @@ final class NodeChoice {
         for (Deployment deployment : view.deploymentsOfJob(waiter.job)) {
             for (Deployment.GroupState group : deployment.groups()) {
                 Deployment.Canaries canaries = group.canaries();
-                boolean needsNoMore = deployment.status().isTerminal() || canaries.placed().size() >= canaries.desiredCount();
+                boolean needsNoMore =
+                        deployment.status().isTerminal() || canaries.placed().size() >= canaries.desiredCount();
                 if (deployment.version().equals(current) && canaries.isWaiting() && needsNoMore) {
                     return true;
                 }

@@ -1,7 +1,5 @@
 package dev.steppe.queue;
 
-import dev.steppe.reconcile.JobFixture;
-import dev.steppe.model.job.policy.Update;
 import static dev.steppe.queue.QueueWorld.batch;
 import static dev.steppe.queue.QueueWorld.limited;
 import static dev.steppe.queue.QueueWorld.node;
@@ -13,6 +11,8 @@ import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.reconcile.JobFixture;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -22,6 +22,7 @@ final class JobOperator {
     private static final int GROUP_COUNT_MAX = 30;
     private static final int BURST_MAX = 40;
     private static final int FILLING_COUNT_MAX = 700;
+    private static final List<Integer> FILLING_NUMBERS = List.of(100, 101);
 
     private final EngineWorld world;
     private final SimFleet fleet;
@@ -98,7 +99,7 @@ final class JobOperator {
         JobType type = random.hits(500) ? JobType.SERVICE : JobType.BATCH;
         int count = (int) Math.min(FILLING_COUNT_MAX, fleet.clients().size() * random.between(2, 10));
         int size = (int) (fleet.cpuMhz() * random.between(80, 130) / 100 / count);
-        JobKey key = RandomJobs.key(type, 100 + random.below(2));
+        JobKey key = RandomJobs.key(type, random.of(FILLING_NUMBERS));
         submit(jobs.plain(key, type, count, size, 2_000 + random.skewed(10_000)), "fills the fleet with");
     }
 
@@ -150,6 +151,16 @@ final class JobOperator {
                 world.propose(new Command.PromoteDeployment(deployment.id(), List.of()));
             }
         });
+    }
+
+    /** Stops the batch jobs that are about as large as the fleet. */
+    void stopFillingBatchJobs() {
+        for (int number : FILLING_NUMBERS) {
+            JobVersion job = world.view().job(RandomJobs.key(JobType.BATCH, number));
+            if (job != null && !job.stopped()) {
+                propose(new Command.StopJob(job.key()));
+            }
+        }
     }
 
     private static boolean awaitsOperator(Deployment deployment) {

@@ -32,6 +32,8 @@ final class RestPhase {
     private static final long SILENCE_MAX_MS = 100_000;
     /** Longer than the follow-up of a failed evaluation and the damping of a node that was often lost. */
     private static final long REST_MAX_MS = 900_000;
+    /** On a fleet that services have filled, a batch job of hundreds may run one allocation at a time. */
+    private static final long FILLING_MAX_MS = 200_000;
     /** How long capacity may stay unused while a job waits for it. */
     private static final long IDLE_MAX_MS = 3_000;
 
@@ -76,6 +78,9 @@ final class RestPhase {
             boolean isStuck = !unrest.mayTakeMinutes() && world.nowMs() > changedMs + SILENCE_MAX_MS;
             if (isStuck || world.nowMs() > endMs) {
                 throw new InvariantViolated(unrest.rule(), "the region does not come to rest: " + unrest.detail());
+            }
+            if (world.nowMs() > endMs - REST_MAX_MS + FILLING_MAX_MS) {
+                operator.stopFillingBatchJobs();
             }
             long hash = world.view().stateHash();
             operator.releaseDeployments();

@@ -1,29 +1,29 @@
 package dev.steppe.sim.engine;
 
-import dev.steppe.model.placement.History;
-import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.job.JobKey;
-import dev.steppe.model.node.DrainSpec;
-import dev.steppe.command.Command;
-import java.time.Duration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.command.Command;
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.fault.Swarm;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.DrainSpec;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.History;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.sim.Course;
 import dev.steppe.sim.SeedOutcome;
 import dev.steppe.transport.memory.PacketModel.Nature;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -78,7 +78,8 @@ class LeaderFaultSweepTest {
         SeedOutcome outcome = run.play(() -> {
             run.jobs().submit(new RandomJobs(new SeededRandom(1)).plain(key, JobType.BATCH, 1, 100, 20_000));
             world.run(100);
-            List<String> nodeIds = List.of(world.view().allocationsOfJob(key).get(0).nodeId());
+            List<String> nodeIds =
+                    List.of(world.view().allocationsOfJob(key).get(0).nodeId());
             Command drain = new Command.DrainNodes(nodeIds, DrainSpec.within(Duration.ofSeconds(2)));
             reelectUnnoticed(world, () -> world.propose(drain));
             world.run(3_000);
@@ -88,7 +89,9 @@ class LeaderFaultSweepTest {
         assertNull(outcome.failure());
     }
 
-    /** Soon after {@code prelude}, the leader's apply agent hangs for 5 s, and its server is replaced and elected again. */
+    /**
+     * Soon after {@code prelude}, the leader's apply agent hangs for 5 s, and its server is replaced and elected again.
+     */
     private static void reelectUnnoticed(EngineWorld world, Runnable prelude) {
         // A server that has never followed would refuse to lead again while its state is behind.
         Objects.requireNonNull(world.leader()).transferLeadership(0);
