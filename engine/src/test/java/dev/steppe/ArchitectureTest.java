@@ -47,8 +47,8 @@ final class ArchitectureTest extends ArchitectureContract {
                 feasible         | DETERMINISTIC | pattern model.* capacity state state.proposal state.table
                 reconcile        | DETERMINISTIC | model.* state
                 verify           | DETERMINISTIC | model.* capacity feasible keyvalue reconcile state state.proposal
-                applier          | DETERMINISTIC | model.* command state verify
                 fsm              | DETERMINISTIC | model.* codec command keyvalue feasible raft.api.machine reconcile state state.table verify
+                applier          | DETERMINISTIC | model.* command state
                 archive          | IO            | codec fsm model.placement model.retention raft.api.machine runtime
                 gateway          | DETERMINISTIC | model.* codec command transport
                 access           | AGENT         | model.* command fsm gateway keyvalue state

@@ -14,8 +14,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Verifies and commits plans for a tool that writes the log itself, in one term and without agents. {@link #commit}
- * does so in one call; a tool that writes while it plans uses the single steps. Owned by one thread.
+ * Commits plans for a tool that writes the log itself, in one term and without agents. {@link #commit} does so in one
+ * call; a tool that writes while it plans uses the single steps. Owned by one thread.
  */
 public final class PlanCommitter {
     private final Supplier<StateView> views;
@@ -27,11 +27,11 @@ public final class PlanCommitter {
     /** {@code views} supplies the newest view of the log, whose entries have {@code term}. */
     public PlanCommitter(Supplier<StateView> views, long term) {
         this.views = views;
-        applier = new PlanApplier(ApplierConfig.DEFAULT, new Output(), views.get());
+        applier = new PlanApplier(ApplierConfig.DEFAULT, new Output());
         applier.changeTerm(term);
     }
 
-    /** Verifies the plan on the newest view, and passes its valid rows to {@code log}, which applies the entry. */
+    /** Passes the plan to {@code log}, which applies the entry, and returns the verdict. */
     public PlanAnswer commit(Plan plan, Function<Command, CommandOutcome> log) {
         return commit(List.of(plan), log).get(0);
     }
@@ -39,7 +39,6 @@ public final class PlanCommitter {
     /** The same for several plans, which are verified in order and share entries. Answers are in no fixed order. */
     public List<PlanAnswer> commit(List<Plan> plans, Function<Command, CommandOutcome> log) {
         List<PlanAnswer> responses = new ArrayList<>(plans.size());
-        observe();
         for (Plan plan : plans) {
             if (!applier.hasCapacity()) {
                 writeAll(log);
@@ -53,25 +52,18 @@ public final class PlanCommitter {
     private void writeAll(Function<Command, CommandOutcome> log) {
         for (flush(); hasEntries(); flush()) {
             for (Command.CommitPlans entry : takeEntries()) {
-                CommandOutcome outcome = log.apply(entry);
-                observe();
-                judged(entry, outcome);
+                judged(entry, log.apply(entry));
             }
         }
     }
 
-    /** Verifies later plans on the newest view. */
-    public void observe() {
-        applier.observe(views.get());
-    }
-
-    /** Verifies a plan; {@code onResponse} is called during this or a later step. */
+    /** Adds a plan to the next entry; {@code onResponse} is called during this or a later step. */
     public void offer(Plan plan, Consumer<PlanAnswer> onResponse) {
         unanswered.put(++lastTicket, onResponse);
         applier.offer(lastTicket, plan);
     }
 
-    /** Closes the entry of the verified plans, unless too many entries are in flight. */
+    /** Closes the entry of the offered plans, unless too many entries are in flight. */
     public void flush() {
         applier.flush();
     }
@@ -90,7 +82,7 @@ public final class PlanCommitter {
 
     /** The log has applied the entry. */
     public void judged(Command.CommitPlans entry, CommandOutcome outcome) {
-        applier.judged(entry, outcome);
+        applier.judged(entry, outcome, views.get());
     }
 
     private final class Output implements ApplierOutput {

@@ -1,25 +1,39 @@
 package dev.steppe.applier;
 
+import dev.steppe.command.Command.CommitPlans.Numbered;
+import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.PlanSize;
 import java.util.ArrayList;
 import java.util.List;
+import org.agrona.collections.LongArrayList;
 
-/** The plans of one log entry, from the first verified plan until the base view contains them. */
+/** The plans of one log entry with their tickets, from the first plan until the entry has an outcome. */
 final class PlanEntry {
-    private final List<InFlightPlan> plans = new ArrayList<>();
+    private final List<Numbered> plans = new ArrayList<>();
+    private final LongArrayList tickets = new LongArrayList();
     private int rowCount;
     private long sizeBytes = PlanSize.ENTRY_BYTES;
-    private long index;
 
     /** Adds a plan that {@link #fits}. */
-    void add(InFlightPlan plan, long planBytes) {
-        plans.add(plan);
+    void add(long ticket, Numbered numbered, long planBytes) {
+        plans.add(numbered);
+        tickets.addLong(ticket);
         sizeBytes += planBytes;
-        rowCount += plan.rowCount();
+        Plan plan = numbered.plan();
+        rowCount += plan.places().size()
+                + plan.stops().size()
+                + plan.updates().size()
+                + plan.marks().size()
+                + plan.evictions().size();
     }
 
-    List<InFlightPlan> plans() {
+    List<Numbered> plans() {
         return plans;
+    }
+
+    /** The ticket of the plan at {@code position} of {@link #plans}. */
+    long ticket(int position) {
+        return tickets.getLong(position);
     }
 
     int planCount() {
@@ -37,19 +51,5 @@ final class PlanEntry {
 
     boolean isClosed(ApplierConfig config) {
         return plans.size() >= config.plansMax() || rowCount >= config.rowsMax();
-    }
-
-    /** Sequence number of the first plan; 0 if there is none. */
-    long firstSequence() {
-        return plans.isEmpty() ? 0 : plans.get(0).sequence();
-    }
-
-    /** The entry's index once it is applied, else 0. */
-    long index() {
-        return index;
-    }
-
-    void setIndex(long newIndex) {
-        index = newIndex;
     }
 }

@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ports, cores and devices in use on one node. Planner, applier and state machine share it, so that no port, core
- * or device is assigned twice. Created for a single use; not thread-safe.
+ * The ports, cores and devices in use on one node. Planner and state machine share it, so that no port, core or device
+ * is assigned twice. Created for a single use; not thread-safe.
  */
 public final class Occupancy {
     /** No port is free. */

@@ -4,9 +4,8 @@
  * ({@link dev.steppe.capacity.Occupancy}), and how devices are assigned to requests
  * ({@link dev.steppe.capacity.DeviceAssigner}).
  *
- * <p>Planner, applier and state machine share this code, so that they always agree. Owns no state: free amounts are
- * stored in the columns of {@code state}. Not here: which nodes are feasible ({@code feasible}) and which is best
- * ({@code rank}).
+ * <p>Planner and state machine share this code, so that they always agree. Owns no state: free amounts are stored in
+ * the columns of {@code state}. Not here: which nodes are feasible ({@code feasible}) and which is best ({@code rank}).
  */
 @NullMarked
 package dev.steppe.capacity;

@@ -129,7 +129,7 @@ public sealed interface Command {
     }
 
     /**
-     * Plans of one applier, in the order in which it verified them.
+     * Plans of one applier, in the order in which it received them.
      *
      * @param term the applier's; the whole command is refused unless this is the term of the entry
      */

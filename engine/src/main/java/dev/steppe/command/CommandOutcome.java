@@ -65,10 +65,23 @@ public sealed interface CommandOutcome {
      *
      * @param sequence the plan's
      * @param placedCount accepted rows of {@code places}
-     * @param refusedCount refused rows of {@code places}
+     * @param refusedCount refused rows of any kind; all of {@code places} if the whole plan was refused
      * @param refusal why the whole plan was refused, or its first refused row; empty if all of it was accepted
+     * @param isPartial whether rows were refused, and the rest of the plan was accepted
+     * @param refusedPlaces the rows of {@code places} that were refused for a reason of their own
      */
-    record PlanOutcome(long sequence, int placedCount, int refusedCount, String refusal) {
+    record PlanOutcome(
+            long sequence,
+            int placedCount,
+            int refusedCount,
+            String refusal,
+            boolean isPartial,
+            List<Integer> refusedPlaces) {
+        /** Takes an ordered copy. */
+        public PlanOutcome {
+            refusedPlaces = List.copyOf(refusedPlaces);
+        }
+
         /** Whether the whole plan was accepted. */
         public boolean isFull() {
             return refusal.isEmpty();

@@ -2,11 +2,12 @@ package dev.steppe.fsm;
 
 import dev.steppe.model.job.Job;
 import dev.steppe.state.StateStore;
+import dev.steppe.verify.PlanVerifier;
 import java.util.function.ToLongFunction;
 
 /** Those handlers of commands that have state or collaborators, for one state machine. Owned by the apply agent. */
 final class CommandHandlers {
-    final PlanCommands plans = new PlanCommands();
+    final PlanCommands plans = new PlanCommands(new PlanVerifier()::verify);
     final JobCommands jobs;
     final VersionCommands versions;
     final ChildCommands children;

@@ -1,12 +1,15 @@
 package dev.steppe.fsm;
 
+import dev.steppe.base.InvariantBroken;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.PlanOutcome;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.VerifyView;
 import dev.steppe.verify.PlanVerdict;
+import dev.steppe.verify.PlanVerdict.RowRefusal;
 import dev.steppe.verify.PlanVerifier;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +22,17 @@ import org.jspecify.annotations.Nullable;
 final class PlanCommands {
     private static final long SEQUENCE_MAX = 1L << 43; // leaves the low 20 bits of an allocation id for the row
 
-    private final PlanVerifier verifier = new PlanVerifier();
+    private final Verifier verifier;
+
+    /** See {@link PlanVerifier#verify}. */
+    @FunctionalInterface
+    interface Verifier {
+        PlanVerdict verify(Plan plan, VerifyView view, long nowMs);
+    }
+
+    PlanCommands(Verifier verifier) {
+        this.verifier = verifier;
+    }
 
     CommandOutcome commit(EntryTx entry, Command.CommitPlans command) {
         if (command.term() != entry.term()) {
@@ -37,29 +50,51 @@ final class PlanCommands {
             if (reason == null) {
                 reason = idRefusal(entry, numbered.plan());
             }
-            PlanVerdict verdict = reason != null
-                    ? new PlanVerdict.Refused(reason)
-                    : verifier.verify(numbered.plan(), entry.state(), entry.nowMs());
+            PlanVerdict verdict = reason != null ? new PlanVerdict.Refused(reason) : verify(entry, numbered.plan());
             outcomes.add(outcome(entry, numbered, verdict));
         }
         return new CommandOutcome.PlansJudged(entry.index(), outcomes);
     }
 
+    /** Verification writes nothing, so a row that it cannot handle need not stop every server. */
+    private PlanVerdict verify(EntryTx entry, Plan plan) {
+        try {
+            return verifier.verify(plan, entry.state(), entry.nowMs());
+        } catch (InvariantBroken e) {
+            throw e;
+        } catch (RuntimeException e) {
+            return new PlanVerdict.Refused("a plan of job " + plan.job() + " cannot be verified: " + e);
+        }
+    }
+
     private static PlanOutcome outcome(EntryTx entry, Command.CommitPlans.Numbered numbered, PlanVerdict verdict) {
         Plan plan = numbered.plan();
-        int placeCount = plan.places().size();
         if (verdict instanceof PlanVerdict.Refused refused) {
-            return new PlanOutcome(numbered.sequence(), 0, placeCount, refused.reason());
+            return new PlanOutcome(
+                    numbered.sequence(), 0, plan.places().size(), refused.reason(), false, refusedPlaces(verdict));
         }
         int placedCount = new PlanEffect(entry, plan, verdict).apply(numbered.sequence());
         if (plan.concludesAt() != 0 && verdict instanceof PlanVerdict.Accepted) {
             // No view is newer than the log, whatever the plan says.
             EvaluationCommands.complete(entry, plan.evalId(), Math.min(plan.concludesAt(), entry.index() - 1));
         }
-        String refusal = verdict instanceof PlanVerdict.Partial partial
-                ? partial.refusals().get(0).reason()
-                : "";
-        return new PlanOutcome(numbered.sequence(), placedCount, placeCount - placedCount, refusal);
+        List<RowRefusal> refusals = verdict.refusals();
+        return refusals.isEmpty()
+                ? new PlanOutcome(numbered.sequence(), placedCount, 0, "", false, List.of())
+                : new PlanOutcome(
+                        numbered.sequence(),
+                        placedCount,
+                        refusals.size(),
+                        refusals.get(0).reason(),
+                        true,
+                        refusedPlaces(verdict));
+    }
+
+    private static List<Integer> refusedPlaces(PlanVerdict verdict) {
+        return verdict.refusals().stream()
+                .filter(refusal -> refusal.kind() == PlanVerdict.RowKind.PLACE)
+                .map(RowRefusal::row)
+                .toList();
     }
 
     /** Refuses a plan whose follow-ups and preempted jobs need more evaluation ids than the entry has. */

@@ -18,15 +18,13 @@ import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
+import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Verifies the plans of all planners, one after the other, against the newest view and the plans in flight, and commits
- * many of them in one log entry. When it is at its limit, plans wait in its queues; a full queue is back-pressure for
- * its planner.
+ * Takes the plans of all planners, commits many of them in one log entry, and responds after the commit. When it is at
+ * its limit, plans wait in its queues; a full queue is back-pressure for its planner.
  */
 final class ApplierAgent implements WakeableAgent {
     private static final int OPEN_MAX = 64;
@@ -42,7 +40,7 @@ final class ApplierAgent implements WakeableAgent {
 
     private final Consumer<ApplierMessage> delivery = this::deliver;
     private final ArrayDeque<Undelivered> undelivered = new ArrayDeque<>();
-    private final Map<Long, PlanSubmitted> open = new HashMap<>();
+    private final Long2ObjectHashMap<PlanSubmitted> open = new Long2ObjectHashMap<>();
     private final Published<StateView> published;
     private final Proposals proposals;
     private final PlanApplier applier;
@@ -72,7 +70,7 @@ final class ApplierAgent implements WakeableAgent {
         this.watch = watch;
         this.published = published;
         this.proposals = new Proposals(raft, inbox, OPEN_MAX);
-        this.applier = new PlanApplier(config, new Requests(), published.get());
+        this.applier = new PlanApplier(config, new Requests());
     }
 
     @Override
@@ -113,7 +111,6 @@ final class ApplierAgent implements WakeableAgent {
 
     @Override
     public int doWork() {
-        applier.observe(published.get());
         int workCount = inbox.drain(delivery, DRAIN_MAX) + takePlans();
         applier.flush();
         return workCount + proposals.doWork() + deliverResponses();
@@ -139,7 +136,6 @@ final class ApplierAgent implements WakeableAgent {
         long ticket = nextTicket++;
         open.put(ticket, submitted);
         watch.reached(ServerWatch.Station.TAKEN, submitted.plan().job());
-        applier.observe(published.get()); // The applier's view must not be older than the planner's.
         applier.offer(ticket, submitted.plan());
         watch.reached(ServerWatch.Station.VERIFIED, submitted.plan().job());
     }
@@ -167,8 +163,7 @@ final class ApplierAgent implements WakeableAgent {
             proposals.propose(entry, new Proposals.OutcomeHandler() {
                 @Override
                 public void applied(CommandOutcome outcome) {
-                    applier.observe(published.get());
-                    applier.judged(entry, outcome);
+                    applier.judged(entry, outcome, published.get());
                 }
 
                 @Override
@@ -180,10 +175,6 @@ final class ApplierAgent implements WakeableAgent {
 
         @Override
         public void close(String nodeId, int refusalCount) {
-            NodeRow node = published.get().node(nodeId);
-            if (node == null || node.eligibility() != NodeRow.Eligibility.ELIGIBLE) {
-                return; // It takes no allocations already, and another eligibility would end its drain.
-            }
             NodeClosed.emit(nodeId, refusalCount);
             proposals.propose(
                     new Command.SetEligibility(List.of(nodeId), NodeRow.Eligibility.INELIGIBLE), Proposals.UNANSWERED);

@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  * Plans evaluations, one at a time, each on one view. Owned by one planner agent; several planners run concurrently and
  * share nothing but views.
  *
- * <p>Conflicts between planners are expected: a plan records what its planner read, and the applier refuses the parts
- * that are outdated. Equal evaluations on equal views give equal plans if the planners have equal configurations.
+ * <p>Conflicts between planners are expected: a plan records what its planner read, and apply refuses the parts that
+ * are outdated. Equal evaluations on equal views give equal plans if the planners have equal configurations.
  *
  * <p>A planner need not wait for its plans: {@link #submitted} plans count as committed until a view contains them or
  * they are {@link #withdrawn}. Meanwhile only attempts that {@link PlanAttempt#onlyPlaces()} are reliable.

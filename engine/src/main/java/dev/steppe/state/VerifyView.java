@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads that the verification of a plan needs: implemented by a view, by the running transaction of apply, and by a
- * view overlaid with the plans that the applier has in flight. Look-ups of unknown ids return null.
+ * The reads that the verification of a plan needs: implemented by a view, and by the running transaction of apply.
+ * Look-ups of unknown ids return null.
  */
 public interface VerifyView {
     /** The evaluation, or null. */

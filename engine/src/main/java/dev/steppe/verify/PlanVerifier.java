@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies plans, one at a time. Owned by one thread: the applier and apply each have their own. Deterministic: the
- * same plan and the same rows give the same verdict in every process, including the texts.
+ * Verifies plans, one at a time. Owned by one thread. Deterministic: the same plan and the same rows give the same
+ * verdict in every process, including the texts.
  *
  * <p>First come the checks that refuse the whole plan: its basis (evaluation, job, deployment), its changes to
  * deployments, and the allocations that it names. Then single rows are verified in order: stops, which free resources;

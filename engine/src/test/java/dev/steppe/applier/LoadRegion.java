@@ -43,6 +43,7 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
     private final EngineFsm fsm = new EngineFsm(newer -> published = newer);
     private final EvalBroker broker = new EvalBroker(BrokerConfig.DEFAULT, this);
     private final PlanApplier applier;
+    private final PlanCounts counters = new PlanCounts();
     private final ArrayDeque<Entry> log = new ArrayDeque<>();
     private final ArrayDeque<Judged> outcomes = new ArrayDeque<>();
     private final TreeMap<Long, Consumer<PlanAnswer>> waiting = new TreeMap<>();
@@ -59,7 +60,7 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
     private long nowMs;
 
     LoadRegion(ApplierConfig config) {
-        applier = new PlanApplier(config, this, published);
+        applier = new PlanApplier(config, this);
         applier.changeTerm(term);
         broker.lead(published, nowMs);
     }
@@ -80,8 +81,8 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
         return published;
     }
 
-    ApplierCounters counters() {
-        return applier.counters();
+    PlanCounts counters() {
+        return counters;
     }
 
     EvalBroker broker() {
@@ -156,6 +157,7 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
 
     void offer(Plan plan, Consumer<PlanAnswer> onResponse) {
         waiting.put(++lastTicket, onResponse);
+        counters.offered();
         applier.offer(lastTicket, plan);
     }
 
@@ -163,17 +165,11 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
         applier.flush();
     }
 
-    /** Passes the newest view to the applier. */
-    void look() {
-        applier.observe(published);
-    }
-
-    /** Passes the newest view to the applier, then the outcomes of its entries. */
+    /** Passes the outcomes of its entries to the applier. */
     void listen() {
-        look();
         while (!outcomes.isEmpty()) {
             Judged judged = outcomes.poll();
-            applier.judged(judged.entry(), judged.outcome());
+            applier.judged(judged.entry(), judged.outcome(), published);
         }
     }
 
@@ -270,6 +266,7 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
     public void answer(long ticket, PlanAnswer response) {
         Consumer<PlanAnswer> onResponse = waiting.remove(ticket);
         assertTrue(onResponse != null, "answered twice");
+        counters.responded(response);
         onResponse.accept(response);
     }
 

@@ -198,7 +198,6 @@ final class PlacementInterleavingTest {
             } else if (step instanceof Step.Submit submit && region.hasCapacity()) {
                 step = null;
                 Lease mine = lease;
-                region.look();
                 region.offer(submit.plan(), response -> answered(region, mine, response));
             }
         }

@@ -22,9 +22,6 @@ import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.rank.Shard;
 import dev.steppe.reconcile.JobFixture;
-import dev.steppe.state.StateView;
-import dev.steppe.verify.PlanAlterations;
-import dev.steppe.verify.PlanVerifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +39,6 @@ final class PlanApplierTest {
         PlanApplier applier = applier(ApplierConfig.DEFAULT);
         world.nodes(EngineWorld.node("n1", 10_000));
         List<Plan> plans = List.of(plan("a", 2), plan("b", 3));
-        applier.observe(world.view());
         applier.offer(1, plans.get(0));
         applier.offer(2, plans.get(1));
         applier.flush();
@@ -61,17 +57,15 @@ final class PlanApplierTest {
         world.nodes(EngineWorld.node("n1", 500));
         Plan first = plan("a", 1);
         Plan second = plan("b", 1);
-        applier.observe(world.view());
         applier.offer(1, first);
         applier.offer(2, second);
-        assertTrue(sink.responses.isEmpty(), "what stands in its way is in no view yet");
         applier.flush();
+        assertTrue(sink.responses.isEmpty(), "only apply knows the verdict");
         commitNext(applier);
         assertEquals(new PlanAnswer.Committed(world.view().index(), 1), sink.responses.get(1L));
         PlanAnswer.Refused refused = assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(2L));
         assertEquals(world.view().index(), refused.refreshIndex());
         assertTrue(refused.reason().contains("n1 refused: cpu 500+500 > 500"), refused.reason());
-        assertEquals(1, applier.counters().refusedPlanCount());
     }
 
     @Test
@@ -84,11 +78,9 @@ final class PlanApplierTest {
             world.apply(new Command.WriteKeyValues(List.of(write)));
         }
         List<Plan> plans = List.of(plan("a", 1), plan("b", 1));
-        applier.observe(world.view());
         applier.offer(1, plans.get(0));
         applier.offer(2, plans.get(1));
         applier.flush();
-        assertEquals(1, sink.entries.element().plans().size());
         commitNext(applier);
         assertEquals(
                 new PlanAnswer.Refused(world.view().index(), "quota q: cpu exhausted (1000 needed > 500 limit)"),
@@ -96,62 +88,27 @@ final class PlanApplierTest {
     }
 
     @Test
-    void refusesAtOnceIfAPlanConflictsOnlyWithTheViewOrAnAppliedEntry() {
+    void respondsToALostRaceWithTheIndexOfItsEntry() {
         PlanApplier applier = applier(ApplierConfig.DEFAULT);
         world.nodes(EngineWorld.node("n1", 500));
-        Plan first = plan("a", 1);
-        Plan second = plan("b", 1);
-        Plan third = plan("c", 1);
-        applier.observe(world.view());
-        applier.offer(1, first);
+        List<Plan> plans = List.of(plan("a", 1), plan("b", 1));
+        applier.offer(1, plans.get(0));
         applier.flush();
-        Command.CommitPlans entry = sink.entries.remove();
-        applier.judged(entry, world.apply(entry));
-        applier.offer(2, second);
-        assertEquals(
-                world.view().index(),
-                assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(2L))
-                        .refreshIndex(),
-                "applied, but the base view does not have it");
-        applier.observe(world.view());
-        applier.offer(3, third);
-        assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(3L));
-    }
-
-    @Test
-    void keepsAPlanThatCannotBeVerifiedOutOfTheLog() {
-        PlanVerifier verifier = new PlanVerifier();
-        PlanApplier applier = new PlanApplier(ApplierConfig.DEFAULT, sink, world.view(), (plan, view, nowMs) -> {
-            if (plan.job().id().equals("odd")) {
-                throw new ArithmeticException("integer overflow");
-            }
-            return verifier.verify(plan, view, nowMs);
-        });
-        applier.changeTerm(EngineWorld.TERM);
-        world.nodes(EngineWorld.node("n1", 10_000));
-        Plan odd = plan("odd", 1);
-        Plan plain = plan("plain", 1);
-        long index = world.view().index();
-        applier.observe(world.view());
-        applier.offer(1, odd);
-        applier.offer(2, plain);
+        commitNext(applier);
+        applier.offer(2, plans.get(1));
         applier.flush();
         commitNext(applier);
         assertEquals(
-                new PlanAnswer.Refused(
-                        index,
-                        "a plan of job default/odd cannot be verified: "
-                                + "java.lang.ArithmeticException: integer overflow"),
-                sink.responses.get(1L));
-        assertInstanceOf(PlanAnswer.Committed.class, sink.responses.get(2L));
+                world.view().index(),
+                assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(2L))
+                        .refreshIndex());
     }
 
     @Test
-    void holdsBackASecondPlanOfAJobInFlight() {
+    void refusesASecondPlanOfAJobInFlight() {
         PlanApplier applier = applier(ApplierConfig.DEFAULT);
         world.nodes(EngineWorld.node("n1", 10_000));
         Plan plan = plan("a", 1);
-        applier.observe(world.view());
         applier.offer(1, plan);
         applier.offer(2, plan);
         applier.flush();
@@ -159,6 +116,8 @@ final class PlanApplierTest {
         assertInstanceOf(PlanAnswer.Committed.class, sink.responses.get(1L));
         assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(2L));
         applier.offer(3, plan);
+        applier.flush();
+        commitNext(applier);
         assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(3L), "the placement index moved");
     }
 
@@ -169,16 +128,13 @@ final class PlanApplierTest {
         world.nodes(EngineWorld.node("n1", 1_000));
         Plan plan = plan("a", 2);
         world.commit(plan("b", 1));
-        applier.observe(world.view());
         applier.offer(1, plan);
         applier.flush();
-        assertEquals(1, sink.entries.peek().plans().get(0).plan().places().size());
         commitAbove(applier, 10);
         PlanAnswer.Partial partial = assertInstanceOf(PlanAnswer.Partial.class, sink.responses.get(1L));
         assertEquals(1, partial.placedCount());
         assertEquals(1, partial.refusedCount());
         assertEquals(world.view().index(), partial.index());
-        assertEquals(1, applier.counters().refusedRowCount());
     }
 
     @Test
@@ -187,7 +143,6 @@ final class PlanApplierTest {
         List<Plan> plans = List.of(plan("a", 1), plan("b", 1), plan("c", 1), plan("d", 1), plan("e", 40));
         int twoPlansBytes = (int) (2 * PlanSize.of(plans.get(0)) + PlanSize.ENTRY_BYTES);
         PlanApplier applier = applier(new ApplierConfig(256, 4_096, 1).withBytesMax(twoPlansBytes));
-        applier.observe(world.view());
         int offeredCount = 0;
         while (offeredCount < 4 && applier.hasCapacity()) {
             applier.offer(offeredCount, plans.get(offeredCount));
@@ -216,7 +171,6 @@ final class PlanApplierTest {
         assertNotNull(stop);
         world.nodes(EngineWorld.node("n2", 500));
         Plan place = onNode(plan("b", 1), "n1", 1);
-        applier.observe(world.view());
         applier.offer(1, stop);
         applier.offer(2, place);
         applier.flush();
@@ -226,44 +180,20 @@ final class PlanApplierTest {
     }
 
     @Test
-    void dropsTheOverlayWhenTheBaseViewHasIt() {
+    void commitsAPlanThoughTheOutcomeOfTheLastComesLate() {
         PlanApplier applier = applier(ApplierConfig.DEFAULT);
         world.nodes(EngineWorld.node("n1", 1_000));
-        Plan first = plan("a", 1);
-        Plan second = plan("b", 1);
-        StateView before = world.view();
-        applier.observe(before);
-        applier.offer(1, first);
-        applier.flush();
-        Command.CommitPlans entry = sink.entries.remove();
-        CommandOutcome outcome = world.apply(entry);
-        applier.observe(world.view());
-        applier.judged(entry, outcome);
-        applier.observe(before);
-        applier.offer(2, second);
-        applier.flush();
-        assertEquals(1, sink.entries.remove().plans().size(), "counted twice, the first would fill the node");
-    }
-
-    @Test
-    void countsAPlanOnceThoughItsOutcomeComesLate() {
-        PlanApplier applier = applier(ApplierConfig.DEFAULT);
-        world.nodes(EngineWorld.node("n1", 1_000));
-        List<Plan> plans = List.of(plan("a", 1), plan("b", 1), plan("c", 1));
-        applier.observe(world.view());
+        List<Plan> plans = List.of(plan("a", 1), plan("b", 1));
         applier.offer(1, plans.get(0));
         applier.flush();
         Command.CommitPlans entry = sink.entries.remove();
         CommandOutcome outcome = world.apply(entry);
-        applier.observe(world.view());
         applier.offer(2, plans.get(1));
         applier.flush();
-        assertEquals(1, sink.entries.size());
-        applier.judged(entry, outcome);
         commitNext(applier);
-        applier.offer(3, plans.get(2));
+        applier.judged(entry, outcome, world.view());
+        assertInstanceOf(PlanAnswer.Committed.class, sink.responses.get(1L));
         assertInstanceOf(PlanAnswer.Committed.class, sink.responses.get(2L));
-        assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(3L), "taken away once, not twice");
     }
 
     @Test
@@ -271,17 +201,17 @@ final class PlanApplierTest {
         PlanApplier applier = applier(new ApplierConfig(1, 100, 2));
         world.nodes(EngineWorld.node("n1", 1_000));
         List<Plan> plans = List.of(plan("a", 1), plan("b", 1), plan("c", 1));
-        applier.observe(world.view());
         applier.offer(1, plans.get(0));
         applier.offer(2, plans.get(1));
         applier.offer(3, plans.get(2));
         Command.CommitPlans first = sink.entries.remove();
         applier.dropped(sink.entries.remove());
         assertEquals(new PlanAnswer.Unknown(), sink.responses.get(2L));
-        assertFalse(sink.responses.containsKey(3L), "the first stands in its way as well");
-        applier.judged(first, world.apply(first));
+        applier.judged(first, world.apply(first), world.view());
         assertInstanceOf(PlanAnswer.Committed.class, sink.responses.get(1L));
-        assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(3L));
+        applier.flush();
+        commitNext(applier);
+        assertInstanceOf(PlanAnswer.Committed.class, sink.responses.get(3L));
         assertThrows(InvariantBroken.class, () -> applier.dropped(first));
     }
 
@@ -290,7 +220,6 @@ final class PlanApplierTest {
         PlanApplier applier = applier(new ApplierConfig(1, 100, 1));
         world.nodes(EngineWorld.node("n1", 1_000));
         List<Plan> plans = List.of(plan("a", 1), plan("b", 1), plan("c", 1));
-        applier.observe(world.view());
         applier.offer(1, plans.get(0));
         applier.offer(2, plans.get(1));
         assertFalse(applier.hasCapacity(), "one entry is under way, one is full");
@@ -298,7 +227,7 @@ final class PlanApplierTest {
         applier.changeTerm(2);
         assertEquals(new PlanAnswer.Unknown(), sink.responses.get(1L));
         assertEquals(new PlanAnswer.Unknown(), sink.responses.get(2L));
-        applier.judged(entry, world.apply(entry));
+        applier.judged(entry, world.apply(entry), world.view());
         applier.dropped(entry);
         applier.offer(3, plans.get(2));
         assertEquals(2, sink.entries.peek().term());
@@ -311,18 +240,15 @@ final class PlanApplierTest {
         PlanApplier applier = applier(ApplierConfig.DEFAULT);
         world.nodes(EngineWorld.node("n1", 500));
         List<Plan> plans = List.of(plan("a", 1), plan("b", 1));
-        applier.observe(world.view());
         applier.offer(1, plans.get(0));
         applier.flush();
         applier.offer(2, plans.get(1));
         Command.CommitPlans entry = sink.entries.remove();
         applier.dropped(entry);
         assertEquals(new PlanAnswer.Unknown(), sink.responses.get(1L));
-        assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(2L));
-        applier.offer(3, plans.get(1));
         applier.flush();
         commitNext(applier);
-        assertInstanceOf(PlanAnswer.Committed.class, sink.responses.get(3L));
+        assertInstanceOf(PlanAnswer.Committed.class, sink.responses.get(2L));
         assertThrows(InvariantBroken.class, () -> applier.dropped(entry));
     }
 
@@ -331,12 +257,11 @@ final class PlanApplierTest {
         PlanApplier applier = applier(ApplierConfig.DEFAULT);
         world.nodes(EngineWorld.node("n1", 500));
         Plan plan = plan("a", 1);
-        applier.observe(world.view());
         applier.changeTerm(9);
         applier.offer(1, plan);
         applier.flush();
         Command.CommitPlans entry = sink.entries.remove();
-        applier.judged(entry, world.apply(entry));
+        applier.judged(entry, world.apply(entry), world.view());
         PlanAnswer.Refused refused = assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(1L));
         assertTrue(refused.reason().contains("term"), refused.reason());
     }
@@ -346,7 +271,6 @@ final class PlanApplierTest {
         PlanApplier applier = applier(new ApplierConfig(2, 5, 2));
         world.nodes(EngineWorld.node("n1", 100_000));
         List<Plan> plans = List.of(plan("a", 1), plan("b", 1), plan("c", 6), plan("d", 4), plan("e", 1));
-        applier.observe(world.view());
         applier.offer(1, plans.get(0));
         applier.offer(2, plans.get(1));
         applier.offer(3, plans.get(2));
@@ -367,50 +291,32 @@ final class PlanApplierTest {
         assertEquals(5, last);
     }
 
+    /** A stop that holds is progress, although nothing is placed. */
     @Test
-    void acceptsPlansThatHoldAndRefusesEveryWrongField() {
-        for (Plan plan : PlanAlterations.valid()) {
-            offerToWorld(plan);
-            assertEquals(plan, sink.entries.remove().plans().get(0).plan());
-        }
-        List<PlanAlterations.Alteration> alterations = PlanAlterations.all();
-        assertTrue(alterations.size() > 50);
-        for (PlanAlterations.Alteration alteration : alterations) {
-            sink.responses.clear();
-            offerToWorld(alteration.plan());
-            if (alteration.isWhole()) {
-                assertTrue(sink.entries.isEmpty(), alteration.name());
-                assertInstanceOf(PlanAnswer.Refused.class, sink.responses.get(1L), alteration.name());
-            } else if (!sink.entries.isEmpty()) {
-                Plan left = sink.entries.remove().plans().get(0).plan();
-                assertTrue(rows(left) < rows(alteration.plan()), alteration.name());
-            }
-        }
-    }
-
-    private void offerToWorld(Plan plan) {
-        PlanApplier applier = new PlanApplier(
-                ApplierConfig.DEFAULT, sink, PlanAlterations.world().view());
-        applier.changeTerm(PlanAlterations.TERM);
-        applier.offer(1, plan);
+    void respondsPartiallyIfOnlyTheStopsHold() {
+        PlanApplier applier = applier(ApplierConfig.DEFAULT);
+        world.nodes(EngineWorld.node("n1", 500));
+        world.commit(plan("a", 1));
+        Job update = JobFixture.job("a", group("web", 1, rolling(0), "b"));
+        Plan plan = planner().attempt(world.submit(update), world.view()).plan();
+        assertEquals(List.of(1, 1), List.of(plan.stops().size(), plan.places().size()));
+        applier.offer(1, onNode(plan, "gone", 1));
         applier.flush();
-    }
-
-    private static int rows(Plan plan) {
-        return plan.places().size() + plan.stops().size() + plan.updates().size();
+        commitAbove(applier, 10);
+        PlanAnswer.Partial partial = assertInstanceOf(PlanAnswer.Partial.class, sink.responses.get(1L));
+        assertEquals(List.of(0, 1), List.of(partial.placedCount(), partial.refusedCount()));
     }
 
     private PlanApplier applier(ApplierConfig config) {
-        PlanApplier applier = new PlanApplier(config, sink, world.view());
+        PlanApplier applier = new PlanApplier(config, sink);
         applier.changeTerm(EngineWorld.TERM);
         return applier;
     }
 
-    /** Applies the oldest entry, and passes view and outcome to the applier. */
+    /** Applies the oldest entry, and passes its outcome to the applier. */
     private void commitNext(PlanApplier applier) {
         Command.CommitPlans entry = sink.entries.remove();
-        applier.judged(entry, world.apply(entry));
-        applier.observe(world.view());
+        applier.judged(entry, world.apply(entry), world.view());
     }
 
     /** The same after plans were committed by others: the applier's sequence numbers must be above theirs. */
@@ -425,9 +331,13 @@ final class PlanApplierTest {
         List<CommandOutcome.PlanOutcome> lowered = new ArrayList<>();
         outcome.plans()
                 .forEach(plan -> lowered.add(new CommandOutcome.PlanOutcome(
-                        plan.sequence() - above, plan.placedCount(), plan.refusedCount(), plan.refusal())));
-        applier.judged(entry, new CommandOutcome.PlansJudged(outcome.index(), lowered));
-        applier.observe(world.view());
+                        plan.sequence() - above,
+                        plan.placedCount(),
+                        plan.refusedCount(),
+                        plan.refusal(),
+                        plan.isPartial(),
+                        plan.refusedPlaces())));
+        applier.judged(entry, new CommandOutcome.PlansJudged(outcome.index(), lowered), world.view());
     }
 
     private Plan plan(String id, int count) {

@@ -80,6 +80,7 @@ final class RegionCase {
                 region.applyUpToPlans();
                 region.listen();
                 region.flush();
+                region.applyUpToPlans();
             }
             case "loses" -> region.losePlans();
             case "term" -> region.changeTerm(line.has("kept"));

@@ -35,6 +35,7 @@ import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateSamples;
 import dev.steppe.verify.PlanAlterations;
+import dev.steppe.verify.PlanVerifier;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -107,8 +108,33 @@ final class PlanCommandsTest {
         long evalId = world.submit(WEB);
         PlanOutcome outcome =
                 world.commit(world.plan(evalId, KEY, world.freshPlaces(WEB, "n1"), List.of(), creation(WEB)));
-        assertEquals(new PlanOutcome(1, 2, 1, "n1 refused: cpu 2000+1000 > 2500"), outcome);
+        assertEquals(new PlanOutcome(1, 2, 1, "n1 refused: cpu 2000+1000 > 2500", true, List.of(2)), outcome);
         assertEquals(2, world.state().allocationsOfJob(KEY).size());
+    }
+
+    @Test
+    void refusesAPlanThatCannotBeVerified() {
+        Plan odd = PlanAlterations.valid().get(0);
+        Plan plain = odd.toBuilder().concludesAt(PlanAlterations.INDEX).build();
+        PlanCommands commands = new PlanCommands((plan, view, nowMs) -> {
+            if (plan.equals(odd)) {
+                throw new ArithmeticException("integer overflow");
+            }
+            return new PlanVerifier().verify(plan, view, nowMs);
+        });
+        EntryPosition at = new EntryPosition().at(PlanAlterations.INDEX + 1, PlanAlterations.TERM, 2_000);
+        long sequence = PlanAlterations.NEXT_SEQUENCE;
+        CommandOutcome outcome = commands.commit(
+                new EntryTx(PlanAlterations.world().tx(), at, job -> 0),
+                new Command.CommitPlans(
+                        PlanAlterations.TERM, List.of(new Numbered(sequence, odd), new Numbered(sequence + 1, plain))));
+        assertEquals(
+                List.of(
+                        "a plan of job " + odd.job()
+                                + " cannot be verified: java.lang.ArithmeticException: integer overflow",
+                        ""),
+                ((PlansJudged) outcome)
+                        .plans().stream().map(PlanOutcome::refusal).toList());
     }
 
     @Test

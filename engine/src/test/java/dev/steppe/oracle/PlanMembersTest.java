@@ -1,14 +1,12 @@
 package dev.steppe.oracle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.applier.PlanAnswer;
 import dev.steppe.applier.PlanCommitter;
 import dev.steppe.command.Command;
-import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.planner.PlanAttempt;
@@ -26,12 +24,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every member of every plan, altered alone, is refused by the applier and by apply, wholly or in the row that has it;
- * but for {@link #LEGAL} alterations, which make another plan that would do.
+ * Every member of every plan, altered alone, is refused by apply, wholly or in the row that has it; but for
+ * {@link #LEGAL} alterations, which make another plan that would do.
  */
 final class PlanMembersTest {
     private static final int STEPS = 50;
-    private static final long LAST_SEQUENCE = (1L << 43) - 1; // above all; a refused plan uses none up
 
     /** What may be altered, how, and why nobody can mind. */
     private static final String LEGAL = """
@@ -175,15 +172,10 @@ final class PlanMembersTest {
                 .toList();
     }
 
-    /** Applier and apply say no, each by itself, and nothing changes. */
+    /** Apply refuses the plan, and nothing changes. */
     private static void offer(Plan wrong, RegionHistory region, PlanCommitter queue) {
         long stateHash = region.view().stateHash();
         assertInstanceOf(PlanAnswer.Refused.class, queue.commit(wrong, region::apply), wrong::toString);
-        CommandOutcome outcome = region.apply(new Command.CommitPlans(
-                RegionHistory.TERM, List.of(new Command.CommitPlans.Numbered(LAST_SEQUENCE, wrong))));
-        CommandOutcome.PlanOutcome judged =
-                ((CommandOutcome.PlansJudged) outcome).plans().get(0);
-        assertFalse(judged.refusal().isEmpty(), wrong::toString);
         assertEquals(stateHash, region.view().stateHash(), wrong::toString);
     }
 }

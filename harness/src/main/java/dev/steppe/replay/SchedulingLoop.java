@@ -149,7 +149,6 @@ final class SchedulingLoop implements AutoCloseable {
             receive();
             send(true);
             receive();
-            committer.observe();
             committer.flush(); // The applier may hold back plans while too many are in flight.
         } while (committer.hasEntries());
         responses.forEach(Runnable::run);
@@ -171,7 +170,6 @@ final class SchedulingLoop implements AutoCloseable {
             EvaluationRun run = EvaluationRun.pipelined(planners.get(planner), queued.evaluation(), queued.atIndex());
             open.add(new EvaluationInProgress(planner, run));
         }
-        committer.observe();
         plannerThreads.plan(open, log.view());
         prefetch.run();
         int offeredCount = 0;
@@ -216,10 +214,6 @@ final class SchedulingLoop implements AutoCloseable {
         }
     }
 
-    /**
-     * The applier learns the outcome of a plan before it sees the view with its placements, so it need not search the
-     * view.
-     */
     private void receive() throws OperatingFault {
         for (Sent plan : sent) {
             List<CommandOutcome> outcomes = plan.await();

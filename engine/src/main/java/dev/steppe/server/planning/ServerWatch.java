@@ -23,7 +23,7 @@ public interface ServerWatch extends EntryWatch {
         PLANNED,
         /** The applier has taken the plan from its queue. */
         TAKEN,
-        /** The applier has verified the plan. */
+        /** The applier has added the plan to an entry, in which apply verifies it. */
         VERIFIED
     }
 

@@ -9,7 +9,7 @@ import dev.steppe.planner.EvaluationRun.Step;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The applier, which gets the newest view before each plan and each outcome. */
+/** The applier, which gets the newest view with each outcome. */
 final class ApplierKind implements Automaton.Kind<ApplierKind.Applier, ApplierKind.Input, ApplierKind.Output> {
     private final Messages messages;
 
@@ -19,9 +19,9 @@ final class ApplierKind implements Automaton.Kind<ApplierKind.Applier, ApplierKi
         record Lead(long term) implements Input {}
 
         /** A plan arrives, submitted by a planner in {@code step}. */
-        record Offer(int log, long ticket, int step) implements Input {}
+        record Offer(long ticket, int step) implements Input {}
 
-        /** Propose the verified plans. */
+        /** Propose the offered plans. */
         record Write() implements Input {}
 
         /** One of its entries was applied. */
@@ -40,7 +40,7 @@ final class ApplierKind implements Automaton.Kind<ApplierKind.Applier, ApplierKi
 
     /** An applier, and its output since the last call. */
     final class Applier implements ApplierOutput {
-        private final PlanApplier machine = new PlanApplier(ApplierConfig.DEFAULT, this, messages.views.get(0));
+        private final PlanApplier machine = new PlanApplier(ApplierConfig.DEFAULT, this);
         private final List<Integer> commands = new ArrayList<>();
         private final List<Response> responses = new ArrayList<>();
 
@@ -72,13 +72,12 @@ final class ApplierKind implements Automaton.Kind<ApplierKind.Applier, ApplierKi
         if (input instanceof Input.Lead lead) {
             applier.machine.changeTerm(lead.term());
         } else if (input instanceof Input.Offer offer) {
-            applier.machine.observe(messages.views.get(offer.log()));
             applier.machine.offer(offer.ticket(), ((Step.Submit) messages.steps.at(offer.step())).plan());
         } else if (input instanceof Input.Judged judged) {
-            applier.machine.observe(messages.views.get(judged.log()));
             applier.machine.judged(
                     (Command.CommitPlans) messages.commands.at(judged.command()),
-                    messages.outcomes.at(judged.outcome()));
+                    messages.outcomes.at(judged.outcome()),
+                    messages.views.get(judged.log()));
         } else {
             applier.machine.flush();
         }

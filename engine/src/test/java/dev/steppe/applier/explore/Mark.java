@@ -2,14 +2,12 @@ package dev.steppe.applier.explore;
 
 /** A rare event that a search must reach, otherwise it proves nothing. */
 enum Mark {
-    /** The applier refused a plan whose lease is valid. */
+    /** A plan whose lease is valid was refused. */
     PLAN_REFUSED,
     /** A plan was accepted in part. */
     PLAN_PARTIAL,
     /** Two plans were written in one entry. */
     PLANS_TOGETHER,
-    /** The applier had accepted a plan that was refused when its entry was applied. */
-    REFUSED_AT_APPLY,
     /** The plan of an expired lease was refused. */
     LATE_PLAN_REFUSED,
     /** The plan of an expired lease was accepted: no other planner had answered. */

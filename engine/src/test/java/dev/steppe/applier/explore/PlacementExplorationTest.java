@@ -34,7 +34,7 @@ final class PlacementExplorationTest {
     @Test
     void placesTwoJobsInEveryOrder() {
         Scene scene = new Scene(2, List.of(NODES), List.of(FIRST, SECOND), List.of(), 2);
-        explore("two jobs", scene, Mark.REFUSED_AT_APPLY, Mark.SUPERSEDED, Mark.BLOCKED_WOKEN);
+        explore("two jobs", scene, Mark.SUPERSEDED, Mark.BLOCKED_WOKEN);
     }
 
     /** Besides the update, either a lease expires or the term changes. */
@@ -45,7 +45,7 @@ final class PlacementExplorationTest {
         explore("an update at any time", scene, Mark.PLAN_PARTIAL, Mark.SUPERSEDED);
     }
 
-    /** The applier accepted a plan for that node, and applying the entry refuses it. */
+    /** A plan for that node is in flight, and applying the entry refuses it. */
     @Test
     void losesANodeAtAnyTime() {
         explore(
@@ -74,7 +74,7 @@ final class PlacementExplorationTest {
     @Tag("extended")
     void placesTwoJobsWithThreePlanners() {
         Scene scene = new Scene(3, List.of(NODES), List.of(FIRST, SECOND), List.of(), 2);
-        explore("two jobs, three planners", scene, Mark.REFUSED_AT_APPLY, Mark.SUPERSEDED, Mark.BLOCKED_WOKEN);
+        explore("two jobs, three planners", scene, Mark.SUPERSEDED, Mark.BLOCKED_WOKEN);
     }
 
     private static Command submit(String id, int count, String release) {

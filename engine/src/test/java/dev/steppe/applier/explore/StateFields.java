@@ -1,11 +1,9 @@
 package dev.steppe.applier.explore;
 
-import dev.steppe.applier.ApplierCounters;
 import dev.steppe.applier.ApplierOutput;
 import dev.steppe.leader.BrokerOutput;
 import dev.steppe.planner.Planner;
 import dev.steppe.state.StateView;
-import dev.steppe.verify.PlanVerifier;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -25,9 +23,8 @@ import org.jspecify.annotations.Nullable;
  * compared themselves, never by a hash; views by index and state hash. Only fields that affect no output are left out.
  */
 final class StateFields {
-    /** Receivers of output, counters, and caches. */
-    private static final List<Class<?>> LEFT_OUT =
-            List.of(ApplierOutput.class, BrokerOutput.class, ApplierCounters.class, PlanVerifier.class, Planner.class);
+    /** Receivers of output, and caches. */
+    private static final List<Class<?>> LEFT_OUT = List.of(ApplierOutput.class, BrokerOutput.class, Planner.class);
 
     /** Fields of the queue: its receiver, its counter, and what it derives from its waiters and its view. */
     private static final Set<String> DERIVED =

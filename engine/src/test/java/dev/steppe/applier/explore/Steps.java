@@ -90,15 +90,15 @@ final class Steps {
         return !draft.slots.contains(slot);
     }
 
-    /** The applier verifies the planner's plan. */
+    /** The applier takes the planner's plan. */
     boolean offer(Draft draft, Slot slot) {
         draft.slots.set(draft.slots.indexOf(slot), new Slot(slot.run(), 0, slot.lease()));
         long ticket = messages.leases.at(slot.lease()).token();
-        settle(draft, appliers(draft, new ApplierKind.Input.Offer(draft.log, ticket, slot.step())));
+        settle(draft, appliers(draft, new ApplierKind.Input.Offer(ticket, slot.step())));
         return true;
     }
 
-    /** The applier proposes the plans that it has verified. */
+    /** The applier proposes the plans that it has taken. */
     boolean write(Draft draft) {
         List<Integer> written = appliers(draft, new ApplierKind.Input.Write()).commands();
         draft.queue.addAll(written);
@@ -280,7 +280,6 @@ final class Steps {
             note(Mark.OLD_TERM_REFUSED, refused.code() == CommandOutcome.Refused.Code.STALE_TERM);
         } else if (outcome instanceof CommandOutcome.PlansJudged judged) {
             note(Mark.PLANS_TOGETHER, judged.plans().size() > 1);
-            judged.plans().forEach(plan -> note(Mark.REFUSED_AT_APPLY, !plan.isFull()));
         }
         return applied;
     }

@@ -22,13 +22,11 @@ enum EngineMark {
     DEPLOYMENT_PROMOTED,
     DEPLOYMENT_SUCCESSFUL,
     DEPLOYMENT_FAILED,
-    /** The applier refused a part of a plan. */
+    /** A part of a plan was refused. */
     PLAN_PARTIAL,
     PLAN_REFUSED,
     /** A leader lost its term with a plan in flight. */
     PLAN_UNKNOWN,
-    /** Apply refused rows that the applier had accepted. */
-    PLAN_REFUSED_BY_APPLY,
     /** Plans or conclusions were appended in a later term than their own. */
     ENTRY_OF_OLD_TERM,
     /** A planner hung for longer than a lease lasts. */

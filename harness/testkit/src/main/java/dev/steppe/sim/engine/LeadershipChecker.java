@@ -141,7 +141,6 @@ final class LeadershipChecker {
             CommandOutcome.PlanOutcome outcome = judged.plans().get(i);
             committed.add(new CommittedPlan(commit.plans().get(i).plan().job(), outcome.placedCount()));
             placedCount += outcome.placedCount();
-            findings.metIf(!outcome.isFull(), EngineMark.PLAN_REFUSED_BY_APPLY);
         }
         int newCount = entry.after().content().allocationCount()
                 - entry.before().content().allocationCount();
