@@ -28,6 +28,12 @@ public enum CoverageMark {
     LEADER_ELECTED,
     /** A follower truncated entries that conflicted with a leader's. */
     CONFLICT_CUT,
+    /** A leader applied a command before its commit, and then committed it. */
+    SPECULATION_COMMITTED,
+    /** The next leader committed such a command. */
+    SPECULATION_OUTLIVED_TERM,
+    /** The next leader replaced such a command. */
+    SPECULATION_ROLLED_BACK,
     /** A member compacted its log after a snapshot of its own. */
     LOG_COMPACTED,
     /** A state machine restored a snapshot. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A state machine with an append-only list. A proposer receives the hash of the list up to its command. A snapshot
  * contains the hash and filler that is derived from it.
  */
-final class AppendListMachine implements StateMachine<Long>, RoleListener {
+sealed class AppendListMachine implements StateMachine<Long>, RoleListener permits SpeculativeListMachine {
     private static final int HEAD_BYTES = 4 * Long.BYTES;
     private static final int PIECE_BYTES = 4_096;
 
@@ -29,6 +29,18 @@ final class AppendListMachine implements StateMachine<Long>, RoleListener {
     private long appliedIndex;
     private long lastLogTimeMs;
 
+    /** A command, and the hash of the list that ends with it. */
+    record Appended(long index, long logTimeMs, long commandId, long hash) {
+        static Appended of(long hashBefore, EntryPosition at, DirectBuffer buffer, int offset, int length) {
+            long commandId = buffer.getLong(offset);
+            long hash = fold(fold(fold(hashBefore, commandId), at.index()), at.logTimeMs());
+            for (int i = Long.BYTES; i < length; i++) {
+                hash = fold(hash, buffer.getByte(offset + i));
+            }
+            return new Appended(at.index(), at.logTimeMs(), commandId, hash);
+        }
+    }
+
     /** An empty list, whose snapshots have {@code imageBytes} of filler; 0 for no snapshots. */
     AppendListMachine(int memberId, ClientChecker checker, int imageBytes) {
         this.memberId = memberId;
@@ -38,19 +50,20 @@ final class AppendListMachine implements StateMachine<Long>, RoleListener {
 
     @Override
     public Long apply(EntryPosition at, DirectBuffer buffer, int offset, int length) {
-        if (at.index() <= lastIndex || at.logTimeMs() < lastLogTimeMs) {
-            throw new InvariantViolated(
-                    "R6", "member " + memberId + " applies entry " + at.index() + " after " + lastIndex);
-        }
-        lastIndex = at.index();
-        lastLogTimeMs = at.logTimeMs();
-        long commandId = buffer.getLong(offset);
-        hash = fold(fold(fold(hash, commandId), at.index()), at.logTimeMs());
-        for (int i = Long.BYTES; i < length; i++) {
-            hash = fold(hash, buffer.getByte(offset + i));
-        }
-        checker.applied(memberId, lastIndex, commandId, hash);
+        add(Appended.of(hash, at, buffer, offset, length));
         return hash;
+    }
+
+    /** Adds a committed command to the list. */
+    final void add(Appended command) {
+        if (command.index() <= lastIndex || command.logTimeMs() < lastLogTimeMs) {
+            throw new InvariantViolated(
+                    "R6", "member " + memberId + " applies entry " + command.index() + " after " + lastIndex);
+        }
+        lastIndex = command.index();
+        lastLogTimeMs = command.logTimeMs();
+        hash = command.hash();
+        checker.applied(memberId, lastIndex, command.commandId(), hash);
     }
 
     @Override

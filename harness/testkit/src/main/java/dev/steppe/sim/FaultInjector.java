@@ -54,6 +54,20 @@ final class FaultInjector {
         start();
     }
 
+    /** Keeps deposing leaders that go on running and accepting commands, so that their logs are truncated. */
+    void isolateLeaders() {
+        long heartbeatMs = world.swarm.pace().heartbeatMs();
+        long gapMs = random.between(10 * heartbeatMs, 60 * heartbeatMs);
+        world.events.at(world.nowNs() + TimeUnit.MILLISECONDS.toNanos(gapMs), () -> {
+            for (SimMember member : world.running()) {
+                if (member.node().inspection().core().role() == RaftCore.Role.LEADER) {
+                    world.isolate(member, random.between(10 * heartbeatMs, 30 * heartbeatMs));
+                }
+            }
+            isolateLeaders();
+        });
+    }
+
     /** Often a leader, whose state is the most interesting. */
     private SimMember victim(List<SimMember> alive) {
         List<SimMember> leading = alive.stream()

@@ -38,7 +38,11 @@ final class RaftRun {
             world.run(FOUNDING_NS, world::isFounded);
             Clients clients = new Clients(world);
             clients.start();
-            new FaultInjector(world).start();
+            FaultInjector faults = new FaultInjector(world);
+            faults.start();
+            if (world.settings.isSpeculative()) {
+                faults.isolateLeaders();
+            }
             if (swarm.operation().requestGapNs() > 0) {
                 new Operator(world).start();
             }

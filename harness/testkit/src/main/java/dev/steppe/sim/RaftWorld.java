@@ -105,8 +105,10 @@ final class RaftWorld {
 
     private AppendListProcess openList(RaftConfig config, StorageDirectory directory, NodeWorld machine)
             throws OperatingFault {
-        AppendListMachine list = new AppendListMachine(
-                config.memberId(), clientChecker, settings.space().imageBytes(swarm));
+        int imageBytes = settings.space().imageBytes(swarm);
+        AppendListMachine list = settings.isSpeculative()
+                ? new SpeculativeListMachine(config.memberId(), clientChecker, imageBytes, coverage)
+                : new AppendListMachine(config.memberId(), clientChecker, imageBytes);
         return new AppendListProcess(RaftNode.open(config, directory, machine, list, list), list);
     }
 
@@ -236,6 +238,22 @@ final class RaftWorld {
             network.heal(identity(from + 1), identity(to + 1));
         } else {
             network.cut(identity(from + 1), identity(to + 1));
+        }
+    }
+
+    /** Cuts a member off from all others for a while. */
+    void isolate(SimMember member, long durationMs) {
+        tell(member, "is isolated for " + durationMs + " ms");
+        cutOff(member, true);
+        events.at(nowNs() + TimeUnit.MILLISECONDS.toNanos(durationMs), () -> cutOff(member, false));
+    }
+
+    private void cutOff(SimMember member, boolean isCut) {
+        for (SimMember other : members) {
+            if (other.id != member.id) {
+                cut(other.id - 1, member.id - 1, isCut);
+                cut(member.id - 1, other.id - 1, isCut);
+            }
         }
     }
 

@@ -2,12 +2,25 @@ package dev.steppe.sim;
 
 import dev.steppe.raft.api.RaftConfig;
 
-/** Settings of the servers in one run, which may change when a server restarts, and properties of their machines. */
-record RandomSettings(RandomLimits limits, RandomTimeouts times, RandomAddresses addresses, RandomDiskSpace space) {
+/**
+ * Settings of the servers in one run, which may change when a server restarts, and properties of their machines.
+ *
+ * @param isSpeculative whether leaders apply their commands before the commit
+ */
+record RandomSettings(
+        RandomLimits limits,
+        RandomTimeouts times,
+        RandomAddresses addresses,
+        RandomDiskSpace space,
+        boolean isSpeculative) {
     /** The settings for the run with that seed. */
     static RandomSettings of(long seed) {
         return new RandomSettings(
-                RandomLimits.of(seed), RandomTimeouts.of(seed), RandomAddresses.of(seed), RandomDiskSpace.of(seed));
+                RandomLimits.of(seed),
+                RandomTimeouts.of(seed),
+                RandomAddresses.of(seed),
+                RandomDiskSpace.of(seed),
+                Math.floorMod(seed, 3) == 1);
     }
 
     /** All servers always have the same settings and sufficient disk space. */
@@ -21,6 +34,7 @@ record RandomSettings(RandomLimits limits, RandomTimeouts times, RandomAddresses
                 RandomLimits.unchanging(limits),
                 RandomTimeouts.unchanging(),
                 RandomAddresses.unchanging(),
-                RandomDiskSpace.ample());
+                RandomDiskSpace.ample(),
+                false);
     }
 }

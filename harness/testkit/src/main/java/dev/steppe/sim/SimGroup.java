@@ -63,18 +63,7 @@ public final class SimGroup {
 
     /** Cuts a member off in both directions. A leader goes on appending entries that no other member receives. */
     public void isolate(int memberId, long durationMs) {
-        world.tell(world.member(memberId), "is isolated for " + durationMs + " ms");
-        cutOff(memberId, true);
-        after(durationMs, () -> cutOff(memberId, false));
-    }
-
-    private void cutOff(int memberId, boolean isCut) {
-        for (SimMember other : world.members) {
-            if (other.id != memberId) {
-                world.cut(other.id - 1, memberId - 1, isCut);
-                world.cut(memberId - 1, other.id - 1, isCut);
-            }
-        }
+        world.isolate(world.member(memberId), durationMs);
     }
 
     /** Pauses the thread of the agent with this role. */

@@ -22,7 +22,9 @@ class MutantSimulationTest {
         // A candidate requests votes before its own vote is forced (R13).
         "M01e, R13, 5",
         // Every member requests votes despite a live leader (U9).
-        "X20c, U9, 5"
+        "X20c, U9, 5",
+        // A former leader takes entries for committed that its successor has replaced (H1).
+        "X22a, H1, 60"
     })
     void detectsBrokenRule(String mutant, String rule, int seedCount) throws Exception {
         assumeTrue(Files.isReadable(JAR), "the jar of mutants is not built yet: it is part of test-compile");

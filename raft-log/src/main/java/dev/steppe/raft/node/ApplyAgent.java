@@ -19,13 +19,15 @@ import org.agrona.concurrent.MessageHandler;
 /**
  * Owns the state machine: applies committed entries straight from the mapped log and completes proposals and reads. A
  * proposer receives the result of its own entry only: index and term must match those assigned to its command. A read
- * is answered once the entries that it waits for are applied and published.
+ * is answered once the entries that it waits for are applied and published. Entries that the {@link Speculation} has
+ * applied earlier count as applied only when their whole batch is committed.
  */
 final class ApplyAgent<R> implements WakeableAgent {
     private static final int DRAIN_COUNT = 1 << 10;
     private static final int ENTRY_COUNT = 256;
 
     private final Replica<R> replica;
+    private final Speculation<R> speculation;
     private final PendingResults<R> pendingResults;
     private final RoleListener roles;
     private final NodeMailboxes mailboxes;
@@ -42,6 +44,7 @@ final class ApplyAgent<R> implements WakeableAgent {
     private boolean isReportDue;
     private boolean isMarkDue;
     private boolean hasFailed;
+    private boolean isFollower;
     private Leadership leadership = new Leadership(0, 0);
     private volatile long lastLogTimeMs;
     private volatile boolean hasClosedSessions;
@@ -68,6 +71,7 @@ final class ApplyAgent<R> implements WakeableAgent {
         this.mailboxes = mailboxes;
         reads = requestQueues.reads();
         this.entries = entries;
+        speculation = new Speculation<>(replica, entries, mailboxes.uncommittedTail);
         toConsensus = new MessageWriter(mailboxes.progress);
     }
 
@@ -89,19 +93,13 @@ final class ApplyAgent<R> implements WakeableAgent {
             return workCount;
         }
         workCount += mailboxes.restores.drain(restoring, 1);
+        speculation.rollBackIfReplaced(targetIndex);
         int appliedCount = 0;
-        // A batch ends at every hash mark, where the state is published and its hash taken; no mark may be skipped.
-        boolean isAtMark = isMarkDue;
-        while (!isAtMark && replica.appliedIndex() < targetIndex && appliedCount < ENTRY_COUNT && hasAppliedNext()) {
-            appliedCount++;
-            // A batch also ends where an image is due: then all members write the same snapshots, and one member can
-            // continue a transfer that another has begun.
-            isAtMark = StateHashHistory.isMark(replica.appliedIndex());
-            if (isImageDue()) {
-                break;
-            }
+        if (!isMarkDue) {
+            appliedCount = speculation.isEmpty() ? applyCommitted() : commitSpeculation();
         }
         if (appliedCount > 0) {
+            isMarkDue = StateHashHistory.isMark(replica.appliedIndex());
             publish();
         }
         if (hasFailed) {
@@ -111,7 +109,7 @@ final class ApplyAgent<R> implements WakeableAgent {
         if (restoredIndex != 0 && toConsensus.offer(NodeMailboxes.RESTORED, restoredIndex, 0, 0, 0)) {
             restoredIndex = 0;
         }
-        if (isAtMark) {
+        if (isMarkDue) {
             isMarkDue = !toConsensus.offer(NodeMailboxes.STATE_MARK, replica.appliedIndex(), replica.stateHash(), 0, 0);
         }
         if (isReportDue) {
@@ -122,7 +120,76 @@ final class ApplyAgent<R> implements WakeableAgent {
                     replica.hasSkipped() ? 1 : 0,
                     0);
         }
-        return workCount + appliedCount;
+        abandonPartialBatch();
+        return workCount + appliedCount + applyUncommitted();
+    }
+
+    /** Applies a batch of committed entries; returns their number. */
+    private int applyCommitted() {
+        int appliedCount = 0;
+        while (replica.appliedIndex() < targetIndex && appliedCount < ENTRY_COUNT && hasAppliedNext()) {
+            appliedCount++;
+            if (isAtEndOfBatch()) {
+                break;
+            }
+        }
+        return appliedCount;
+    }
+
+    /** Takes over the batches of the speculation that are committed by now; returns the number of their entries. */
+    private int commitSpeculation() {
+        int committedCount = 0;
+        int batchCount = speculation.committedBatchCount(targetIndex);
+        while (batchCount > 0 && committedCount + batchCount <= ENTRY_COUNT) {
+            for (int i = 0; i < batchCount; i++) {
+                speculation.commitNext();
+                pendingResults.note(replica, Outcome.APPLIED);
+            }
+            committedCount += batchCount;
+            batchCount = isAtEndOfBatch() ? 0 : speculation.committedBatchCount(targetIndex);
+        }
+        return committedCount;
+    }
+
+    /**
+     * A batch ends at every hash mark, where the state is published and its hash taken; no mark may be skipped. It also
+     * ends where an image is due: then all members write the same snapshots, and one member can continue a transfer
+     * that another has begun.
+     */
+    private boolean isAtEndOfBatch() {
+        return StateHashHistory.isMark(replica.appliedIndex()) || isImageDue();
+    }
+
+    /** Committed entries come first, as their proposers are waiting. */
+    private int applyUncommitted() {
+        if (speculation.lastIndex() < targetIndex) {
+            return 0;
+        }
+        try {
+            return speculation.applyBatch(ENTRY_COUNT, captureEveryBytes);
+        } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError thrown) {
+            if (speculation.hasCommandFailed()) {
+                halt(speculation.lastIndex() + 1, thrown);
+            }
+            throw thrown;
+        }
+    }
+
+    /** Whether the commit index is inside the oldest batch of the speculation. */
+    private boolean isInPartialBatch() {
+        return replica.appliedIndex() < targetIndex
+                && !speculation.isEmpty()
+                && speculation.committedBatchCount(targetIndex) == 0;
+    }
+
+    /** A former leader may be isolated, and never learn what became of the rest of such a batch. */
+    private void abandonPartialBatch() {
+        if (isFollower && isInPartialBatch()) {
+            pendingResults.abandonBehind(replica.appliedIndex());
+            while (!waitingReads.isEmpty()) {
+                refuse(waitingReads.removeFirst());
+            }
+        }
     }
 
     @Override
@@ -137,7 +204,8 @@ final class ApplyAgent<R> implements WakeableAgent {
 
     @Override
     public boolean isDormant() {
-        return replica.appliedIndex() >= targetIndex && !isReportDue && !isMarkDue && restoredIndex == 0;
+        boolean hasCaughtUp = replica.appliedIndex() >= targetIndex || isInPartialBatch();
+        return hasCaughtUp && !isReportDue && !isMarkDue && restoredIndex == 0;
     }
 
     @Override
@@ -173,18 +241,20 @@ final class ApplyAgent<R> implements WakeableAgent {
             return replica.apply(entries);
         } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError thrown) {
             if (replica.hasCommandFailed()) {
-                mailboxes.failStop.halt(HaltSwitch.BROKEN, message(index, thrown), thrown);
+                halt(index, thrown);
             }
             throw thrown;
         }
     }
 
-    private String message(long index, Throwable thrown) {
+    /** The state machine has thrown at the entry that was read last. */
+    private void halt(long index, Throwable thrown) {
         String place = directoryPlace.isEmpty() ? "DIR" : directoryPlace;
-        return "the state machine cannot apply entry " + index + " of term " + replica.term() + ": " + thrown
+        String message = "the state machine cannot apply entry " + index + " of term " + entries.term() + ": " + thrown
                 + ". This server will stop there at every start. If no release of the state machine can apply the"
                 + " entry, stop all members and have each skip it: steppe log skip --index " + index + " --term "
-                + replica.term() + " " + place;
+                + entries.term() + " " + place;
+        mailboxes.failStop.halt(HaltSwitch.BROKEN, message, thrown);
     }
 
     private void publish() {
@@ -196,6 +266,7 @@ final class ApplyAgent<R> implements WakeableAgent {
         if (leadership.term() != 0 && appliedIndex >= leadership.noOpIndex()) {
             long term = leadership.term();
             leadership = new Leadership(0, 0);
+            speculation.lead(term);
             roles.onLeader(term);
         }
         respondToReads();
@@ -232,6 +303,7 @@ final class ApplyAgent<R> implements WakeableAgent {
     }
 
     private void restore(SnapshotReader reader) {
+        speculation.clear();
         try {
             replica.restore(reader);
         } catch (OperatingFault fault) {
@@ -256,6 +328,11 @@ final class ApplyAgent<R> implements WakeableAgent {
         reads.giveBack(batch);
     }
 
+    private void refuse(ReadQueue.Batch batch) {
+        batch.refuse("this member could not confirm that it leads");
+        reads.giveBack(batch);
+    }
+
     private void onMessage(int type, DirectBuffer buffer, int offset, int length) {
         long first = NodeMailboxes.longAt(buffer, offset, 0);
         long second = NodeMailboxes.longAt(buffer, offset, 1);
@@ -275,7 +352,9 @@ final class ApplyAgent<R> implements WakeableAgent {
     }
 
     private void onRole(long term, int leaderId, long noOpIndex) {
-        if (noOpIndex == 0) {
+        speculation.lead(0);
+        isFollower = noOpIndex == 0;
+        if (isFollower) {
             leadership = new Leadership(0, 0);
             roles.onFollower(term, leaderId);
         } else {
@@ -286,8 +365,7 @@ final class ApplyAgent<R> implements WakeableAgent {
     private void onRead(ReadQueue.Batch batch, long readIndex) {
         batch.readIndex = readIndex;
         if (readIndex < 0) {
-            batch.refuse("this member could not confirm that it leads");
-            reads.giveBack(batch);
+            refuse(batch);
         } else if (readIndex <= replica.appliedIndex()) {
             respond(batch);
         } else {

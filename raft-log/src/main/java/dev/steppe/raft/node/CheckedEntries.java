@@ -55,6 +55,11 @@ final class CheckedEntries implements AutoCloseable {
         return isCopyValid(index, previousCrc) ? Verdict.VALID : Verdict.DAMAGED;
     }
 
+    /** Whether entry {@code index}, which must be readable, is of {@code term}. Reads only its header. */
+    boolean hasTerm(long index, long term) {
+        return cursor.moveTo(index, index) && cursor.term() == term;
+    }
+
     int kind() {
         return RecordLayout.kind(copy, 0);
     }

@@ -194,7 +194,7 @@ final class LogAgent implements WakeableAgent {
         try {
             // The message may depend on the term and vote that were published before it.
             storeHardState();
-            if (!hasSpaceFor(type, length)) {
+            if (!hasSpaceFor(type, length) || waitsForApply(type)) {
                 return Action.ABORT;
             }
             switch (type) {
@@ -243,6 +243,17 @@ final class LogAgent implements WakeableAgent {
         return false;
     }
 
+    /** Entries are not removed while the apply agent copies an uncommitted one; the next duty cycle tries again. */
+    private boolean waitsForApply(int type) throws OperatingFault {
+        if (type != NodeMailboxes.TRUNCATE && type != NodeMailboxes.RESET) {
+            return false;
+        }
+        endLeadership();
+        boolean isWithdrawn = mailboxes.uncommittedTail.tryWithdraw();
+        progressDue |= !isWithdrawn; // The report counts as work, so this agent does not sleep.
+        return !isWithdrawn;
+    }
+
     private void storeHardState() throws OperatingFault {
         NodeMailboxes.HardState newest = mailboxes.hardState.get();
         if (newest.sequence() != hardStateSequence) {
@@ -286,7 +297,6 @@ final class LogAgent implements WakeableAgent {
     }
 
     private void reset(LogPosition position) throws OperatingFault {
-        endLeadership();
         resetDue = position;
         resetIfDue();
     }
@@ -353,7 +363,6 @@ final class LogAgent implements WakeableAgent {
     }
 
     private void truncateFrom(long index) throws OperatingFault {
-        endLeadership();
         AppendVerdict verdict = log.truncateFrom(index);
         if (verdict != AppendVerdict.APPENDED) {
             throw Invariant.broken("a truncation finds no place in the log: " + verdict + ", index", index);
@@ -377,6 +386,9 @@ final class LogAgent implements WakeableAgent {
             supply.wrote(byteCount);
             events.written(log.writeBatch(), byteCount);
             progressDue = true;
+            if (leaderTerm != 0) {
+                mailboxes.uncommittedTail.extendTo(log.lastIndex());
+            }
         }
     }
 }

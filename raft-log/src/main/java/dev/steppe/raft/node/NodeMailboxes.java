@@ -103,6 +103,9 @@ public final class NodeMailboxes {
     final WakeupSignal applySignal = new WakeupSignal();
     final WakeupSignal snapshotSignal = new WakeupSignal();
 
+    /** The entries of this member's leadership that are written, from log to apply. */
+    final UncommittedTail uncommittedTail = new UncommittedTail(applySignal);
+
     /** Frames of peers; the type is the peer's id. */
     final ByteMailbox frames;
 

@@ -5,6 +5,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.raft.api.SkippedEntry;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.raft.api.machine.SnapshotImage;
+import dev.steppe.raft.api.machine.SpeculativeStateMachine;
 import dev.steppe.raft.api.machine.StateMachine;
 import dev.steppe.raft.core.HashKind;
 import dev.steppe.raft.core.SessionTable;
@@ -67,6 +68,17 @@ final class Replica<R> {
         hashKind = new HashKind(machine.hashVersion(), machine.stateHash());
         this.clusterId = clusterId;
         membership = firstMembership.clone();
+    }
+
+    /** The state machine if it applies uncommitted entries; otherwise null. */
+    @Nullable
+    SpeculativeStateMachine<R> speculativeMachine() {
+        return machine instanceof SpeculativeStateMachine<R> speculative ? speculative : null;
+    }
+
+    /** Whether an operator may have asked to skip entry {@code index}. */
+    boolean maySkip(long index) {
+        return skips.mayTake(index);
     }
 
     /** Chain checksum of the last applied entry. */
@@ -152,6 +164,15 @@ final class Replica<R> {
             case NodeMailboxes.KIND_MEMBERSHIP -> membership(buffer, offset, length);
             default -> throw Invariant.broken("an entry of a kind from the future: index, kind", index, entries.kind());
         };
+    }
+
+    /** Moves past the next entry, a command that the state machine has applied before its commit. */
+    void advance(Speculation.Entry<R> entry) {
+        position.at(entry.position.index(), entry.position.term(), entry.position.logTimeMs());
+        chainCrc = entry.chainCrc;
+        originalIndex = position.index();
+        bytesSinceImage += entry.recordBytes;
+        result = entry.result;
     }
 
     /** Lets the embedder publish what was applied. */

@@ -40,6 +40,11 @@ final class SkippedCommands {
         return isSkipped;
     }
 
+    /** False if {@link #takes} is sure to return false for {@code index}. */
+    boolean mayTake(long index) {
+        return index >= wantedIndex;
+    }
+
     /** Whether the command at {@code index} was skipped. */
     boolean has(long index) {
         for (int i = 0; i < skipped.size(); i++) {
