@@ -55,7 +55,8 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
         this(store, published, HistorySink.NONE);
     }
 
-    private EngineFsm(StateStore store, Consumer<StateView> published, HistorySink history) {
+    /** The same; {@code history} receives allocations that are collected. */
+    public EngineFsm(StateStore store, Consumer<StateView> published, HistorySink history) {
         this.store = store;
         this.published = published;
         this.history = history;
@@ -113,6 +114,11 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
         if (view.stateHash() != stateHash()) {
             throw Invariant.broken("captured before what was applied was published: index", view.index());
         }
+        return imageOf(view);
+    }
+
+    /** An image of {@code view}, with all that the history has received so far. O(1). */
+    public SnapshotImage imageOf(StateView view) {
         StateImage state = new StateImage(view);
         SnapshotImage past = history.capture();
         return past == null ? state : new SectionedImage(state, past);

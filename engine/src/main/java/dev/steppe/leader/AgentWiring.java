@@ -4,11 +4,13 @@ import dev.steppe.applier.ApplierConfig;
 import dev.steppe.base.Entropy;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.fsm.HistorySink;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.model.time.LogShift;
 import dev.steppe.planner.Planner;
 import dev.steppe.raft.api.RaftServer;
 import dev.steppe.raft.api.RoleListener;
+import dev.steppe.raft.api.machine.SpeculativeStateMachine;
 import dev.steppe.region.FederationState;
 import dev.steppe.region.RegionDirectory;
 import dev.steppe.region.spi.RolloutWatcher;
@@ -45,7 +47,8 @@ public final class AgentWiring implements RoleListener {
     private final RegionDirectory directory;
     private final WakeupSignal signal = new WakeupSignal();
     private final Published<StateView> published;
-    private final ViewSink views;
+    private final ViewSink<StateView> views;
+    private final ViewSink<AppendedView> appendedViews;
     private @Nullable Agents agents;
     private LogShift shift = LogShift.NONE;
     /** Raft's term if this server leads; 0 otherwise. */
@@ -136,14 +139,26 @@ public final class AgentWiring implements RoleListener {
         }
     }
 
-    /** A server whose state is {@code first}; {@code listener} receives each later view just before it is published. */
+    /**
+     * A server whose state is {@code first}; {@code listener} receives each later committed view just before it is
+     * published.
+     */
     public AgentWiring(RegionDirectory directory, StateView first, Consumer<StateView> listener) {
         this.directory = directory;
         published = new Published<>(first);
-        views = new ViewSink(published, VIEWS_MAX, signal, listener);
+        views = new ViewSink<>(published, VIEWS_MAX, signal, listener);
+        appendedViews = new ViewSink<>(new Published<>(AppendedView.ofCommitted(first)), VIEWS_MAX, signal, view -> {});
     }
 
-    /** The newest view. */
+    /**
+     * The state machine for a log from its first entry, which passes its views to this wiring; {@code history} receives
+     * allocations that are collected. On a leader it applies entries before their commit, for the planners alone.
+     */
+    public SpeculativeStateMachine<CommandOutcome> newStateMachine(HistorySink history) {
+        return new SpeculativeFsm(this::onAppended, this::onCommitted, history);
+    }
+
+    /** The newest committed view. */
     public Published<StateView> published() {
         return published;
     }
@@ -163,7 +178,8 @@ public final class AgentWiring implements RoleListener {
         ApplierAgent applier = new ApplierAgent(raft, published, config, environment.watch(), environment.entropy());
         List<PlannerAgent> planners = new ArrayList<>();
         for (Planner planner : scheduling.planners()) {
-            planners.add(new PlannerAgent(planners.size(), planner, published, applier, signal, environment.watch()));
+            planners.add(new PlannerAgent(
+                    planners.size(), planner, appendedViews.published(), applier, signal, environment.watch()));
         }
         long heartbeatMs = scheduling.heartbeatMs();
         LeaderTasks tasks = new LeaderTasks(
@@ -172,7 +188,7 @@ public final class AgentWiring implements RoleListener {
                 heartbeatMs == 0 ? null : new HeartbeatMonitor(HeartbeatConfig.every(heartbeatMs)),
                 new PeriodicJobs(environment.wallClock()),
                 new GarbageCollector(scheduling.retention()),
-                planners);
+                new EvaluationDispatcher(proposals, appendedViews, planners));
         RequestValidator validator = new RequestValidator(scheduling.entryMaxBytes());
         PendingRegistrations pending = new PendingRegistrations();
         RequestHandler handler =
@@ -202,8 +218,22 @@ public final class AgentWiring implements RoleListener {
                 .connect(new ReplicationTasks.Wiring(authority, directory, links, entropy));
     }
 
-    /** Publishes a view. A restore begins a term for the leader's tasks, which then know nothing of the old state. */
+    /** Publishes a view of a state machine that applies only committed entries. */
     public void publish(StateView view) {
+        onAppended(AppendedView.ofCommitted(view));
+        onCommitted(view);
+    }
+
+    private void onAppended(AppendedView view) {
+        if (ledTerm == 0) {
+            appendedViews.published().publish(view); // A follower drains no journals.
+        } else {
+            appendedViews.accept(view);
+        }
+    }
+
+    /** A restore begins a term for the leader's tasks, which then know nothing of the old state. */
+    private void onCommitted(StateView view) {
         views.accept(view);
         boolean isRestored = view.shift().term() != shift.term();
         shift = view.shift();

@@ -47,7 +47,7 @@ public final class LeaderAgent implements WakeableAgent {
     private final Consumer<LeaderMessage> delivery = this::deliver;
     private final Consumer<StateView> viewHandler = this::onView;
 
-    private final ViewSink views;
+    private final ViewSink<StateView> views;
     private final Published<StateView> published;
     private final Proposals proposals;
     private final FederationTasks federation;
@@ -92,7 +92,7 @@ public final class LeaderAgent implements WakeableAgent {
             RaftServer<CommandOutcome> raft,
             WakeupSignal signal,
             Mailbox<LeaderMessage.Internal> inbox,
-            ViewSink views,
+            ViewSink<StateView> views,
             Published<StateView> published,
             Proposals proposals,
             FederationTasks federation,
@@ -198,8 +198,8 @@ public final class LeaderAgent implements WakeableAgent {
         return replication;
     }
 
-    LeaderTasks tasks() {
-        return leaderTasks;
+    EvaluationDispatcher dispatcher() {
+        return leaderTasks.dispatcher();
     }
 
     void lead(long newTerm) {
@@ -353,9 +353,9 @@ public final class LeaderAgent implements WakeableAgent {
         }
     }
 
-    /** See {@link LeaderTasks#queueView()}. Any thread. */
+    /** See {@link EvaluationDispatcher#queueView()}. Any thread. */
     public @Nullable QueueView queueView() {
-        return leaderTasks.queueView();
+        return dispatcher().queueView();
     }
 
     /** See {@link LeaderTasks#skippedJobs()}. Any thread. */
@@ -387,7 +387,7 @@ public final class LeaderAgent implements WakeableAgent {
 
     @Override
     public int doWork() {
-        int workCount = inbox.drain(delivery, DRAIN_MAX) + leaderTasks.drainPlanners(delivery, DRAIN_MAX);
+        int workCount = inbox.drain(delivery, DRAIN_MAX) + dispatcher().drainPlanners(delivery, DRAIN_MAX);
         workCount += onViews() + onRequests();
         federation.onTime(members.clockMs());
         workCount += registration.doWork(seen, members.clockMs()) + (relay == null ? 0 : relay.doWork());

@@ -90,7 +90,7 @@ public sealed interface LeaderMessage {
     record LeaseConcluded(PlannerAgent planner, Lease lease, long term) implements Internal {
         @Override
         public void deliver(LeaderAgent leader) {
-            leader.tasks().onConcluded(this);
+            leader.dispatcher().onConcluded(this);
         }
     }
 
@@ -108,7 +108,7 @@ public sealed interface LeaderMessage {
             @Nullable Claims failedUnder) implements Internal {
         @Override
         public void deliver(LeaderAgent leader) {
-            leader.tasks().onFinished(this);
+            leader.dispatcher().onFinished(this);
         }
     }
 
@@ -121,7 +121,7 @@ public sealed interface LeaderMessage {
             @Nullable Claims failedUnder) implements Internal {
         @Override
         public void deliver(LeaderAgent leader) {
-            leader.tasks().onFailed(this);
+            leader.dispatcher().onFailed(this);
         }
     }
 
@@ -129,7 +129,7 @@ public sealed interface LeaderMessage {
     record LeaseContinued(PlannerAgent planner, long term) implements Internal {
         @Override
         public void deliver(LeaderAgent leader) {
-            leader.tasks().onContinued(this);
+            leader.dispatcher().onContinued(this);
         }
     }
 

@@ -9,7 +9,6 @@ import dev.steppe.planner.EvaluationRun;
 import dev.steppe.planner.EvaluationRun.PlanOutcome;
 import dev.steppe.planner.EvaluationRun.Step;
 import dev.steppe.planner.Planner;
-import dev.steppe.queue.QueueView;
 import dev.steppe.runtime.Mailbox;
 import dev.steppe.runtime.Published;
 import dev.steppe.runtime.WakeableAgent;
@@ -24,9 +23,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One planner on an agent of its own. It plans its leases one after the other on a view that is new enough, submits
- * each plan to the applier, and concludes the evaluation when the plan is committed. Meanwhile it plans the next lease,
- * on top of its plans in flight. It never blocks: each duty cycle makes at most one step.
+ * One planner on an agent of its own. It plans its leases one after the other on an {@link AppendedView} that is new
+ * enough, submits each plan to the applier, and concludes the evaluation when the plan is committed. Meanwhile it plans
+ * the next lease, on top of its plans in flight. It never blocks: each duty cycle makes at most one step.
  */
 final class PlannerAgent implements WakeableAgent {
     /** Leases that a planner holds at a time; one commit takes as long as many small plans. */
@@ -36,7 +35,7 @@ final class PlannerAgent implements WakeableAgent {
     private static final int ROWS_IN_FLIGHT_MAX = 1_024;
 
     private final int number;
-    private final Published<StateView> published;
+    private final Published<AppendedView> appended;
     private final Mailbox<ApplierMessage.PlanSubmitted> toApplier;
     private final Mailbox<LeaderMessage.Internal> toLeader;
     private final ServerWatch watch;
@@ -53,15 +52,18 @@ final class PlannerAgent implements WakeableAgent {
     private final ArrayDeque<Work> submitted = new ArrayDeque<>();
 
     /** Written by the leader agent; empty while no job waits. */
-    private final Published<Optional<QueueView>> queueView = new Published<>(Optional.empty());
+    private final Published<Optional<ClaimedView>> queueView = new Published<>(Optional.empty());
 
     private Planner planner;
     /** The newest view that the planner has planned on. */
     private long plannedIndex;
-    /** Of the views that the planner has seen; a restore changes it. */
-    private long indexShift;
+    /** Of the views that the planner has seen. */
+    private AppendedView.Lineage lineage;
 
     private long term;
+
+    /** The newest view whose freed capacity the queue has handed out, and the claims in it. */
+    record ClaimedView(AppendedView view, Claims claims) {}
 
     /** One lease in this planner; without a step, the outcome of its plan is unknown. */
     private static final class Work {
@@ -93,13 +95,14 @@ final class PlannerAgent implements WakeableAgent {
     PlannerAgent(
             int number,
             Planner planner,
-            Published<StateView> published,
+            Published<AppendedView> appended,
             ApplierAgent applier,
             WakeupSignal leaderSignal,
             ServerWatch watch) {
         this.number = number;
         this.planner = planner;
-        this.published = published;
+        this.appended = appended;
+        lineage = appended.get().lineage();
         toApplier = applier.newPlanQueue();
         toLeader = new Mailbox<>(2 * LEASES_MAX, leaderSignal);
         this.watch = watch;
@@ -126,7 +129,7 @@ final class PlannerAgent implements WakeableAgent {
     }
 
     /** Sets what the planner works on from now on. On the leader agent. */
-    void show(Optional<QueueView> newView) {
+    void show(Optional<ClaimedView> newView) {
         queueView.publish(newView);
     }
 
@@ -144,19 +147,19 @@ final class PlannerAgent implements WakeableAgent {
         if (granted.term() != term) {
             forgetAll();
             term = granted.term();
-            renewAfterRestore(published.get());
+            renewFor(appended.get());
         }
         waiting.add(new Work(granted.leaseClaim(), planner));
     }
 
-    /** The caches of a planner compare indexes of rows, which mean something else in a restored state. */
-    private boolean renewAfterRestore(StateView view) {
-        if (view.shift().index() == indexShift) {
+    /** The caches of a planner compare indexes of rows, which mean something else after a restore or a rollback. */
+    private boolean renewFor(AppendedView view) {
+        if (view.lineage().equals(lineage)) {
             return false;
         }
         forgetAll();
         planner = planner.renewed();
-        indexShift = view.shift().index();
+        lineage = view.lineage();
         plannedIndex = 0;
         return true;
     }
@@ -194,7 +197,7 @@ final class PlannerAgent implements WakeableAgent {
 
     /** Starts the next lease. Starts none while planning is paused: waiting leases may then expire. */
     private @Nullable Work begin() {
-        Work next = published.get().config().pausesPlanning() ? null : waiting.poll();
+        Work next = appended.get().uncommitted().config().pausesPlanning() ? null : waiting.poll();
         while (next != null && !next.leaseClaim.claim()) {
             next = waiting.poll(); // Another planner has claimed it.
         }
@@ -211,13 +214,14 @@ final class PlannerAgent implements WakeableAgent {
      * {@code engine/docs/reference/evaluations.md}, Leases.
      */
     private @Nullable Step plan(Work work) {
-        StateView newest = published.get();
-        if (renewAfterRestore(newest)) {
+        AppendedView newest = appended.get();
+        if (renewFor(newest)) {
             return work.step; // The lease has ended with its term.
         }
-        QueueView ofQueue = queueView.get().orElse(null);
-        StateView view = ofQueue == null ? newest : ofQueue.view();
-        if (view.index() < plannedIndex || view.shift().index() != indexShift) {
+        ClaimedView ofQueue = queueView.get().orElse(null);
+        AppendedView chosen = ofQueue == null ? newest : ofQueue.view();
+        StateView view = chosen.uncommitted();
+        if (view.index() < plannedIndex || !chosen.lineage().equals(lineage)) {
             return work.step; // The queue has not caught up yet.
         }
         plannedIndex = view.index();

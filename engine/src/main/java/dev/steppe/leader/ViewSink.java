@@ -3,7 +3,6 @@ package dev.steppe.leader;
 import dev.steppe.runtime.Mailbox;
 import dev.steppe.runtime.Published;
 import dev.steppe.runtime.WakeupSignal;
-import dev.steppe.state.StateView;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -14,22 +13,29 @@ import java.util.function.Consumer;
  *
  * <p>Access modes: {@code missed} is set after the dropped view was published, and taken by get-and-set before the
  * newest view is read, so that the view read is never older than the dropped one.
+ *
+ * @param <V> the type of view: committed or appended
  */
-final class ViewSink implements Consumer<StateView> {
-    private final Published<StateView> published;
-    private final Mailbox<StateView> views;
-    private final Consumer<StateView> listener;
+final class ViewSink<V> implements Consumer<V> {
+    private final Published<V> published;
+    private final Mailbox<V> views;
+    private final Consumer<V> listener;
     private final AtomicBoolean missed = new AtomicBoolean();
 
     /** {@code viewsMax}: capacity of the leader agent's queue, which raises {@code signal}. */
-    ViewSink(Published<StateView> published, int viewsMax, WakeupSignal signal, Consumer<StateView> listener) {
+    ViewSink(Published<V> published, int viewsMax, WakeupSignal signal, Consumer<V> listener) {
         this.published = published;
         this.views = new Mailbox<>(viewsMax, signal);
         this.listener = listener;
     }
 
+    /** The newest view. */
+    Published<V> published() {
+        return published;
+    }
+
     @Override
-    public void accept(StateView view) {
+    public void accept(V view) {
         listener.accept(view);
         published.publish(view);
         if (!views.offer(view)) {
@@ -41,7 +47,7 @@ final class ViewSink implements Consumer<StateView> {
      * Passes views to {@code handler}, in ascending order, but one may come twice. Returns their number, which is less
      * than {@code limitCount} only if none is left. On the leader agent.
      */
-    int drain(Consumer<StateView> handler, int limitCount) {
+    int drain(Consumer<V> handler, int limitCount) {
         int drainedCount = views.drain(handler, limitCount);
         if (drainedCount < limitCount && missed.getAndSet(false)) {
             handler.accept(published.get());

@@ -3,7 +3,6 @@ package dev.steppe.server;
 import dev.steppe.archive.Archive;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.fsm.EngineFsm;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.leader.AgentWiring;
 import dev.steppe.leader.GuardedWatch;
@@ -12,6 +11,7 @@ import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
+import dev.steppe.raft.api.machine.StateMachine;
 import dev.steppe.raft.node.NodeWorld;
 import dev.steppe.raft.node.RaftNode;
 import dev.steppe.raft.quorum.Membership;
@@ -63,7 +63,8 @@ final class ServerWiring {
 
     private ServerParts wire() throws OperatingFault {
         Archive archive = archive();
-        EngineFsm fsm = EngineFsm.ofLog(agentWiring::publish, archive == null ? HistorySink.NONE : archive.recorder());
+        StateMachine<CommandOutcome> fsm =
+                agentWiring.newStateMachine(archive == null ? HistorySink.NONE : archive.recorder());
         RaftNode<CommandOutcome> raft = open(fsm, archive);
         try {
             if (archive != null) {
@@ -79,7 +80,8 @@ final class ServerWiring {
         }
     }
 
-    private RaftNode<CommandOutcome> open(EngineFsm fsm, @Nullable Archive archive) throws OperatingFault {
+    private RaftNode<CommandOutcome> open(StateMachine<CommandOutcome> fsm, @Nullable Archive archive)
+            throws OperatingFault {
         try {
             return RaftNode.open(config.raft(), config.directory(), nodeWorld(), fsm, agentWiring);
         } catch (OperatingFault | RuntimeException | Error fault) {

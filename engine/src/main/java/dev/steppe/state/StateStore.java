@@ -33,6 +33,16 @@ public final class StateStore {
         return new StateStore(0);
     }
 
+    /**
+     * A state that continues from {@code view}, although later views of its own store exist. The next journal has the
+     * changes since that view. Costs O(rows).
+     */
+    public static StateStore continuing(StateView view) {
+        StateStore store = ofEmptyLog();
+        store.become(StateLoader.of(view), view.index(), view.logTimeMs());
+        return store;
+    }
+
     /** The running transaction; there is always one. */
     public StateTx tx() {
         return tx;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.applier.ApplierConfig;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.fsm.EngineFsm;
+import dev.steppe.fsm.HistorySink;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
@@ -74,7 +74,9 @@ final class PlanningTermTest {
     private final Published<StateView> published = new Published<>(new StateStore().view());
     private final Mailbox<LeaderMessage.Internal> inbox = new Mailbox<>(1_024);
     private final WakeupSignal signal = new WakeupSignal();
-    private final ViewSink views = new ViewSink(published, 1_024, signal, view -> {});
+    private final ViewSink<StateView> views = new ViewSink<>(published, 1_024, signal, view -> {});
+    private final ViewSink<AppendedView> appendedViews =
+            new ViewSink<>(new Published<>(AppendedView.ofCommitted(published.get())), 1_024, signal, view -> {});
     private final HaltSwitch.Recorder halts = new HaltSwitch.Recorder();
     private final List<PlannerAgent> planners = new ArrayList<>();
     private RaftNode<CommandOutcome> raft;
@@ -106,7 +108,7 @@ final class PlanningTermTest {
                 null,
                 new PeriodicJobs(() -> 0),
                 new GarbageCollector(Retention.forever()),
-                planners);
+                new EvaluationDispatcher(proposals, appendedViews, planners));
         leader = leader();
         planner = addPlanner();
         write(new Command.RegisterNodes(List.of(ServerFixture.node("n1"), ServerFixture.node("n2"))));
@@ -168,7 +170,7 @@ final class PlanningTermTest {
         PlannerAgent added = new PlannerAgent(
                 planners.size(),
                 new Planner(PlannerConfig.DEFAULT, List.of(new MoodyScorer())),
-                published,
+                appendedViews.published(),
                 applier,
                 signal,
                 ServerWatch.NONE);
@@ -196,7 +198,7 @@ final class PlanningTermTest {
                         config,
                         directory,
                         NodeWorld.alone(SystemClocks.nano(), new SeededEntropy(3), halts),
-                        new EngineFsm(views),
+                        new SpeculativeFsm(appendedViews, views, HistorySink.NONE),
                         roles)
                 .start(ThreadLayout.INVOKED, IdleChoice.BACK_OFF);
         for (int round = 0;
@@ -243,7 +245,7 @@ final class PlanningTermTest {
 
     private int deliverToLeader() {
         return inbox.drain(message -> message.deliver(leader), 64)
-                + tasks.drainPlanners(message -> message.deliver(leader), 64);
+                + tasks.dispatcher().drainPlanners(message -> message.deliver(leader), 64);
     }
 
     private void round() {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class ViewSinkTest {
     private final StateStore store = new StateStore();
     private final Published<StateView> published = new Published<>(store.view());
-    private final ViewSink sink = new ViewSink(published, 4, new WakeupSignal(), view -> {});
+    private final ViewSink<StateView> sink = new ViewSink<>(published, 4, new WakeupSignal(), view -> {});
     private final List<Long> seen = new ArrayList<>();
 
     private void apply(long from, long to) {

@@ -213,7 +213,8 @@ final class LiveSchedulingTest {
         submit(plain.withGroups(List.of(group.with(group.preferences(), policies, group.needs()))));
         Allocation first = settled().running().get(0);
         reportAll(ClientStatus.FAILED, Health.UNKNOWN);
-        assertEquals(List.of(), settled().running(), "it waits");
+        await(() -> engine.view().evaluations(KEY).stream().anyMatch(evaluation -> evaluation.waitUntilMs() > 0));
+        assertEquals(1, engine.view().allocations(KEY).size(), "it waits");
         pass(5_000);
         await(() -> settled().running().size() == 1);
         Allocation second = settled().running().get(0);

@@ -38,6 +38,10 @@ enum EngineMark {
     NODE_COLLECTED,
     /** A server loaded its state from a snapshot. */
     STATE_RESTORED,
+    /** A former leader discarded entries that it had applied before their commit. */
+    STATE_ROLLED_BACK,
+    /** A server took a snapshot while it had applied uncommitted entries. */
+    CAPTURED_BEHIND_APPENDED,
     /** The region moved to the newest level while it had allocations. */
     LEVEL_RAISED
 }

@@ -3,9 +3,8 @@ package dev.steppe.sim.engine;
 import dev.steppe.applier.ApplierConfig;
 import dev.steppe.applier.PlanAnswer;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.fsm.EngineFsm;
-import dev.steppe.fsm.HistorySink;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
@@ -13,13 +12,16 @@ import dev.steppe.leader.AgentWiring;
 import dev.steppe.leader.LeaderAgent;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Plan;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
+import dev.steppe.queue.QueueView;
 import dev.steppe.raft.api.ChangeListener;
 import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.api.RoleListener;
+import dev.steppe.raft.api.machine.StateMachine;
 import dev.steppe.raft.node.NodeWorld;
 import dev.steppe.raft.node.RaftNode;
 import dev.steppe.raft.storage.StorageDirectory;
@@ -29,6 +31,7 @@ import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.sim.ServerProgram;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +40,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochClock;
 
@@ -66,9 +70,9 @@ final class EngineServer implements ServerProgram.ServerProcess {
         wiring = new AgentWiring(
                 new RegionDirectory(config.region(), memberId, members),
                 StateStore.ofEmptyLog().view(),
-                view -> {});
-        machine = new ObservedMachine(EngineFsm.ofLog(this::publish, HistorySink.NONE), world, level);
+                this::onPublish);
         Watch watch = new Watch();
+        machine = new ObservedMachine(wiring, world, level, watch::appliedEarly);
         NodeWorld watched = new NodeWorld(
                 host.clock(), host.entropy(), host.haltSwitch(), host.transports(), watch, host.wallClock());
         node = RaftNode.open(config, directory, watched, machine, new Roles());
@@ -96,10 +100,27 @@ final class EngineServer implements ServerProgram.ServerProcess {
                 planners, ApplierConfig.Closing.NEVER, entryMaxBytes, setup.heartbeatMs(), setup.retention());
     }
 
-    private void publish(StateView view) {
+    private void onPublish(StateView view) {
+        checkCommitted(view.index(), "a published view");
         world.reference().compare(memberId, view);
-        wiring.publish(view);
         reached(Step.APPLIED);
+    }
+
+    private void checkCommitted(long index, String what) {
+        world.findings().check(index <= machine.committedIndex(), "LD4", what + " shows the uncommitted entry", index);
+    }
+
+    /** What clients and the API get of this server. */
+    private void checkCommitted(Answer response) {
+        if (response instanceof GatewayMessage.Assigned all) {
+            checkCommitted(all.index(), "an assignment");
+        } else if (response instanceof GatewayMessage.AssignmentChanges changes) {
+            checkCommitted(changes.index(), "an assignment");
+        }
+        QueueView queue = leader.queueView();
+        if (queue != null) {
+            checkCommitted(queue.view().index(), "the queue");
+        }
     }
 
     private void reached(Step step) {
@@ -121,7 +142,7 @@ final class EngineServer implements ServerProgram.ServerProcess {
         return isAlive;
     }
 
-    EngineFsm fsm() {
+    StateMachine<CommandOutcome> fsm() {
         return machine.fsm();
     }
 
@@ -135,6 +156,7 @@ final class EngineServer implements ServerProgram.ServerProcess {
         openRequests.put(id, onResponse);
         Consumer<Answer> respond = response -> {
             world.findings().check(openRequests.remove(id) != null, "C2", "a second response", response);
+            checkCommitted(response);
             world.leadership().responded(request, response, ledTerm, node.entryTimeMs());
             onResponse.accept(response);
         };
@@ -206,6 +228,21 @@ final class EngineServer implements ServerProgram.ServerProcess {
     private final class Watch implements ServerWatch {
         /** The jobs of the plans that the applier has taken and not responded to. Look-up only. */
         private final Set<JobKey> plansInFlight = new HashSet<>();
+        /** Taken from those: their plans have concluded an evaluation in the appended view, so the next may follow. */
+        private final List<JobKey> concludedEarly = new ArrayList<>();
+
+        private void appliedEarly(DirectBuffer bytes, CommandOutcome outcome) {
+            if (outcome instanceof CommandOutcome.PlansJudged judged
+                    && world.reference().decode(bytes) instanceof Command.CommitPlans commit) {
+                for (int i = 0; i < judged.plans().size(); i++) {
+                    Plan plan = commit.plans().get(i).plan();
+                    if (plan.concludesAt() != 0 && judged.plans().get(i).isFull() && plansInFlight.remove(plan.job())) {
+                        concludedEarly.add(plan.job());
+                    }
+                }
+            }
+            EngineServer.this.reached(Step.APPLIED_EARLY);
+        }
 
         @Override
         public void reached(Station station, JobKey job) {
@@ -220,7 +257,9 @@ final class EngineServer implements ServerProgram.ServerProcess {
 
         @Override
         public void answered(JobKey job, PlanAnswer response) {
-            plansInFlight.remove(job);
+            if (!concludedEarly.remove(job)) {
+                plansInFlight.remove(job);
+            }
             world.write("server " + memberId, () -> "plan of " + job + ": " + response);
             world.leadership().planResponded(job, response);
             EngineServer.this.reached(Step.RESPONDED);

@@ -75,7 +75,7 @@ final class ReferenceReplica {
         world.leadership().check(entry);
     }
 
-    private Command decode(DirectBuffer bytes) {
+    Command decode(DirectBuffer bytes) {
         try {
             return codec.decode(bytes, 0, bytes.capacity());
         } catch (MalformedBytes e) {

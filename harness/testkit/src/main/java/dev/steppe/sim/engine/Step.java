@@ -9,6 +9,8 @@ enum Step {
     VERIFIED,
     /** An entry is in the leader's log, and not forced. */
     WRITTEN,
+    /** The leader has applied an entry that is not committed. */
+    APPLIED_EARLY,
     FORCED,
     COMMITTED,
     APPLIED,

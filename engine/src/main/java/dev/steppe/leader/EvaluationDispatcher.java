@@ -1,0 +1,286 @@
+package dev.steppe.leader;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.planner.Claims;
+import dev.steppe.queue.QueueView;
+import dev.steppe.state.StateView;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Leases evaluations to planners and concludes them. It follows the {@link AppendedView}s, so an evaluation is planned
+ * while the entry that created it is still being replicated. Owned by the leader agent; does nothing while this server
+ * does not lead.
+ */
+final class EvaluationDispatcher {
+    private static final int DRAIN_MAX = 512;
+    /** Conclusions, or new evaluations, in one entry. */
+    private static final int ROWS_MAX = 256;
+    /** An entry takes no further conclusion once it has this many placement failures. */
+    private static final int FAILURES_MAX = 512;
+
+    private final Proposals proposals;
+    private final ViewSink<AppendedView> views;
+    private final List<PlannerAgent> planners;
+    private final EvalBroker broker = new EvalBroker(BrokerConfig.DEFAULT, new Requests());
+    private final Consumer<AppendedView> viewHandler = this::onView;
+    private final PlannerLeases leases = new PlannerLeases();
+    private final List<Conclusion> conclusions = new ArrayList<>();
+    private final List<Command.CreateEvaluations.Asked> followUps = new ArrayList<>();
+    /** Open evaluations on which a planner threw an exception. Only for lookup, never iterated. */
+    private final Set<Long> failedOnce = new HashSet<>();
+    /** What the planners were shown on views that are not committed yet, oldest first. */
+    private final ArrayDeque<Shown> uncommittedQueues = new ArrayDeque<>();
+
+    /** Null while this server follows. */
+    private @Nullable AppendedView view;
+
+    private @Nullable QueueView plannersQueue;
+    private volatile @Nullable QueueView committedQueue;
+    private long term;
+    private long nowMs;
+
+    /** The state of the queue on a view; null if no job waits. */
+    private record Shown(AppendedView view, @Nullable QueueView queue) {}
+
+    EvaluationDispatcher(Proposals proposals, ViewSink<AppendedView> views, List<PlannerAgent> planners) {
+        this.proposals = proposals;
+        this.views = views;
+        this.planners = planners;
+    }
+
+    /** Collects the broker's requests, which are proposed once in each duty cycle. */
+    private final class Requests implements BrokerOutput {
+        @Override
+        public void conclude(Evaluation evaluation, Evaluation.Status status) {
+            conclusions.add(new Conclusion(evaluation.id(), status, evaluation.snapshotIndex(), evaluation.failures()));
+        }
+
+        @Override
+        public void followUp(JobKey job, Evaluation.Trigger trigger, long waitUntilMs) {
+            followUps.add(new Command.CreateEvaluations.Asked(job, trigger, waitUntilMs, 0));
+        }
+    }
+
+    void lead(long newTerm, long newNowMs) {
+        term = newTerm;
+        nowMs = newNowMs;
+        leases.reset(planners, nowMs);
+        conclusions.clear();
+        followUps.clear();
+        rebuild(views.published().get());
+    }
+
+    void follow() {
+        view = null;
+        views.drain(viewHandler, Integer.MAX_VALUE);
+        broker.follow();
+        plannersQueue = null;
+        planners.forEach(planner -> planner.show(Optional.empty()));
+        uncommittedQueues.clear();
+        committedQueue = null;
+        conclusions.clear();
+        followUps.clear();
+    }
+
+    /** Starts from all rows of the view: after an election, or if journals were missed. */
+    private void rebuild(AppendedView newView) {
+        view = newView;
+        failedOnce.clear();
+        broker.lead(newView.uncommitted(), nowMs);
+    }
+
+    private void onView(AppendedView newView) {
+        if (view == null || !newView.isNewerThan(view)) {
+            return;
+        }
+        if (!newView.follows(view)) {
+            rebuild(newView);
+            return;
+        }
+        view = newView;
+        StateView state = newView.uncommitted();
+        broker.onView(state, nowMs);
+        if (!failedOnce.isEmpty()) {
+            for (long evalId : state.journal().evaluations()) {
+                Evaluation evaluation = state.evaluation(evalId);
+                if (evaluation == null || evaluation.status() != Evaluation.Status.PENDING) {
+                    failedOnce.remove(evalId);
+                }
+            }
+        }
+    }
+
+    /** The claims of waiting jobs on a committed view; null if none waits, or this server does not lead. Any thread. */
+    @Nullable
+    QueueView queueView() {
+        return committedQueue;
+    }
+
+    /** Runs one duty cycle at log time {@code newNowMs}; returns the amount of work. */
+    int doWork(long newNowMs) {
+        nowMs = newNowMs;
+        int viewCount = views.drain(viewHandler, DRAIN_MAX);
+        AppendedView current = view;
+        if (current == null) {
+            return viewCount;
+        }
+        if (nowMs >= broker.nextDeadlineMs()) {
+            broker.advance(nowMs);
+        }
+        show(current, broker.dispatch(nowMs));
+        while (!uncommittedQueues.isEmpty()
+                && uncommittedQueues.getFirst().view().isCommitted()) {
+            committedQueue = uncommittedQueues.removeFirst().queue();
+        }
+        return viewCount + grantLeases(current) + flush();
+    }
+
+    /** Planners must know of a claim before they get a lease that it concerns. */
+    @SuppressWarnings("ReferenceEquality") // The queue returns the same object while nothing changes.
+    private void show(AppendedView current, @Nullable QueueView queue) {
+        if (queue != plannersQueue) {
+            plannersQueue = queue;
+            Optional<PlannerAgent.ClaimedView> claimed = queue == null
+                    ? Optional.empty()
+                    : Optional.of(new PlannerAgent.ClaimedView(current, queue.claims()));
+            planners.forEach(planner -> planner.show(claimed));
+            uncommittedQueues.add(new Shown(current, queue));
+        }
+    }
+
+    private int grantLeases(AppendedView current) {
+        int leasedCount = 0;
+        boolean isPaused = current.uncommitted().config().pausesPlanning();
+        PlannerAgent planner = isPaused ? null : leases.next();
+        while (planner != null) {
+            Lease lease = broker.lease(nowMs);
+            if (lease == null) {
+                lease = leases.reclaimFor(planner);
+                if (lease != null && !broker.extend(lease.evaluation().id(), lease.token(), nowMs)) {
+                    continue; // It has expired, and will be leased again.
+                }
+            }
+            if (lease == null) {
+                break;
+            }
+            LeaseClaim leaseClaim = new LeaseClaim(lease);
+            if (!planner.post(new PlannerMessage.LeaseGranted(leaseClaim, term))) {
+                broker.nack(lease.evaluation().id(), lease.token(), nowMs);
+                break;
+            }
+            leases.add(planner, leaseClaim);
+            leasedCount++;
+            planner = leases.next();
+        }
+        return leasedCount;
+    }
+
+    /** Passes up to {@code limitCount} messages of each planner to {@code handler}; returns how many. */
+    int drainPlanners(Consumer<LeaderMessage> handler, int limitCount) {
+        int drainedCount = 0;
+        for (int i = 0; i < planners.size(); i++) {
+            drainedCount += planners.get(i).toLeader().drain(handler, limitCount);
+        }
+        return drainedCount;
+    }
+
+    void onContinued(LeaderMessage.LeaseContinued continued) {
+        if (continued.term() == term) {
+            extendAll(continued.planner());
+        }
+    }
+
+    /** Leases that wait for a working planner do not expire. */
+    private void extendAll(PlannerAgent planner) {
+        for (Lease lease : leases.leasesToExtend(planner, nowMs)) {
+            broker.extend(lease.evaluation().id(), lease.token(), nowMs);
+        }
+    }
+
+    /** The view with the plan concludes the evaluation; until it comes, the lease is kept from expiring. */
+    void onConcluded(LeaderMessage.LeaseConcluded end) {
+        if (end.term() == term) {
+            leases.remove(end.planner(), end.lease());
+            extendAll(end.planner());
+            broker.extend(end.lease().evaluation().id(), end.lease().token(), nowMs);
+        }
+    }
+
+    void onFinished(LeaderMessage.LeaseFinished end) {
+        finish(end.planner(), end.lease(), end.term(), end.conclusion(), end.failedUnder());
+    }
+
+    private void finish(
+            PlannerAgent planner,
+            Lease lease,
+            long leaseTerm,
+            @Nullable Conclusion conclusion,
+            @Nullable Claims failedUnder) {
+        if (leaseTerm != term) {
+            return; // That leadership has ended; all leases were reset when this one began.
+        }
+        leases.remove(planner, lease);
+        extendAll(planner);
+        long evalId = lease.evaluation().id();
+        if (conclusion == null) {
+            broker.nack(evalId, lease.token(), nowMs);
+        } else if (broker.response(conclusion, lease.token(), failedUnder, nowMs)) {
+            conclusions.add(conclusion);
+        }
+    }
+
+    /** The first failure may have been a coincidence, so another planner tries; a second one is concluded as failed. */
+    void onFailed(LeaderMessage.LeaseFailed failure) {
+        boolean isFirst = failure.term() == term
+                && failedOnce.add(failure.lease().evaluation().id());
+        finish(
+                failure.planner(),
+                failure.lease(),
+                failure.term(),
+                isFirst ? null : failure.conclusion(),
+                failure.failedUnder());
+    }
+
+    private int flush() {
+        int count = 0;
+        // Follow-ups first: an evaluation must not be concluded as failed without its follow-up in the log.
+        for (int from = 0; from < followUps.size(); from += ROWS_MAX) {
+            int to = Math.min(followUps.size(), from + ROWS_MAX);
+            proposals.propose(new Command.CreateEvaluations(followUps.subList(from, to)), Proposals.UNANSWERED);
+            count++;
+        }
+        followUps.clear();
+        for (int from = 0; from < conclusions.size(); count++) {
+            int to = endOfEntry(from);
+            proposals.propose(
+                    new Command.ConcludeEvaluations(term, conclusions.subList(from, to)), Proposals.UNANSWERED);
+            from = to;
+        }
+        conclusions.clear();
+        return count;
+    }
+
+    /**
+     * Returns where the entry ends that begins with conclusion {@code from}: the conclusions of one duty cycle may be
+     * more than an entry can hold.
+     */
+    private int endOfEntry(int from) {
+        int failureCount = 0;
+        int to = from;
+        while (to < conclusions.size() && to - from < ROWS_MAX && failureCount < FAILURES_MAX) {
+            failureCount += conclusions.get(to).failures().size();
+            to++;
+        }
+        return to;
+    }
+}

@@ -1,0 +1,169 @@
+package dev.steppe.leader;
+
+import dev.steppe.base.Invariant;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.fsm.EngineFsm;
+import dev.steppe.fsm.HistorySink;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.raft.api.machine.EntryPosition;
+import dev.steppe.raft.api.machine.SnapshotImage;
+import dev.steppe.raft.api.machine.SnapshotSource;
+import dev.steppe.raft.api.machine.SpeculativeStateMachine;
+import dev.steppe.state.StateStore;
+import dev.steppe.state.StateView;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the {@link EngineFsm} of a server ahead of the commit index. Each view is published twice: as an
+ * {@link AppendedView} at once, and as a plain view when its entries are committed. Until then, hash, snapshots and
+ * history stay those of the last committed view. Owned by the apply agent.
+ */
+final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
+    private final Consumer<AppendedView> onAppended;
+    private final Consumer<StateView> onCommitted;
+    private final HistorySink history;
+    private final ArrayDeque<Batch> uncommitted = new ArrayDeque<>();
+    private final ArrayDeque<Collected> uncommittedHistory = new ArrayDeque<>();
+    private EngineFsm fsm;
+    private StateView committed;
+    private StateView newest;
+    /** The uncommitted entry that is being applied; 0 = none. */
+    private long applyingIndex;
+
+    private long rollbackCount;
+
+    /** {@code index} is that of the log, without the shift of the view. */
+    private record Batch(long index, AppendedView view) {}
+
+    private record Collected(long index, List<Allocation> rows, long logTimeMs) {}
+
+    /** The state machine for a log from its first entry. */
+    SpeculativeFsm(Consumer<AppendedView> onAppended, Consumer<StateView> onCommitted, HistorySink history) {
+        this.onAppended = onAppended;
+        this.onCommitted = onCommitted;
+        this.history = history;
+        StateStore store = StateStore.ofEmptyLog();
+        committed = store.view();
+        newest = committed;
+        fsm = fsmOf(store);
+    }
+
+    private EngineFsm fsmOf(StateStore store) {
+        return new EngineFsm(store, view -> newest = view, new DeferredHistory());
+    }
+
+    @Override
+    public CommandOutcome apply(EntryPosition at, DirectBuffer buffer, int offset, int length) {
+        return fsm.apply(at, buffer, offset, length);
+    }
+
+    @Override
+    public CommandOutcome applyUncommitted(EntryPosition at, DirectBuffer buffer, int offset, int length) {
+        applyingIndex = at.index();
+        CommandOutcome outcome = fsm.apply(at, buffer, offset, length);
+        applyingIndex = 0;
+        return outcome;
+    }
+
+    @Override
+    public void appended(long index, long logTimeMs) {
+        fsm.applied(index, logTimeMs);
+        AppendedView view = new AppendedView(newest, rollbackCount);
+        uncommitted.add(new Batch(index, view));
+        onAppended.accept(view);
+    }
+
+    @Override
+    public void applied(long index, long logTimeMs) {
+        if (uncommitted.isEmpty()) {
+            appended(index, logTimeMs); // These entries were committed before they were applied.
+        }
+        while (!uncommittedHistory.isEmpty() && uncommittedHistory.getFirst().index() <= index) {
+            Collected collected = uncommittedHistory.removeFirst();
+            history.collected(collected.rows(), collected.logTimeMs());
+        }
+        while (!uncommitted.isEmpty() && uncommitted.getFirst().index() <= index) {
+            committed = uncommitted.removeFirst().view().commit();
+            onCommitted.accept(committed);
+        }
+    }
+
+    /** Copies every row: tables append in place to arrays that they share with older views. */
+    @Override
+    public void rollBack() {
+        discardUncommitted();
+        fsm = fsmOf(StateStore.continuing(committed));
+        if (fsm.stateHash() != committed.stateHash()) {
+            throw Invariant.broken("a state that was rolled back has another hash: index", committed.index());
+        }
+    }
+
+    @Override
+    public void restore(SnapshotSource source) throws OperatingFault {
+        if (!uncommitted.isEmpty()) {
+            discardUncommitted();
+        }
+        fsm.restore(source);
+    }
+
+    private void discardUncommitted() {
+        uncommitted.clear();
+        uncommittedHistory.clear();
+        rollbackCount++;
+        newest = committed;
+        fsm = fsmOf(StateStore.ofEmptyLog());
+    }
+
+    @Override
+    public long stateHash() {
+        return uncommitted.isEmpty() ? fsm.stateHash() : committed.stateHash();
+    }
+
+    @Override
+    public SnapshotImage capture() {
+        return fsm.imageOf(committed);
+    }
+
+    @Override
+    public int newestLevel() {
+        return fsm.newestLevel();
+    }
+
+    @Override
+    public int hashVersion() {
+        return fsm.hashVersion();
+    }
+
+    @Override
+    public OptionalLong formerStateHash(int version) {
+        return fsm.formerStateHash(version);
+    }
+
+    /** Holds back the allocations that uncommitted entries collect. */
+    private final class DeferredHistory implements HistorySink {
+        @Override
+        public void collected(List<Allocation> rows, long logTimeMs) {
+            if (applyingIndex == 0) {
+                history.collected(rows, logTimeMs);
+            } else {
+                uncommittedHistory.add(new Collected(applyingIndex, rows, logTimeMs));
+            }
+        }
+
+        @Override
+        public @Nullable SnapshotImage capture() {
+            return history.capture();
+        }
+
+        @Override
+        public void restore(SnapshotSource section) throws OperatingFault {
+            history.restore(section);
+        }
+    }
+}
