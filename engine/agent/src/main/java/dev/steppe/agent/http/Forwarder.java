@@ -75,8 +75,19 @@ public final class Forwarder {
     /** A forwarder that keeps its own time. */
     public static Forwarder start(Vertx loops, @Nullable HttpTls tls) {
         Forwarder forwarder = new Forwarder(loops, tls);
-        forwarder.loop.runOnContext(now -> loops.setPeriodic(TICK_MS, timer -> forwarder.tick()));
+        forwarder.loop.runOnContext(now -> forwarder.scheduleTick());
         return forwarder;
+    }
+
+    /**
+     * A periodic timer would make up for the ticks that it missed while this process was paused, all at once, and so
+     * count the pause as silence of the destinations.
+     */
+    private void scheduleTick() {
+        loop.owner().setTimer(TICK_MS, timer -> {
+            tick();
+            scheduleTick();
+        });
     }
 
     /** A forwarder whose time passes by {@link #tick}. */
