@@ -218,7 +218,9 @@ public final class HeartbeatMonitor {
         if (lease != null
                 && lease.status == NodeStatus.DISCONNECTED
                 && report.reports().stream().anyMatch(row -> row.client() == ClientStatus.RUNNING)) {
-            onHeartbeats(List.of(report.nodeId()), nowMs, proposals);
+            // The response to a report grants no new time, so the client still has what was left of the old one.
+            long leftMs = lease.heardMs + lease.ttlMs - nowMs;
+            onHeartbeats(List.of(report.nodeId()), nowMs, Math.max(ttlMs, leftMs), proposals);
         }
     }
 

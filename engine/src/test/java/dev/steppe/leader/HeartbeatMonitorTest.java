@@ -318,6 +318,22 @@ final class HeartbeatMonitorTest {
         }
     }
 
+    @Test
+    void keepsTheTimeAfterAFailoverForANodeThatOnlyReports() {
+        put("a", NodeStatus.DISCONNECTED);
+        run("a", ClientStatus.UNKNOWN);
+        monitor.start(store.view(), 0);
+        Command.ReportAllocations.Report running = new Command.ReportAllocations.Report(
+                AllocationId.of(1, 1, 0), ClientStatus.RUNNING, Allocation.Health.UNKNOWN);
+        monitor.beforeReport(new Command.ReportAllocations("a", List.of(running)), 100, proposals::add);
+        becomes("a", NodeStatus.READY, 100);
+        taken();
+        monitor.onTime(FAILOVER_MS - 1, proposals::add);
+        assertEquals(List.of(), taken());
+        monitor.onTime(FAILOVER_MS, proposals::add);
+        assertEquals(List.of(status(NodeStatus.DOWN, "a")), taken());
+    }
+
     /** The allocation on it may go on, but no new one comes. */
     @Test
     void keepsANodeInitializingThatWasLostOften() {
