@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the nodes that one waiter reserves: those on which it can start soonest as their allocations end, and among
  * equals those that lack least. Used once.
+ *
+ * <p>Demands only estimate what a planner wants to place. If it declines nodes that have room for them already, the
+ * estimate is wrong, and the waiter would hold these nodes for good.
  */
 final class NodeChoice {
     /** When a batch allocation without a time limit ends. */
@@ -62,6 +65,10 @@ final class NodeChoice {
         NodeRoom roomAt(long atMs, List<Demand.Needs> placed) {
             List<Allocation> gone = new ArrayList<>();
             byEndMs.headMap(atMs, true).values().forEach(gone::addAll);
+            return roomWithout(gone, placed);
+        }
+
+        private @Nullable NodeRoom roomWithout(List<Allocation> gone, List<Demand.Needs> placed) {
             NodeRoom room = new NodeRoom(view, ordinal, gone);
             for (Demand.Needs needs : placed) {
                 if (!room.fits(needs)) {
@@ -70,6 +77,13 @@ final class NodeChoice {
                 room.take(needs);
             }
             return room;
+        }
+
+        /** Whether a planner has declined the node, although all of {@code placed} fit on it as it is. */
+        boolean isDeclined(List<Demand.Needs> placed) {
+            return !claims.isNewTo(waiter, ordinal)
+                    && claims.grantsOn(ordinal).isEmpty()
+                    && roomWithout(List.of(), placed) != null;
         }
 
         /** When all of {@code placed} fit; -1 = never. */
@@ -116,12 +130,13 @@ final class NodeChoice {
                 return new TreeMap<>();
             }
         }
+        options.values().removeIf(option -> option.assigned.isEmpty());
+        if (isAllAtOnce && options.values().stream().allMatch(option -> option.isDeclined(option.assigned))) {
+            return new TreeMap<>();
+        }
         SortedMap<Integer, Long> startsMs = new TreeMap<>();
         for (Option option : options.values()) {
-            if (!option.assigned.isEmpty()) {
-                startsMs.put(
-                        option.ordinal, option.startMs(isAllAtOnce ? option.assigned : option.assigned.subList(0, 1)));
-            }
+            startsMs.put(option.ordinal, option.startMs(isAllAtOnce ? option.assigned : option.assigned.subList(0, 1)));
         }
         long lastStartMs = startsMs.values().stream().reduce(0L, Math::max);
         startsMs.replaceAll((ordinal, startMs) -> promised(ordinal, isAllAtOnce ? lastStartMs : startMs));
@@ -162,7 +177,10 @@ final class NodeChoice {
         for (int ordinal : nearest(needs, (long) count + SPARE_NODES)) {
             Option option = options.computeIfAbsent(ordinal, Option::new);
             long startMs = option.startMs(List.of(needs));
-            if (startMs >= 0 && startMs <= horizonMs) {
+            // An all-at-once job also declines a good node, as long as it lacks others.
+            if (startMs >= 0
+                    && startMs <= horizonMs
+                    && (needs.job().allAtOnce() || !option.isDeclined(List.of(needs)))) {
                 rated.add(new Rated(option, startMs));
             }
         }

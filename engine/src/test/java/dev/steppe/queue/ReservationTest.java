@@ -9,8 +9,12 @@ import dev.steppe.command.Command;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.reconcile.JobFixture;
 import java.util.List;
@@ -45,6 +49,46 @@ final class ReservationTest {
         world.run(JobFixture.job("web", JobFixture.group("web", 2, update, "b")).withPriority(90));
         assertEquals(1, world.blocked().size(), "the serving version lacks a second node");
         world.run(batch("lower", 1, 1));
+        assertEquals(Set.of("web", "lower"), world.running());
+    }
+
+    @Test
+    void releasesAFreeNodeThatOnlyAPausedVersionCouldUse() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(node("n", 2));
+        Update update = JobFixture.rolling(1).withCanary(1, false);
+        Constraint apart = new Constraint("", Constraint.Operator.DISTINCT_HOSTS, "true");
+        Job serving =
+                JobFixture.job("web", JobFixture.group("web", 2, update, "a").withConstraints(List.of(apart)));
+        world.run(serving.withPriority(90), batch("first", 1, 1.5));
+        world.run(JobFixture.job("web", JobFixture.group("web", 2, update, "b")).withPriority(90));
+        world.view().forEachOpenDeployment(open -> world.apply(new Command.PauseDeployment(open.id(), true)));
+        world.finish("first");
+        assertEquals(1, world.blocked().size(), "the serving version lacks a second node");
+        world.run(batch("lower", 1, 1));
+        world.pass(ReservationTracker.REVIEW_MS);
+        world.settle();
+        assertEquals(Set.of("web", "lower"), world.running());
+    }
+
+    /** The queue reckons with the count of the group, and not with its canaries. */
+    @Test
+    void releasesFreeNodesThatThePlannerDeclines() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(node("n", 2));
+        Update update = JobFixture.rolling(1).withCanary(2, false);
+        for (String release : List.of("a", "b")) {
+            TaskGroup group = JobFixture.group("web", 1, update, release);
+            Task task = Task.of(release, "exec", Resources.cores(0.75).memoryMib(100));
+            world.run(JobFixture.job("web", group.withTasks(List.of(task))).toBuilder()
+                    .allAtOnce(true)
+                    .build()
+                    .withPriority(90));
+        }
+        assertEquals(1, world.blocked().size(), "only one of the two canaries fits");
+        world.run(batch("lower", 1, 1));
+        world.pass(ReservationTracker.REVIEW_MS);
+        world.settle();
         assertEquals(Set.of("web", "lower"), world.running());
     }
 
