@@ -92,7 +92,11 @@ public final class EvalBroker {
         }
         JobEvaluations job = known.job;
         job.waitIndex = Math.max(job.waitIndex, row.modifyIndex());
-        if (row.status().isTerminal()) {
+        if (row.status() == Status.CANCELED && known.phase == Phase.LEASED && !known.hasResponse) {
+            // A report or an operator has cancelled it. Its planner does not know, and keeps the job until it stops.
+            known.replaceRow(row);
+            unblock(job, known);
+        } else if (row.status().isTerminal()) {
             conclude(known, row, job, nowMs);
         } else if (known.isAnsweredBy(row)) {
             remove(known, job);
@@ -120,9 +124,10 @@ public final class EvalBroker {
      */
     public boolean response(Conclusion conclusion, long token, @Nullable Claims failedUnder, long nowMs) {
         TrackedEvaluation leased = leased(conclusion.evalId(), token);
-        if (leased == null) {
+        if (leased == null || endIfCancelled(leased, nowMs)) {
             return false;
         }
+        leased.hasResponse = true;
         leased.failedUnder = failedUnder;
         if (failedUnder != null && leased.isRepeatedBy(conclusion)) {
             blockAgain(leased, leased.job, nowMs);
@@ -140,6 +145,7 @@ public final class EvalBroker {
         }
         JobEvaluations job = next.job;
         next.phase = Phase.LEASED;
+        next.hasResponse = false;
         next.deliveryCount++;
         next.token = ++lastToken;
         arm(next, nowMs + config.leaseMs());
@@ -170,6 +176,17 @@ public final class EvalBroker {
         }
         scheduleRedelivery(leased, nowMs);
         return true;
+    }
+
+    /**
+     * Like {@link #nack}, for a plan that the log has not taken: the delivery does not count against the evaluation.
+     */
+    void postpone(long evalId, long token, long nowMs) {
+        TrackedEvaluation leased = leased(evalId, token);
+        if (leased != null) {
+            leased.deliveryCount--;
+            scheduleRedelivery(leased, nowMs);
+        }
     }
 
     /** Acts on every deadline at or before {@code nowMs}: expired leases, ended delays, unanswered requests. */
@@ -248,6 +265,9 @@ public final class EvalBroker {
      * row shows that.
      */
     private void scheduleRedelivery(TrackedEvaluation tracked, long nowMs) {
+        if (endIfCancelled(tracked, nowMs)) {
+            return;
+        }
         disarm(tracked);
         if (tracked.deliveryCount >= config.deliveriesMax()) {
             unblock(tracked.job, tracked);
@@ -260,6 +280,15 @@ public final class EvalBroker {
         }
         tracked.phase = Phase.REDELIVERY;
         arm(tracked, nowMs + config.redeliveryAfterMs(tracked.deliveryCount));
+    }
+
+    /** Returns whether the evaluation was cancelled during the lease that ends now. */
+    private boolean endIfCancelled(TrackedEvaluation leased, long nowMs) {
+        boolean isCancelled = leased.row().status() == Status.CANCELED;
+        if (isCancelled) {
+            conclude(leased, leased.row(), leased.job, nowMs);
+        }
+        return isCancelled;
     }
 
     private void blockAgain(TrackedEvaluation tracked, JobEvaluations job, long nowMs) {

@@ -209,46 +209,51 @@ final class EvaluationDispatcher {
 
     /** The view with the plan concludes the evaluation; until it comes, the lease is kept from expiring. */
     void onConcluded(LeaderMessage.LeaseConcluded end) {
-        if (end.term() == term) {
-            leases.remove(end.planner(), end.lease());
-            extendAll(end.planner());
+        if (takeBack(end.planner(), end.lease(), end.term())) {
             broker.extend(end.lease().evaluation().id(), end.lease().token(), nowMs);
         }
     }
 
     void onFinished(LeaderMessage.LeaseFinished end) {
-        finish(end.planner(), end.lease(), end.term(), end.conclusion(), end.failedUnder());
-    }
-
-    private void finish(
-            PlannerAgent planner,
-            Lease lease,
-            long leaseTerm,
-            @Nullable Conclusion conclusion,
-            @Nullable Claims failedUnder) {
-        if (leaseTerm != term) {
-            return; // That leadership has ended; all leases were reset when this one began.
+        if (!takeBack(end.planner(), end.lease(), end.term())) {
+            return;
         }
-        leases.remove(planner, lease);
-        extendAll(planner);
-        long evalId = lease.evaluation().id();
+        Conclusion conclusion = end.conclusion();
         if (conclusion == null) {
-            broker.nack(evalId, lease.token(), nowMs);
-        } else if (broker.response(conclusion, lease.token(), failedUnder, nowMs)) {
-            conclusions.add(conclusion);
+            broker.postpone(end.lease().evaluation().id(), end.lease().token(), nowMs);
+        } else {
+            conclude(end.lease(), conclusion, end.failedUnder());
         }
     }
 
     /** The first failure may have been a coincidence, so another planner tries; a second one is concluded as failed. */
     void onFailed(LeaderMessage.LeaseFailed failure) {
-        boolean isFirst = failure.term() == term
-                && failedOnce.add(failure.lease().evaluation().id());
-        finish(
-                failure.planner(),
-                failure.lease(),
-                failure.term(),
-                isFirst ? null : failure.conclusion(),
-                failure.failedUnder());
+        Lease lease = failure.lease();
+        if (!takeBack(failure.planner(), lease, failure.term())) {
+            return;
+        }
+        Conclusion conclusion = failure.conclusion();
+        if (conclusion == null || failedOnce.add(lease.evaluation().id())) {
+            broker.nack(lease.evaluation().id(), lease.token(), nowMs);
+        } else {
+            conclude(lease, conclusion, failure.failedUnder());
+        }
+    }
+
+    /** False if the lease is of an earlier leadership: all leases were reset when this one began. */
+    private boolean takeBack(PlannerAgent planner, Lease lease, long leaseTerm) {
+        if (leaseTerm != term) {
+            return false;
+        }
+        leases.remove(planner, lease);
+        extendAll(planner);
+        return true;
+    }
+
+    private void conclude(Lease lease, Conclusion conclusion, @Nullable Claims failedUnder) {
+        if (broker.response(conclusion, lease.token(), failedUnder, nowMs)) {
+            conclusions.add(conclusion);
+        }
     }
 
     private int flush() {
@@ -256,14 +261,13 @@ final class EvaluationDispatcher {
         // Follow-ups first: an evaluation must not be concluded as failed without its follow-up in the log.
         for (int from = 0; from < followUps.size(); from += ROWS_MAX) {
             int to = Math.min(followUps.size(), from + ROWS_MAX);
-            proposals.propose(new Command.CreateEvaluations(followUps.subList(from, to)), Proposals.UNANSWERED);
+            proposals.proposeRepeatedly(new Command.CreateEvaluations(followUps.subList(from, to)));
             count++;
         }
         followUps.clear();
         for (int from = 0; from < conclusions.size(); count++) {
             int to = endOfEntry(from);
-            proposals.propose(
-                    new Command.ConcludeEvaluations(term, conclusions.subList(from, to)), Proposals.UNANSWERED);
+            proposals.proposeRepeatedly(new Command.ConcludeEvaluations(term, conclusions.subList(from, to)));
             from = to;
         }
         conclusions.clear();

@@ -97,7 +97,7 @@ public sealed interface LeaderMessage {
     /**
      * The planner has finished its lease of {@code term}.
      *
-     * @param conclusion null if it has no response
+     * @param conclusion null if the log has not taken its plan
      * @param failedUnder the claims of its last attempt; null if it submitted placements
      */
     record LeaseFinished(
@@ -117,7 +117,7 @@ public sealed interface LeaderMessage {
             PlannerAgent planner,
             Lease lease,
             long term,
-            Conclusion conclusion,
+            @Nullable Conclusion conclusion,
             @Nullable Claims failedUnder) implements Internal {
         @Override
         public void deliver(LeaderAgent leader) {

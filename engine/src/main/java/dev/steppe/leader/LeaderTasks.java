@@ -22,6 +22,7 @@ final class LeaderTasks {
     private final PeriodicJobs periodic;
     private final GarbageCollector garbageCollector;
     private final Consumer<Command> proposer = this::propose;
+    private final Consumer<Command> deploymentProposer = this::proposeForDeployment;
     private final Consumer<Command> launcher = this::launch;
 
     private @Nullable StateView view;
@@ -59,7 +60,7 @@ final class LeaderTasks {
         if (heartbeats != null) {
             heartbeats.published(newView, nowMs);
         }
-        deployments.start(newView, nowMs, proposer);
+        deployments.start(newView, nowMs, deploymentProposer);
         drainer.start(newView, nowMs, proposer);
         periodic.start(newView);
         garbageCollector.published(newView);
@@ -79,7 +80,7 @@ final class LeaderTasks {
 
     void onView(StateView newView) {
         view = newView;
-        deployments.published(newView, nowMs, proposer);
+        deployments.published(newView, nowMs, deploymentProposer);
         drainer.published(newView, nowMs, proposer);
         periodic.published(newView);
         garbageCollector.published(newView);
@@ -145,8 +146,9 @@ final class LeaderTasks {
     /** Runs one duty cycle at log time {@code newNowMs}; returns the amount of work. */
     int doWork(long newNowMs) {
         nowMs = newNowMs;
+        proposals.repeat(nowMs);
         if (nowMs >= deployments.nextDeadlineMs()) {
-            deployments.onTime(nowMs, proposer);
+            deployments.onTime(nowMs, deploymentProposer);
         }
         if (nowMs >= drainer.nextDeadlineMs()) {
             drainer.onTime(nowMs, proposer);
@@ -165,7 +167,16 @@ final class LeaderTasks {
         if (view != null && command instanceof Command.LaunchPeriodic launch) {
             PeriodicJobs.logIfRefused(view, launch.parent());
         }
-        propose(command);
+        proposals.proposeRepeatedly(command);
+    }
+
+    /** The watcher reacts to a change of health only once. It repeats its verdicts itself, while they hold. */
+    private void proposeForDeployment(Command command) {
+        if (command instanceof Command.CreateEvaluations || command instanceof Command.MarkAllocations) {
+            proposals.proposeRepeatedly(command);
+        } else {
+            propose(command);
+        }
     }
 
     private void propose(Command command) {

@@ -49,7 +49,7 @@ final class LevelUpgrade {
             return 0;
         }
         level = known;
-        proposals.propose(new Command.RaiseLevel(level), Proposals.UNANSWERED);
+        proposals.proposeRepeatedly(new Command.RaiseLevel(level));
         return 1;
     }
 }

@@ -44,7 +44,7 @@ final class NewRegionSettings {
         }
         isProposed = true;
         Write unlessSet = QueueSettings.OF_REGION.put("", reservation, 0);
-        proposals.propose(new Command.WriteKeyValues(List.of(unlessSet)), Proposals.UNANSWERED);
+        proposals.proposeRepeatedly(new Command.WriteKeyValues(List.of(unlessSet)));
         return 1;
     }
 }

@@ -320,7 +320,7 @@ final class PlannerAgent implements WakeableAgent {
                         work.lease.evaluation().id(), end.status(), end.snapshotIndex(), end.failures(), end.waiting())
                 : null;
         Claims failedUnder = work.hasPlaced ? null : work.claims;
-        return (conclusion != null && work.hasFailed)
+        return work.hasFailed
                 ? new LeaderMessage.LeaseFailed(this, work.lease, term, conclusion, failedUnder)
                 : new LeaderMessage.LeaseFinished(this, work.lease, term, conclusion, failedUnder);
     }

@@ -29,13 +29,20 @@ final class Proposals {
         public void lost(Loss loss, String reason) {}
     };
 
+    private static final long REPEAT_MS = 250;
+    /** The repetitions end well before a lease does, so that a conclusion never meets the next lease. */
+    private static final int REPETITIONS_MAX = 120;
+
     private final RaftServer<CommandOutcome> raft;
     private final Mailbox<? super ProposalOutcome> ownerMailbox;
     private final int openMax;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private final CommandCodec codec = new CommandCodec();
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer(64 << 10);
+    private final ArrayDeque<Repetition> declined = new ArrayDeque<>();
     private int openCount;
+    private long repeatMs;
+    private int endedLeadershipCount;
 
     /** Receives the outcome of a proposal: exactly one method is called once, on the owner. */
     interface OutcomeHandler {
@@ -84,10 +91,31 @@ final class Proposals {
     }
 
     /**
+     * Proposes a command that stays valid, and again for half a minute while the log declines it. A leader declines
+     * proposals while its disk is full or it offers its leadership to another server, and may lead on afterwards.
+     */
+    void proposeRepeatedly(Command command) {
+        propose(command, new Repetition(command));
+    }
+
+    /** Proposes the declined commands again, if it is time. Call it only while this server leads. */
+    void repeat(long nowMs) {
+        if (declined.isEmpty() || nowMs < repeatMs) {
+            return;
+        }
+        repeatMs = nowMs + REPEAT_MS;
+        declined.forEach(repetition -> waiting.add(new Waiting(repetition.command, repetition)));
+        declined.clear();
+    }
+
+    /**
      * Drops what the owner's tasks wanted while this server led: should it lead again at once, that may no longer hold.
      */
     void dropOwn() {
-        waiting.removeIf(waiter -> waiter.handler() == UNANSWERED);
+        waiting.removeIf(waiter -> waiter.handler() == UNANSWERED || waiter.handler() instanceof Repetition);
+        declined.clear();
+        repeatMs = 0;
+        endedLeadershipCount++;
     }
 
     /** Proposes waiting commands, in order; returns how many need no further attempt. */
@@ -133,6 +161,27 @@ final class Proposals {
     void onLost(ProposalOutcome.Lost lost) {
         openCount--;
         lost.handler().lost(lost.loss(), lost.reason());
+    }
+
+    /** Notes a command for {@link #repeat} if the log has certainly not taken it. */
+    private final class Repetition implements OutcomeHandler {
+        private final Command command;
+        private final int leadership = endedLeadershipCount;
+        private int count;
+
+        private Repetition(Command command) {
+            this.command = command;
+        }
+
+        @Override
+        public void applied(CommandOutcome outcome) {}
+
+        @Override
+        public void lost(Loss loss, String reason) {
+            if (loss == Loss.NOT_LED && leadership == endedLeadershipCount && ++count <= REPETITIONS_MAX) {
+                declined.add(this);
+            }
+        }
     }
 
     /** Passes an outcome from the apply agent to the owner. */

@@ -3,8 +3,10 @@ package dev.steppe.leader;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.planner.Claims;
 import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One open evaluation in the broker. Owned by {@link EvalBroker}. */
@@ -57,6 +59,9 @@ final class TrackedEvaluation {
     Phase phase = Phase.WAITING;
     int deliveryCount;
     long token;
+    /** Whether the planner of the current lease has responded. */
+    boolean hasResponse;
+
     long timerMs;
 
     /** Whether it is among the broker's timers. */
@@ -92,9 +97,14 @@ final class TrackedEvaluation {
         return row.status() == Evaluation.Status.BLOCKED
                 && conclusion.status() == Evaluation.Status.BLOCKED
                 && !row.failures().isEmpty()
+                && groupsOf(conclusion.failures()).equals(groupsOf(row.failures()))
                 && blockage.least().equals(row.blockage().least())
                 && blockage.missing().equals(row.blockage().missing())
                 && blockage.classes().isEmpty() == row.blockage().classes().isEmpty();
+    }
+
+    private static List<String> groupsOf(List<GroupFailure> failures) {
+        return failures.stream().map(GroupFailure::group).toList();
     }
 
     /** Whether {@code newer} has the response to this row, and is not just a rewritten question. */

@@ -7,15 +7,22 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Status;
 import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.planner.Claims;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class EvalBrokerTest {
     private final List<String> requests = new ArrayList<>();
@@ -56,6 +63,52 @@ final class EvalBrokerTest {
         assertNull(broker.lease(0));
         broker.observe(answered(pending(1, "a", 50), Status.COMPLETE, 5, 6), 0);
         assertEquals(2, lease(0).evaluation().id());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"response", "nack", "expiry"})
+    void keepsAJobWithThePlannerOfACancelledEvaluation(String end) {
+        broker.observe(pending(1, "a", 50), 0);
+        long token = lease(0).token();
+        broker.observe(answered(pending(1, "a", 50), Status.CANCELED, 0, 7), 0);
+        broker.observe(pending(2, "a", 50), 0);
+        assertNull(broker.lease(0));
+        switch (end) {
+            case "response" -> assertFalse(broker.response(complete(1), token, null, 0), "nothing is left to write");
+            case "nack" -> broker.nack(1, token, 0);
+            default -> broker.advance(BrokerConfig.DEFAULT.leaseMs());
+        }
+        assertEquals(2, lease(0).evaluation().id());
+        assertEquals(1, broker.trackedCount());
+    }
+
+    @Test
+    void freesAJobWhoseEvaluationIsCancelledAfterTheResponse() {
+        broker.observe(pending(1, "a", 50), 0);
+        broker.observe(pending(2, "a", 50), 0);
+        assertTrue(broker.response(complete(1), lease(0).token(), null, 0));
+        broker.observe(answered(pending(1, "a", 50), Status.CANCELED, 0, 7), 0);
+        assertEquals(2, lease(0).evaluation().id());
+    }
+
+    /** The queue derives from the row which nodes are worth another attempt. */
+    @ParameterizedTest
+    @CsvSource({"web, false", "api, true"})
+    void writesThatABlockedEvaluationWaitsForAnotherGroup(String group, boolean isWritten) {
+        broker.observe(pending(1, "a", 50).withStatus(Status.BLOCKED, 1, failuresOf("web"), 1), 0);
+        broker.wake(1);
+        Conclusion conclusion = new Conclusion(1, Status.BLOCKED, 2, failuresOf(group));
+        assertEquals(isWritten, broker.response(conclusion, lease(0).token(), Claims.NONE, 0));
+    }
+
+    @Test
+    void countsNoDeliveryWhosePlanTheLogDeclined() {
+        broker.observe(pending(1, "a", 50), 0);
+        for (long nowMs = 0; nowMs < 10_000; nowMs += BrokerConfig.DEFAULT.firstRedeliveryMs()) {
+            broker.advance(nowMs);
+            broker.postpone(1, lease(nowMs).token(), nowMs);
+        }
+        assertEquals(List.of(), requests);
     }
 
     @Test
@@ -266,6 +319,14 @@ final class EvalBrokerTest {
         Lease lease = broker.lease(nowMs);
         assertNotNull(lease);
         return lease;
+    }
+
+    private static List<GroupFailure> failuresOf(String group) {
+        return List.of(new GroupFailure(group, 1, 0, 0, 0, new TreeMap<>(), new TreeMap<>()));
+    }
+
+    private static Conclusion complete(long evalId) {
+        return new Conclusion(evalId, Status.COMPLETE, 5, List.of());
     }
 
     static StateView emptyView(long index) {
