@@ -2,7 +2,6 @@ package dev.steppe.benchmarks.place;
 
 import dev.steppe.applier.PlanAnswer;
 import dev.steppe.applier.PlanCommitter;
-import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.job.Job;
@@ -22,6 +21,7 @@ public final class PlannedRegion {
     private static final int NODES_AT_ONCE = 1_000;
 
     private final RegionLog region;
+    private final CommandWriter writer;
     private final PlanCommitter committer;
 
     /** A region without a log, with these nodes, all ready. */
@@ -32,20 +32,12 @@ public final class PlannedRegion {
     /** A region whose commands go to {@code region}, which is empty. */
     public PlannedRegion(List<Node> nodes, RegionLog region) {
         this.region = region;
+        writer = new CommandWriter(region);
         for (int from = 0; from < nodes.size(); from += NODES_AT_ONCE) {
             int to = Math.min(nodes.size(), from + NODES_AT_ONCE);
-            write(List.of(new Command.RegisterNodes(nodes.subList(from, to))));
+            writer.write(List.of(new Command.RegisterNodes(nodes.subList(from, to))));
         }
         committer = new PlanCommitter(region::view, region.term());
-    }
-
-    /** Applies the commands. */
-    List<CommandOutcome> write(List<Command> commands) {
-        try {
-            return region.write(commands);
-        } catch (OperatingFault fault) {
-            throw new IllegalStateException(fault.getMessage(), fault);
-        }
     }
 
     public StateView view() {
@@ -57,7 +49,7 @@ public final class PlannedRegion {
         List<Command> commands = new ArrayList<>();
         jobs.forEach(job -> commands.add(new Command.SubmitJob(job, Command.ANY_INDEX, 0)));
         List<Churn.Step> steps = new ArrayList<>();
-        for (CommandOutcome outcome : write(commands)) {
+        for (CommandOutcome outcome : writer.write(commands)) {
             if (!(outcome instanceof CommandOutcome.JobRegistered registered)) {
                 throw new IllegalStateException("a job was refused: " + outcome);
             }
@@ -68,21 +60,11 @@ public final class PlannedRegion {
 
     /** Verifies the plans in order and commits what is valid. Returns an answer for each. */
     List<PlanAnswer> commit(List<Plan> plans) {
-        return committer.commit(plans, entry -> write(List.of(entry)).get(0));
+        return committer.commit(plans, entry -> writer.write(List.of(entry)).get(0));
     }
 
     /** Their clients report these allocations as complete. */
     void complete(List<Allocation> allocations) {
-        report(allocations, ClientStatus.COMPLETE, Allocation.Health.UNKNOWN);
-    }
-
-    /** Their clients report this status for these allocations. */
-    void report(List<Allocation> allocations, ClientStatus client, Allocation.Health health) {
-        List<Command> commands = new ArrayList<>();
-        for (Allocation allocation : allocations) {
-            var report = new Command.ReportAllocations.Report(allocation.id(), client, health);
-            commands.add(new Command.ReportAllocations(allocation.nodeId(), List.of(report)));
-        }
-        write(commands);
+        writer.report(allocations, ClientStatus.COMPLETE, Allocation.Health.UNKNOWN);
     }
 }

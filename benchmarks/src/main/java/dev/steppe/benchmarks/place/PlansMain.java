@@ -20,6 +20,7 @@ import dev.steppe.planner.EvaluationRun;
 import dev.steppe.planner.EvaluationRun.PlanOutcome;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
+import dev.steppe.replay.UnloggedRegion;
 import dev.steppe.workload.FleetGenerator;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -45,6 +46,7 @@ public final class PlansMain {
             new NetworkAsk("", List.of(new NetworkAsk.Port("http", 0, 0, "", false))), List.of(), false, false);
 
     private final SplittableRandom random;
+    private final CommandWriter writer = new CommandWriter(new UnloggedRegion());
     private final PlannedRegion region;
     private final List<Planner> planners = new ArrayList<>();
     private final List<Job> jobs = new ArrayList<>();
@@ -55,12 +57,12 @@ public final class PlansMain {
 
     private PlansMain(int seed) {
         random = new SplittableRandom(seed);
-        region = new PlannedRegion(MixedWork.nodes(seed, random.nextInt(260, 500)));
+        region = new PlannedRegion(MixedWork.nodes(seed, random.nextInt(260, 500)), writer.log());
         int plannerCount = 1 + seed % 3;
         for (int i = 0; i < plannerCount; i++) {
             planners.add(new Planner(PlannerConfig.DEFAULT.at(i, plannerCount)));
         }
-        region.write(List.of(new Command.SetSchedulerConfig(new SchedulerConfig(
+        writer.write(List.of(new Command.SetSchedulerConfig(new SchedulerConfig(
                 seed % 4 == 3 ? SchedulerConfig.Algorithm.SPREAD : SchedulerConfig.Algorithm.BINPACK,
                 new SchedulerConfig.Preemption(true, false, false, true),
                 false,
@@ -195,13 +197,13 @@ public final class PlansMain {
                 .get(random.nextInt(3));
         List<Allocation> reported = new ArrayList<>(region.view().allocationsOfJob(job.key()));
         reported.removeIf(allocation -> allocation.isTerminal() || random.nextInt(4) == 0);
-        region.report(reported, client, client == ClientStatus.RUNNING ? Health.HEALTHY : Health.UNKNOWN);
+        writer.report(reported, client, client == ClientStatus.RUNNING ? Health.HEALTHY : Health.UNKNOWN);
         if (random.nextInt(4) == 0) {
             String nodeId = region.view()
                     .nodeAt(random.nextInt(region.view().nodeCount()))
                     .node()
                     .id();
-            region.write(List.of(new Command.SetNodeStatus(List.of(nodeId), NodeStatus.DOWN)));
+            writer.write(List.of(new Command.SetNodeStatus(List.of(nodeId), NodeStatus.DOWN)));
         }
     }
 }

@@ -3,7 +3,6 @@ package dev.steppe.benchmarks.place;
 import dev.steppe.applier.ApplierConfig;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.fsm.EngineFsm;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.leader.AgentWiring;
@@ -71,7 +70,7 @@ final class SimulatedServer implements AutoCloseable {
         NodeWorld world =
                 new NodeWorld(SystemClocks.nano(), SeededEntropy.fromSystem(), HaltSwitch.process(), null, watch);
         raft = RaftNode.open(
-                config, directory.resolve("data"), world, EngineFsm.ofLog(wiring::publish, HistorySink.NONE), wiring);
+                config, directory.resolve("data"), world, wiring.newStateMachine(HistorySink.NONE), wiring);
         for (int i = 0; i < plannerCount; i++) {
             planners.add(new Planner(PlannerConfig.DEFAULT.at(i, plannerCount)));
         }

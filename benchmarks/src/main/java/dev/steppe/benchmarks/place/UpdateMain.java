@@ -16,6 +16,7 @@ import dev.steppe.model.placement.Plan;
 import dev.steppe.planner.PlanAttempt;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
+import dev.steppe.replay.UnloggedRegion;
 import dev.steppe.state.StateView;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -48,6 +49,7 @@ public final class UpdateMain {
             false,
             false);
 
+    private final CommandWriter writer = new CommandWriter(new UnloggedRegion());
     private final PlannedRegion region;
     private final Planner planner = new Planner(PlannerConfig.DEFAULT);
 
@@ -104,7 +106,7 @@ public final class UpdateMain {
     }
 
     private UpdateMain(int nodeCount) {
-        region = new PlannedRegion(MixedWork.nodes(SEED, nodeCount));
+        region = new PlannedRegion(MixedWork.nodes(SEED, nodeCount), writer.log());
     }
 
     /** Takes the number of measured rounds and the number of nodes. */
@@ -156,9 +158,9 @@ public final class UpdateMain {
                 throw new IllegalStateException("a plan was not committed: " + response);
             }
             List<Allocation> rows = region.view().allocationsOfJob(job.key());
-            region.report(
+            writer.report(
                     rows.stream().filter(Allocation::isShuttingDown).toList(), ClientStatus.COMPLETE, Health.UNKNOWN);
-            region.report(
+            writer.report(
                     rows.stream()
                             .filter(row -> !row.isTerminal() && !row.isReported())
                             .toList(),
