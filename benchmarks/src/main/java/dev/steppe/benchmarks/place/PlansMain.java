@@ -24,9 +24,12 @@ import dev.steppe.replay.UnloggedRegion;
 import dev.steppe.workload.FleetGenerator;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /**
@@ -40,6 +43,7 @@ import java.util.zip.CRC32;
  */
 public final class PlansMain {
     private static final String PLATFORM = "${attr." + FleetGenerator.PLATFORM + "}";
+    private static final Pattern ALLOCATION_ID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
     private static final int JOBS_AT_ONCE = 4;
     private static final int[] COUNTS = {0, 1, 1, 3, 20, 70, 400};
     private static final GroupNeeds PORT = new GroupNeeds(
@@ -50,6 +54,9 @@ public final class PlansMain {
     private final PlannedRegion region;
     private final List<Planner> planners = new ArrayList<>();
     private final List<Job> jobs = new ArrayList<>();
+    /** The checksum has a label for each ID, since IDs depend on whether a refused plan takes a sequence number. */
+    private final Map<String, String> labels = new HashMap<>();
+
     private final CRC32 checksum = new CRC32();
     private long placeCount;
     private long stopCount;
@@ -126,11 +133,20 @@ public final class PlansMain {
         if (!(step instanceof EvaluationRun.Step.Submit submit)) {
             return step;
         }
-        note(submit.plan());
+        note(ALLOCATION_ID.matcher(submit.plan().toString()).replaceAll(id -> labels.get(id.group())));
         placeCount += submit.plan().places().size();
         stopCount += submit.plan().stops().size();
         evictionCount += submit.plan().evictions().size();
+        long index = region.view().index();
         PlanAnswer response = region.commit(List.of(submit.plan())).get(0);
+        if (region.view().index() == index) {
+            // Some builds refuse a plan without an entry. Indexes are part of the checksum, so they must stay equal.
+            writer.write(List.of(new Command.RegisterNodes(List.of())));
+        }
+        for (Allocation allocation :
+                region.view().allocationsOfJob(submit.plan().job())) {
+            labels.putIfAbsent(allocation.id().toString(), "allocation " + labels.size());
+        }
         PlanOutcome outcome = response instanceof PlanAnswer.Committed
                 ? PlanOutcome.FULL
                 : response instanceof PlanAnswer.Partial ? PlanOutcome.PARTIAL : PlanOutcome.REFUSED;
