@@ -118,7 +118,7 @@ final class ApplyAgent<R> implements WakeableAgent {
                     replica.appliedIndex(),
                     replica.stateHash(),
                     replica.hasSkipped() ? 1 : 0,
-                    0);
+                    isInPartialBatch() ? targetIndex : replica.appliedIndex());
         }
         abandonPartialBatch();
         return workCount + appliedCount + applyUncommitted();
@@ -169,7 +169,7 @@ final class ApplyAgent<R> implements WakeableAgent {
             return speculation.applyBatch(ENTRY_COUNT, captureEveryBytes);
         } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError thrown) {
             if (speculation.hasCommandFailed()) {
-                halt(speculation.lastIndex() + 1, thrown);
+                halt(speculation.lastIndex() + 1, thrown, "If the entry gets committed, this server");
             }
             throw thrown;
         }
@@ -241,17 +241,17 @@ final class ApplyAgent<R> implements WakeableAgent {
             return replica.apply(entries);
         } catch (RuntimeException | AssertionError | StackOverflowError | LinkageError thrown) {
             if (replica.hasCommandFailed()) {
-                halt(index, thrown);
+                halt(index, thrown, "This server");
             }
             throw thrown;
         }
     }
 
     /** The state machine has thrown at the entry that was read last. */
-    private void halt(long index, Throwable thrown) {
+    private void halt(long index, Throwable thrown, String subject) {
         String place = directoryPlace.isEmpty() ? "DIR" : directoryPlace;
         String message = "the state machine cannot apply entry " + index + " of term " + entries.term() + ": " + thrown
-                + ". This server will stop there at every start. If no release of the state machine can apply the"
+                + ". " + subject + " will stop there at every start. If no release of the state machine can apply the"
                 + " entry, stop all members and have each skip it: steppe log skip --index " + index + " --term "
                 + entries.term() + " " + place;
         mailboxes.failStop.halt(HaltSwitch.BROKEN, message, thrown);
@@ -349,6 +349,12 @@ final class ApplyAgent<R> implements WakeableAgent {
 
     private void onApply(long index) {
         targetIndex = Math.max(targetIndex, index);
+        reportPartialBatch();
+    }
+
+    /** A former leader that cannot publish a partial batch must not count as far behind: it would defer elections. */
+    private void reportPartialBatch() {
+        isReportDue |= isFollower && !speculation.isEmpty();
     }
 
     private void onRole(long term, int leaderId, long noOpIndex) {
@@ -357,6 +363,7 @@ final class ApplyAgent<R> implements WakeableAgent {
         if (isFollower) {
             leadership = new Leadership(0, 0);
             roles.onFollower(term, leaderId);
+            reportPartialBatch();
         } else {
             leadership = new Leadership(term, noOpIndex);
         }

@@ -381,7 +381,7 @@ final class ConsensusAgent<R> implements WakeableAgent {
         if (type == NodeMailboxes.APPLIED) {
             publisher.applied(first, second);
             parts.checker().applied(first, second, NodeMailboxes.longAt(buffer, offset, 2) != 0);
-            parts.successorSelector().applied(first);
+            parts.successorSelector().applied(NodeMailboxes.longAt(buffer, offset, 3));
             if (parts.snapshots().applied(first)) {
                 parts.snapshots().dropPrefix(core, parts.executor());
             }

@@ -51,7 +51,10 @@ public final class NodeMailboxes {
      * To consensus: readable index, forced index, number of executed truncations, forced sequence of the hard state.
      */
     static final int LOG_PROGRESS = 1;
-    /** To consensus: applied index, state hash there, 1 if commands were skipped in that state. */
+    /**
+     * To consensus: applied index, state hash there, 1 if commands were skipped in that state, the last committed entry
+     * that the state machine has processed, published or not.
+     */
     static final int APPLIED = 2;
     /** To consensus: index of a hash mark, state hash there. */
     static final int STATE_MARK = 4;

@@ -234,6 +234,7 @@ final class SpeculationTest {
         append(TERM, 2);
         assertThrows(IllegalStateException.class, agent::doWork);
         String message = mailboxes.failStop.fault().sentence();
+        assertTrue(message.contains("If the entry gets committed, this server will stop there"), message);
         assertTrue(message.contains("steppe log skip --index 3 --term 3"), message);
     }
 
