@@ -7,7 +7,7 @@ import java.util.function.ToLongFunction;
 
 /** Those handlers of commands that have state or collaborators, for one state machine. Owned by the apply agent. */
 final class CommandHandlers {
-    final PlanCommands plans = new PlanCommands(new PlanVerifier()::verify);
+    final PlanCommands plans = new PlanCommands(new PlanVerifier());
     final JobCommands jobs;
     final VersionCommands versions;
     final ChildCommands children;

@@ -7,10 +7,9 @@ import dev.steppe.command.CommandOutcome.PlanOutcome;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.refusal.RefusalCode;
-import dev.steppe.state.VerifyView;
 import dev.steppe.verify.PlanVerdict;
 import dev.steppe.verify.PlanVerdict.RowRefusal;
-import dev.steppe.verify.PlanVerifier;
+import dev.steppe.verify.Verifier;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +22,6 @@ final class PlanCommands {
     private static final long SEQUENCE_MAX = 1L << 43; // leaves the low 20 bits of an allocation id for the row
 
     private final Verifier verifier;
-
-    /** See {@link PlanVerifier#verify}. */
-    @FunctionalInterface
-    interface Verifier {
-        PlanVerdict verify(Plan plan, VerifyView view, long nowMs);
-    }
 
     PlanCommands(Verifier verifier) {
         this.verifier = verifier;

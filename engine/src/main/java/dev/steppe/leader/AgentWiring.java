@@ -21,6 +21,7 @@ import dev.steppe.runtime.Published;
 import dev.steppe.runtime.WakeupSignal;
 import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
+import dev.steppe.verify.PlanVerifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -179,7 +180,13 @@ public final class AgentWiring implements RoleListener {
         List<PlannerAgent> planners = new ArrayList<>();
         for (Planner planner : scheduling.planners()) {
             planners.add(new PlannerAgent(
-                    planners.size(), planner, appendedViews.published(), applier, signal, environment.watch()));
+                    planners.size(),
+                    planner,
+                    new PlanVerifier(),
+                    appendedViews.published(),
+                    applier,
+                    signal,
+                    environment.watch()));
         }
         long heartbeatMs = scheduling.heartbeatMs();
         LeaderTasks tasks = new LeaderTasks(

@@ -12,13 +12,16 @@ final class AppendedView {
     private final Lineage lineage;
     private volatile boolean isCommitted;
 
-    /** Views of one lineage continue each other. In another lineage, the same index may have other rows. */
-    record Lineage(long rollbackCount, long indexShift) {}
+    /**
+     * Views of one lineage continue each other. Another lineage shares no pages, and the same index may have other
+     * rows.
+     */
+    record Lineage(long reloadCount, long indexShift) {}
 
-    /** {@code rollbackCount}: how often the state machine has discarded appended views before this one. */
-    AppendedView(StateView state, long rollbackCount) {
+    /** {@code reloadCount}: how often the state was rolled back or loaded from a snapshot before this view. */
+    AppendedView(StateView state, long reloadCount) {
         this.state = state;
-        lineage = new Lineage(rollbackCount, state.shift().index());
+        lineage = new Lineage(reloadCount, state.shift().index());
     }
 
     /** The view of a log that applies only committed entries. */
@@ -39,9 +42,9 @@ final class AppendedView {
 
     /** Whether this view was created after {@code other}. */
     boolean isNewerThan(AppendedView other) {
-        return lineage.rollbackCount == other.lineage.rollbackCount
+        return lineage.reloadCount == other.lineage.reloadCount
                 ? state.index() > other.state.index()
-                : lineage.rollbackCount > other.lineage.rollbackCount;
+                : lineage.reloadCount > other.lineage.reloadCount;
     }
 
     /** Whether the journal of this view has all changes since {@code other}. */

@@ -67,6 +67,7 @@ final class LeaderTasks {
     }
 
     void follow() {
+        view = null;
         proposals.dropOwn();
         deployments.stop();
         drainer.stop();

@@ -3,6 +3,7 @@ package dev.steppe.leader;
 import dev.steppe.applier.PlanAnswer;
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.EvaluationRun;
@@ -15,6 +16,7 @@ import dev.steppe.runtime.WakeableAgent;
 import dev.steppe.runtime.WakeupSignal;
 import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
+import dev.steppe.verify.Verifier;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Optional;
@@ -35,6 +37,7 @@ final class PlannerAgent implements WakeableAgent {
     private static final int ROWS_IN_FLIGHT_MAX = 1_024;
 
     private final int number;
+    private final Verifier verifier;
     private final Published<AppendedView> appended;
     private final Mailbox<ApplierMessage.PlanSubmitted> toApplier;
     private final Mailbox<LeaderMessage.Internal> toLeader;
@@ -95,12 +98,14 @@ final class PlannerAgent implements WakeableAgent {
     PlannerAgent(
             int number,
             Planner planner,
+            Verifier verifier,
             Published<AppendedView> appended,
             ApplierAgent applier,
             WakeupSignal leaderSignal,
             ServerWatch watch) {
         this.number = number;
         this.planner = planner;
+        this.verifier = verifier;
         this.appended = appended;
         lineage = appended.get().lineage();
         toApplier = applier.newPlanQueue();
@@ -181,6 +186,7 @@ final class PlannerAgent implements WakeableAgent {
         int workCount = inbox.drain(delivery, 2 * LEASES_MAX);
         Work work = queue.isEmpty() ? begin() : queue.getFirst();
         if (work == null) {
+            renewFor(appended.get()); // Otherwise the caches of a former leader would retain a second state.
             return workCount;
         }
         if (work.step instanceof Step.Await) {
@@ -232,6 +238,10 @@ final class PlannerAgent implements WakeableAgent {
             }
             watch.reached(ServerWatch.Station.SIGHTED, work.run.evaluation().job());
             Step step = ofQueue == null ? work.run.plan(view) : work.run.plan(view, work.claims, work.lease.position());
+            if (step instanceof Step.Submit submit && !view.follows(ApplyRule.REFUSES_UNVERIFIABLE_PLANS)) {
+                // Only an exception counts: in the log, such a plan would stop the servers of earlier releases.
+                verifier.verify(submit.plan(), view, view.logTimeMs());
+            }
             if (!(step instanceof Step.Await)) {
                 watch.reached(ServerWatch.Station.PLANNED, work.run.evaluation().job());
             }
@@ -240,6 +250,7 @@ final class PlannerAgent implements WakeableAgent {
             throw e;
         } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
             PlannerFault.emit(work.lease.evaluation().id(), e);
+            work.run.abandoned();
             work.hasFailed = true;
             return work.run.failed(view, e);
         }

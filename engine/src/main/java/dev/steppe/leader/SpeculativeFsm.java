@@ -36,7 +36,7 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     /** The uncommitted entry that is being applied; 0 = none. */
     private long applyingIndex;
 
-    private long rollbackCount;
+    private long reloadCount;
 
     /** {@code index} is that of the log, without the shift of the view. */
     private record Batch(long index, AppendedView view) {}
@@ -74,7 +74,7 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     @Override
     public void appended(long index, long logTimeMs) {
         fsm.applied(index, logTimeMs);
-        AppendedView view = new AppendedView(newest, rollbackCount);
+        AppendedView view = new AppendedView(newest, reloadCount);
         uncommitted.add(new Batch(index, view));
         onAppended.accept(view);
     }
@@ -97,6 +97,7 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     /** Copies every row: tables append in place to arrays that they share with older views. */
     @Override
     public void rollBack() {
+        reloadCount++;
         discardUncommitted();
         fsm = fsmOf(StateStore.continuing(committed));
         if (fsm.stateHash() != committed.stateHash()) {
@@ -106,6 +107,7 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
 
     @Override
     public void restore(SnapshotSource source) throws OperatingFault {
+        reloadCount++;
         if (!uncommitted.isEmpty()) {
             discardUncommitted();
         }
@@ -115,7 +117,6 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     private void discardUncommitted() {
         uncommitted.clear();
         uncommittedHistory.clear();
-        rollbackCount++;
         newest = committed;
         fsm = fsmOf(StateStore.ofEmptyLog());
     }

@@ -1,5 +1,5 @@
 /**
- * What does a leader do? It leases evaluations to planners, verifies and commits their plans, watches deployments,
+ * What does a leader do? It leases evaluations to planners, writes their plans to the log, watches deployments,
  * heartbeats and periodic jobs, collects old rows, removes dead servers, and answers clients and other regions.
  *
  * <p>{@link dev.steppe.leader.AgentWiring} creates the agents of a server. {@link dev.steppe.leader.LeaderAgent} owns

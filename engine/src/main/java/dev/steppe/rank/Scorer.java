@@ -10,7 +10,8 @@ import dev.steppe.state.proposal.ProposedState;
  * {@link #POLICY} replaces the built-in term for the fullness of a node.
  *
  * <p>Called by several planners concurrently, each with its own arguments. The result must depend on the arguments
- * alone: no clock, randomness or state. It is computed for every node that fits, so it should be cheap.
+ * alone: no clock, randomness or state. It is computed for every node that fits, so it should be cheap. The state may
+ * contain entries that are never committed.
  *
  * <p>If a scorer throws, the allocations of the job are not placed and are retried after a while; the reason shown to
  * operators names the scorer and the exception.

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The quality of a plan is not verified: the score of a place within its range, which of several allocations are
  * stopped, and how much is left for later plans. See {@code engine/docs/reference/evaluations.md}, Plan verification.
  */
-public final class PlanVerifier {
+public final class PlanVerifier implements Verifier {
     private final NodeFreeCapacity capacity = new NodeFreeCapacity();
     private final ConditionCache conditions = new ConditionCache();
     private final TemplateCache<GroupDemands> demands = new TemplateCache<>();
@@ -37,6 +37,7 @@ public final class PlanVerifier {
      *
      * @param nowMs log time of the view, or of the entry with the plan
      */
+    @Override
     public PlanVerdict verify(Plan plan, VerifyView view, long nowMs) {
         PlannedJob job = PlannedJob.of(view, plan.job());
         String reason = StalePlanCheck.refusal(plan, job, view);

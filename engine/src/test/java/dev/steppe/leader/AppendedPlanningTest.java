@@ -14,8 +14,11 @@ import dev.steppe.leader.SteppedRegion.Server;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.raft.api.ChangeListener;
 import dev.steppe.raft.api.ProposeVerdict;
+import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.server.ServerFixture;
 import dev.steppe.state.StateView;
+import dev.steppe.waiting.Eventually;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -130,6 +133,52 @@ final class AppendedPlanningTest {
         assertNotNull(submitted.job(FIRST));
         assertEquals(0, submitted.allocationCountOf(FIRST), "the view that the planner had, not one of a replay");
         assertEquals(3, leader.view().allocationCountOf(FIRST));
+    }
+
+    /** The state after the rollback shares no page with the one before. */
+    @Test
+    void releasesTheStateThatItHasRolledBack() throws OperatingFault {
+        open(true);
+        leader.submit(ServerFixture.job(SECOND, 1));
+        region.until(() -> leader.view().allocationCountOf(SECOND) == 1);
+        region.settledLeader();
+        WeakReference<Object> nodes =
+                new WeakReference<>(leader.view().nodes().page(0).nodeClass());
+        region.isolate(leader);
+        leader.submit(ServerFixture.job(FIRST, 7));
+        region.until(() -> !leader.leads() && region.servers.stream().anyMatch(Server::leads));
+        region.heal();
+        region.settledLeader();
+        leader.views.clear();
+        Eventually.holds("the former state to be collected", () -> {
+            System.gc();
+            return nodes.get() == null;
+        });
+    }
+
+    /** Only the former leader can win, as it has the longest log and the third server is away. */
+    @Test
+    void defersNoElectionForABatchThatIsCommittedInPart() throws OperatingFault {
+        open(true);
+        List<Server> followers =
+                region.servers.stream().filter(server -> !server.leads()).toList();
+        Server follower = followers.get(0);
+        region.isolate(followers.get(1));
+        long index = leader.lastIndex();
+        leader.propose(new Command.RegisterNodes(List.of(ServerFixture.node("n2"))));
+        leader.workWithout("apply");
+        region.deliver();
+        region.mute(leader, follower);
+        leader.propose(new Command.RegisterNodes(List.of(ServerFixture.node("n3"))));
+        leader.workWithout("apply");
+        region.until(() -> !leader.leads());
+        assertEquals(index + 1, leader.node.status().indexes().commitIndex());
+        assertEquals(index, leader.view().index());
+
+        region.reconnect(leader, follower);
+        int electionMs = region.until(leader::leads);
+        assertTrue(electionMs < 3 * RaftConfig.Timing.DEFAULT.electionMinMs(), electionMs + " simulated ms");
+        region.until(() -> leader.view().nodeCount() == 3);
     }
 
     private void open(boolean isSpeculative) throws OperatingFault {

@@ -10,6 +10,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -46,7 +47,11 @@ import dev.steppe.server.ServerFixture;
 import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
+import dev.steppe.state.VerifyView;
 import dev.steppe.state.proposal.ProposedState;
+import dev.steppe.verify.PlanVerdict;
+import dev.steppe.verify.PlanVerifier;
+import dev.steppe.verify.Verifier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -90,6 +95,7 @@ final class PlanningTermTest {
 
     private long term;
     private boolean isMoody;
+    private Verifier verifier = new PlanVerifier();
 
     @TempDir
     private Path directory;
@@ -170,6 +176,7 @@ final class PlanningTermTest {
         PlannerAgent added = new PlannerAgent(
                 planners.size(),
                 new Planner(PlannerConfig.DEFAULT, List.of(new MoodyScorer())),
+                (plan, view, nowMs) -> verifier.verify(plan, view, nowMs),
                 appendedViews.published(),
                 applier,
                 signal,
@@ -331,6 +338,34 @@ final class PlanningTermTest {
         lead(term);
         bothJobsArePlacedOnce();
         assertFalse(isMoody, "it was asked");
+    }
+
+    /** A server of release 45d43702 would stop at the entry. */
+    @Test
+    void keepsAPlanThatCannotBeVerifiedFromOlderServers() {
+        write(new Command.RaiseLevel(1));
+        verifier = PlanningTermTest::overflow;
+        lead(term);
+        long nowMs = raft.logTimeMs();
+        for (int i = 0; i < 10_000_000 && !isAnswered(FIRST); i++) {
+            round(nowMs + Math.min(i, 20_000)); // Until the second delivery, and within its lease.
+        }
+        assertEquals(0, live(FIRST));
+        assertEquals(
+                Map.of("planning threw java.lang.ArithmeticException: integer overflow", 2),
+                published.get().evaluationsOfJob(FIRST).get(0).failures().get(0).filteredBy());
+    }
+
+    @Test
+    void leavesVerificationToApplyAtTheNewestLevel() {
+        write(new Command.RaiseLevel(ApplyRule.NEWEST_LEVEL));
+        verifier = PlanningTermTest::overflow;
+        lead(term);
+        bothJobsArePlacedOnce();
+    }
+
+    private static PlanVerdict overflow(Plan plan, VerifyView view, long nowMs) {
+        throw new ArithmeticException("integer overflow");
     }
 
     @Test

@@ -117,12 +117,17 @@ final class SteppedRegion implements AutoCloseable {
 
         /** Runs its agents until they are idle. */
         void work() {
+            workWithout("");
+        }
+
+        /** The same while the agent with this role hangs. */
+        void workWithout(String roleName) {
             int workCount;
             do {
                 workCount = 0;
                 for (Agent agent : agents) {
                     try {
-                        workCount += agent.doWork();
+                        workCount += agent.roleName().equals(roleName) ? 0 : agent.doWork();
                     } catch (Exception fault) {
                         throw new AssertionError(agent.roleName(), fault);
                     }
@@ -153,18 +158,24 @@ final class SteppedRegion implements AutoCloseable {
 
     /** Every message in flight arrives, and every server does all that it can. No time passes. */
     void hop() {
-        network.deliverAll(10_000);
+        deliver();
         servers.forEach(Server::work);
     }
 
-    /** Hops at least once, a millisecond apart. */
-    void until(BooleanSupplier condition) {
+    /** Every message in flight arrives, but no server reads it yet. */
+    void deliver() {
+        network.deliverAll(10_000);
+    }
+
+    /** Hops at least once, a millisecond apart; returns the milliseconds. */
+    int until(BooleanSupplier condition) {
         int hopCount = 0;
         do {
             assertTrue(++hopCount < 30_000, "not reached");
             clock.advanceNs(1_000_000);
             hop();
         } while (!condition.getAsBoolean());
+        return hopCount;
     }
 
     void isolate(Server isolated) {
@@ -181,6 +192,13 @@ final class SteppedRegion implements AutoCloseable {
 
     void heal() {
         servers.forEach(from -> servers.forEach(to -> network.heal(from.identity, to.identity)));
+    }
+
+    /** Connects both again; the messages that were held back are lost. */
+    void reconnect(Server left, Server right) {
+        network.sever(left.identity, right.identity);
+        network.heal(left.identity, right.identity);
+        network.heal(right.identity, left.identity);
     }
 
     @Override

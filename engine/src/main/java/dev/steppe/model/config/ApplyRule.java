@@ -204,6 +204,12 @@ public enum ApplyRule {
      */
     HASHES_SHAPES(2),
 
+    /**
+     * Every server refuses a plan whose verification throws an exception. Before, a server of an earlier release stops
+     * there, so planners keep such plans out of the log.
+     */
+    REFUSES_UNVERIFIABLE_PLANS(2),
+
     /** Servers may be marked as non-voting. Before, a leader would promote or remove them like any learner. */
     KEEPS_NON_VOTERS(2),
 

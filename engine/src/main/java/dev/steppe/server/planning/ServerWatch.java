@@ -8,6 +8,8 @@ import dev.steppe.raft.node.flight.EntryWatch;
  * Receives the progress of jobs from evaluation to allocation, as it happens: the log events of {@link EntryWatch}, and
  * the stages of each plan. No times are passed: an implementation that measures latency reads its own clock. Several
  * agents may call a method at once; it must be quick, and what it throws is logged.
+ *
+ * <p>A job reaches its stations as soon as its entry is appended, even if that entry is never committed.
  */
 public interface ServerWatch extends EntryWatch {
     /** Ignores everything; costs an empty call for each plan and stage. */

@@ -19,7 +19,7 @@ public final class ServerDefaults {
     /** The longest time between two heartbeats of a node in a small fleet. */
     public static final long NODE_HEARTBEAT_MS = 10_000;
 
-    /** More planners would only wait for the single applier. */
+    /** More planners would only wait for the single apply agent. */
     private static final int DEFAULT_PLANNERS_MAX = 8;
 
     private ServerDefaults() {}
