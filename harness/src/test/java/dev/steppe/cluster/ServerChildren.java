@@ -14,30 +14,50 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Three servers of a region, each a {@link ServerProcess}, and the commands that they acknowledged. */
+/**
+ * Three servers of a region, each a {@link ServerProcess} or a {@link SchedulingProcess}, and the commands that they
+ * acknowledged.
+ */
 final class ServerChildren implements AutoCloseable {
     private static final long TIMEOUT_S = 120;
 
+    private static final List<String> RESPONSES = List.of("status ", "has ", "level ", "job ", "lead ", "stopped");
+
     private final Path directory;
+    private final Class<?> main;
     private final List<Integer> ports;
     private final Set<String> acknowledged = new ConcurrentSkipListSet<>();
     private final List<Child> children = new ArrayList<>();
 
-    /** Starts all three with {@code classPath}. */
+    /** For each hash mark, the hashes that were printed there. */
+    private final Map<Long, Set<String>> marks = new ConcurrentHashMap<>();
+
+    /** Starts three {@link ServerProcess}es with {@code classPath}. */
     ServerChildren(Path directory, String classPath) throws Exception {
+        this(directory, classPath, ServerProcess.class);
+    }
+
+    ServerChildren(Path directory, String classPath, Class<?> main) throws Exception {
         this.directory = directory;
+        this.main = main;
         ports = PortReservations.reservePairs(3);
         for (int member = 1; member <= 3; member++) {
             children.add(new Child(member, classPath));
         }
+    }
+
+    List<Integer> ports() {
+        return ports;
     }
 
     int acknowledgedCount() {
@@ -54,6 +74,19 @@ final class ServerChildren implements AutoCloseable {
     void replace(int member, String classPath) throws Exception {
         children.get(member - 1).kill();
         children.set(member - 1, new Child(member, classPath));
+    }
+
+    /** Sends a signal, such as {@code STOP}. */
+    void signal(int member, String name) throws Exception {
+        String pid = Long.toString(children.get(member - 1).process.pid());
+        assertEquals(0, new ProcessBuilder("kill", "-" + name, pid).start().waitFor());
+    }
+
+    /** Waits until all three have passed a hash mark that none had reached; their hashes must be equal at all marks. */
+    void awaitCommonMark(String when) throws Exception {
+        long reached = marks.keySet().stream().max(Long::compare).orElse(0L);
+        await(() -> children.stream().allMatch(child -> child.lastMark > reached), "a hash mark " + when);
+        marks.forEach((index, hashes) -> assertEquals(1, hashes.size(), "hashes at entry " + index + ": " + hashes));
     }
 
     /** The response of a server to a request; see {@link ServerProcess}. */
@@ -103,7 +136,7 @@ final class ServerChildren implements AutoCloseable {
     }
 
     void await(Condition condition, String what) throws Exception {
-        Eventually.holds(what, () -> {
+        Eventually.holdsOnSlowSystem(what, () -> {
             for (Child child : children) {
                 assertTrue(
                         child.process.isAlive(),
@@ -120,10 +153,11 @@ final class ServerChildren implements AutoCloseable {
         private final Writer in;
         private final BlockingQueue<String> responses = new LinkedBlockingQueue<>();
         private final List<String> tail = new CopyOnWriteArrayList<>();
+        private volatile long lastMark;
 
         private Child(int member, String classPath) throws IOException {
             this.member = member;
-            process = JavaCommand.of(ServerProcess.class)
+            process = JavaCommand.of(main)
                     .options("-Xmx256m")
                     .classPath(classPath)
                     .arguments(directory.resolve("server-" + member), member)
@@ -151,10 +185,13 @@ final class ServerChildren implements AutoCloseable {
         private void hear(String line) {
             if (line.startsWith("ack ")) {
                 acknowledged.add(line.substring(4));
-            } else if (line.startsWith("status ")
-                    || line.startsWith("has ")
-                    || line.startsWith("level ")
-                    || line.equals("stopped")) {
+            } else if (line.startsWith("mark ")) {
+                String[] words = line.split(" ", -1);
+                long index = Long.parseLong(words[1]);
+                marks.computeIfAbsent(index, unused -> ConcurrentHashMap.newKeySet())
+                        .add(words[2]);
+                lastMark = index;
+            } else if (RESPONSES.stream().anyMatch(line::startsWith)) {
                 responses.add(line);
             } else {
                 tail.add(line);

@@ -60,6 +60,7 @@ final class EngineWorld {
     private long requestCount;
     private long eventsLeft = EVENTS_MAX;
     private boolean isResting;
+    private int restartLevel = ApplyRule.NEWEST_LEVEL;
 
     EngineWorld(Setup setup, Course course, Trace trace) {
         this.setup = setup;
@@ -73,10 +74,15 @@ final class EngineWorld {
     }
 
     private EngineServer open(RaftConfig config, StorageDirectory directory, NodeWorld machine) throws OperatingFault {
-        int level = servers.containsKey(config.memberId()) ? ApplyRule.NEWEST_LEVEL : setup.firstLevel();
+        int level = servers.containsKey(config.memberId()) ? restartLevel : setup.firstLevel();
         EngineServer server = new EngineServer(this, config, directory, machine, level);
         servers.put(config.memberId(), server);
         return server;
+    }
+
+    /** No restart upgrades a server, so the region stays at its first level. */
+    void holdLevel() {
+        restartLevel = setup.firstLevel();
     }
 
     /** Starts the servers, and runs until one of them leads. */

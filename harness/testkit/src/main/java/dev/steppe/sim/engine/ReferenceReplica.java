@@ -13,6 +13,7 @@ import dev.steppe.state.StateView;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.agrona.DirectBuffer;
 
 /**
@@ -33,6 +34,7 @@ final class ReferenceReplica {
     private final DeploymentChecker deployments;
     private final TreeMap<Long, AppliedEntry> history = new TreeMap<>();
     private StateView view = StateStore.ofEmptyLog().view();
+    private BiConsumer<AppliedEntry, DirectBuffer> listener = (entry, bytes) -> {};
 
     ReferenceReplica(EngineWorld world) {
         this.world = world;
@@ -45,6 +47,11 @@ final class ReferenceReplica {
 
     StateView view() {
         return view;
+    }
+
+    /** Passes each further entry and its bytes to {@code newListener}. */
+    void listen(BiConsumer<AppliedEntry, DirectBuffer> newListener) {
+        listener = newListener;
     }
 
     /** A server has applied an entry, perhaps not as the first. */
@@ -69,6 +76,7 @@ final class ReferenceReplica {
         if (history.size() > HISTORY_ENTRIES) {
             history.pollFirstEntry();
         }
+        listener.accept(entry, bytes);
         reads.check(entry);
         placement.check(entry);
         deployments.check(entry);
