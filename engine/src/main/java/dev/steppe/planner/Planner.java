@@ -400,12 +400,13 @@ public final class Planner {
         }
 
         /**
-         * Whether the deployment lacked only allocations of groups that it does not watch. No report of their health
-         * will cause an evaluation, so the next attempt has to complete it.
+         * Whether the deployment lacked only updates in place, or allocations of groups that it does not watch. Its
+         * number of healthy allocations may not change and cause an evaluation, so the next attempt has to complete it.
          */
         private boolean mayComplete(JobVersion job, Plan plan) {
             PlaceColumns places = PlaceColumns.of(plan.places());
-            if (plan.basis().deploymentId() == 0 || places.isEmpty() || places.inDeployment(0)) {
+            boolean isUnwatched = places.isEmpty() ? !plan.updates().isEmpty() : !places.inDeployment(0);
+            if (plan.basis().deploymentId() == 0 || !isUnwatched) {
                 return false;
             }
             Deployment active = view.activeDeployment(job);

@@ -50,6 +50,15 @@ final class AllocationSlots {
         return ordinal < holders.length && holders[ordinal] > 1;
     }
 
+    /** The number of free ordinals below the count. */
+    int freeCount() {
+        int freeCount = 0;
+        for (int ordinal = lowestFree; ordinal < count; ordinal++) {
+            freeCount += isFree(ordinal) ? 1 : 0;
+        }
+        return freeCount;
+    }
+
     /** Takes the lowest free ordinal below the count; if there is none, the lowest ordinal with the fewest holders. */
     int next() {
         int ordinal = nextFree();
@@ -85,16 +94,7 @@ final class AllocationSlots {
      * another one is free.
      */
     int forReplacement(int ordinal) {
-        return isShared(ordinal) ? moveToFree(ordinal) : ordinal;
-    }
-
-    /** The same for a replacement that stays after the promotion, so that a canary counts as another holder. */
-    int forReplacementBesideCanaries(int ordinal) {
-        return canaries.get(ordinal) ? moveToFree(ordinal) : forReplacement(ordinal);
-    }
-
-    private int moveToFree(int ordinal) {
-        int free = nextFree();
+        int free = isShared(ordinal) ? nextFree() : -1;
         if (free < 0) {
             return ordinal;
         }

@@ -138,7 +138,7 @@ final class GroupAllocations {
         return known;
     }
 
-    private boolean isCurrent(Allocation.Origin origin) {
+    boolean isCurrent(Allocation.Origin origin) {
         return origin.jobVersion() == job.version() && isSameIncarnation(origin);
     }
 
@@ -229,12 +229,29 @@ final class GroupAllocations {
     private void sort(Allocation allocation, List<Allocation> connected) {
         switch (allocationClassifier.of(allocation)) {
             case UNTAINTED -> connected.add(allocation);
-            case MIGRATING -> migrating.put(allocation.id(), allocation);
+            case MIGRATING -> migrate(allocation);
             case LOST, EXPIRING -> lost.put(allocation.id(), allocation);
             case DISCONNECTING -> disconnecting.put(allocation.id(), allocation);
             case RECONNECTING -> reconnecting.put(allocation.id(), allocation);
             case IGNORED -> counts.ignore++;
         }
+    }
+
+    private void migrate(Allocation allocation) {
+        if (isReplaced(allocation)) {
+            reconcileDraft.stop(allocation, StopReason.NOT_NEEDED, 0);
+            counts.stop++;
+        } else {
+            migrating.put(allocation.id(), allocation);
+        }
+    }
+
+    /**
+     * Whether it was replaced while its node was disconnected, so that it holds no name and gets no second replacement.
+     * An allocation that has reconnected still names the replacement that was stopped then.
+     */
+    private static boolean isReplaced(Allocation allocation) {
+        return allocation.history().next() != null && !DisconnectTimeouts.hasReconnected(allocation);
     }
 
     /** Splits the allocations, and notes those that are rescheduled; returns those that stay. */
@@ -285,7 +302,9 @@ final class GroupAllocations {
         if (disconnecting.isEmpty()) {
             return;
         }
-        keep(split(active, disconnecting.values(), true));
+        List<Allocation> unreplaced = new ArrayList<>(disconnecting.values());
+        unreplaced.removeIf(GroupAllocations::isReplaced);
+        keep(split(active, unreplaced, true));
         List<Due> dues = new ArrayList<>();
         for (Allocation allocation : disconnecting.values()) {
             dues.add(new Due(
@@ -363,12 +382,21 @@ final class GroupAllocations {
             }
         }
         for (int position = holders.nextSetBit(0); position >= 0; position = holders.nextSetBit(position + 1)) {
+            if (isDoubled(position)) {
+                continue;
+            }
             if (isCanarying && isCanary(position)) {
                 slots.takeForCanary(allocations.ordinal(position));
             } else {
                 slots.take(allocations.ordinal(position));
             }
         }
+    }
+
+    /** Whether it is unknown, and its replacement has taken over its name. */
+    boolean isDoubled(int position) {
+        return allocations.status(position).client() == ClientStatus.UNKNOWN
+                && isReplaced(allocations.record(position));
     }
 
     boolean isCanary(Allocation allocation) {
@@ -432,6 +460,30 @@ final class GroupAllocations {
         stopHighest(working, surplus);
         working.removeIf(allocation -> !contains(untainted, allocation.id()));
         keepUntilPromotion(working, stayingCount);
+    }
+
+    /**
+     * The allocations that run under the name of another and are not among the {@code replaced}, as many as there are
+     * free names; none while a lost allocation may still run under such a name. Without a free name the group has a
+     * surplus or an unknown allocation, and is evaluated again.
+     */
+    List<Allocation> misnamed(BitSet replaced) {
+        int freeCount = slots.freeCount();
+        if (freeCount == 0) {
+            return List.of();
+        }
+        List<Allocation> running = allocations.records(AllocationColumns.where(
+                untainted,
+                position -> slots.isShared(allocations.ordinal(position))
+                        && isWorking(position)
+                        && !replaced.get(position)));
+        running.removeIf(allocation -> allocation.isTerminal() || disconnecting.containsKey(allocation.id()));
+        List<Allocation> misnamed = namesakes(running);
+        boolean mustWait = !misnamed.isEmpty()
+                && members.stream()
+                        .anyMatch(position -> allocations.status(position).client() == ClientStatus.LOST
+                                && mayStillRun(allocations.record(position)));
+        return misnamed.subList(0, mustWait ? 0 : Math.min(freeCount, misnamed.size()));
     }
 
     /** All but one holder of each name. The oldest holder that needs no destructive update keeps the name. */

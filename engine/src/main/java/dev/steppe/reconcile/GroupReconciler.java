@@ -41,7 +41,7 @@ final class GroupReconciler {
     private final Deployment.@Nullable GroupState state;
     private final DesiredUpdateCounts counts;
     private final BitSet destructive = new BitSet();
-    private final List<AllocationId> inPlace = new ArrayList<>();
+    private final BitSet inPlace = new BitSet();
     private final List<Item> items = new ArrayList<>();
     private int desiredCanaries;
     private int extraCount; // items that only the serving version's higher count requires
@@ -96,13 +96,17 @@ final class GroupReconciler {
         }
         int missingCanaries = missingCanaries();
         int[] canaryNames = canaryNames(missingCanaries);
-        int limit = limit();
+        boolean isReady = !isHeld() && !isCanarying;
         if (!groupAllocations.isWaiting) {
             collectItems();
+            if (isReady) {
+                groupAllocations.misnamed(destructive).forEach(this::replace);
+                makeUpForGoal();
+            }
         }
+        int limit = limit();
         isCounted = state != null ? deploymentContext.active() != null : needsDeployment();
         List<ReconcileResult.Placement> places = new ArrayList<>();
-        boolean isReady = !isHeld() && !isCanarying;
         for (Item item : items) {
             if (isReady || isRepair(item)) {
                 place(item, places);
@@ -113,7 +117,10 @@ final class GroupReconciler {
         truncate(places);
         placeCanaries(canaryNames, places); // last, so that the serving version gets scarce capacity first
         reconcileDraft.places.addAll(places);
-        inPlace.forEach(id -> reconcileDraft.updates.add(new Plan.InPlace(id, isCounted)));
+        inPlace.stream()
+                .forEach(position -> reconcileDraft.updates.add(
+                        new Plan.InPlace(allocations.record(position).id(), isCounted)));
+        counts.inPlace = inPlace.cardinality();
         reconcileDraft.desiredUpdates.put(group.name(), counts.total());
         return missingCanaries == 0 && places.isEmpty() && isSettled();
     }
@@ -144,18 +151,47 @@ final class GroupReconciler {
         BitSet untainted = groupAllocations.untainted;
         for (int position = untainted.nextSetBit(0); position >= 0; position = untainted.nextSetBit(position + 1)) {
             // An unknown allocation with a running replacement is not updated: it will be stopped when it reconnects.
-            boolean isDoubled = allocations.status(position).client() == ClientStatus.UNKNOWN
-                    && allocations.record(position).history().next() != null;
-            boolean isLeft = deploymentContext.isHalted() || isDoubled || groupAllocations.isLeaving(position);
+            boolean isLeft = deploymentContext.isHalted()
+                    || groupAllocations.isDoubled(position)
+                    || groupAllocations.isLeaving(position);
             switch (isLeft
                     ? SpecDifference.Verdict.NONE
                     : groupAllocations.difference().of(position)) {
                 case NONE -> counts.ignore++;
-                case IN_PLACE -> inPlace.add(allocations.record(position).id());
+                case IN_PLACE -> inPlace.set(position);
                 case DESTRUCTIVE -> destructive.set(position);
             }
         }
-        counts.inPlace = inPlace.size();
+    }
+
+    /** Has an allocation updated destructively, although its version does not require that. */
+    private void replace(Allocation allocation) {
+        int position = allocations.positionOf(allocation.id());
+        counts.ignore -= inPlace.get(position) ? 0 : 1;
+        inPlace.clear(position);
+        destructive.set(position);
+    }
+
+    /**
+     * Replaces failed allocations if the deployment can reach its goal in no other way. The goal may include an
+     * allocation that has failed since, and is neither rescheduled nor updated in place.
+     */
+    private void makeUpForGoal() {
+        Deployment active = deploymentContext.active();
+        if (active == null || state == null || state.isComplete() || !isQuiet()) {
+            return;
+        }
+        int lackingCount = state.desiredTotal();
+        List<Allocation> failed = new ArrayList<>();
+        BitSet untainted = groupAllocations.untainted;
+        for (int position = untainted.nextSetBit(0); position >= 0; position = untainted.nextSetBit(position + 1)) {
+            if (allocations.origin(position).deploymentId() == active.id()) {
+                lackingCount--;
+            } else if (allocations.status(position).client() == ClientStatus.FAILED) {
+                failed.add(allocations.record(position));
+            }
+        }
+        failed.subList(0, Math.min(failed.size(), Math.max(0, lackingCount))).forEach(this::replace);
     }
 
     /**
@@ -227,17 +263,21 @@ final class GroupReconciler {
             removeCanaries(held);
         }
         int heldCount = held.cardinality();
-        for (Allocation allocation : sorted(groupAllocations.rescheduledNow)) {
-            items.add(new Item(nameOf(allocation), allocation, Cause.RESCHEDULED));
-        }
+        List<Allocation> lost = new ArrayList<>();
         for (Allocation allocation : sorted(groupAllocations.lost)) {
             if (allocation.history().next() == null && heldCount < countMax(allocation)) {
                 heldCount++;
-                items.add(new Item(nameOf(allocation), allocation, Cause.LOST));
+                lost.add(allocation);
             } else if (allocation.history().next() == null) {
-                // An update may move the second holder of another name there.
+                // The second holder of another name may move there.
                 groupAllocations.slots.release(allocation.slot().ordinal());
             }
+        }
+        for (Allocation allocation : sorted(groupAllocations.rescheduledNow)) {
+            items.add(new Item(nameOf(allocation), allocation, Cause.RESCHEDULED));
+        }
+        for (Allocation allocation : lost) {
+            items.add(new Item(nameOf(allocation), allocation, Cause.LOST));
         }
         extraCount = Math.max(0, heldCount - Math.max(held.cardinality(), group.count()));
         addMissing(heldCount);
@@ -315,13 +355,8 @@ final class GroupReconciler {
 
     private int nameOf(Allocation allocation) {
         int ordinal = allocation.slot().ordinal();
-        if (isCanarying && groupAllocations.isCanary(allocation)) {
-            return ordinal;
-        }
-        boolean outlastsPromotion =
-                isCanarying && groupAllocations.serving().versionFor(allocation).equals(job);
-        return outlastsPromotion
-                ? groupAllocations.slots.forReplacementBesideCanaries(ordinal)
+        return isCanarying && groupAllocations.isCanary(allocation)
+                ? ordinal
                 : groupAllocations.slots.forReplacement(ordinal);
     }
 
@@ -333,7 +368,7 @@ final class GroupReconciler {
 
     /** Whether the group needs a new deployment; adds its goal if so. */
     private boolean needsDeployment() {
-        int desiredTotal = destructive.cardinality() + inPlace.size() + items.size() - extraCount;
+        int desiredTotal = destructive.cardinality() + inPlace.cardinality() + items.size() - extraCount;
         boolean isUpdating = !destructive.isEmpty() || !inPlace.isEmpty();
         boolean isOver = deploymentContext.current() != null
                 || (deploymentContext.isDeployed() && job.spec().multiregion() != null);
@@ -351,11 +386,6 @@ final class GroupReconciler {
         }
         BitSet replaced = new BitSet();
         destructive.stream().map(allocations::ordinal).forEach(replaced::set);
-        // A name that a promoted canary of an earlier version keeps must not get another holder that stays.
-        groupAllocations.untainted.stream()
-                .filter(position -> !destructive.get(position)
-                        && allocations.status(position).client() != ClientStatus.UNKNOWN)
-                .forEach(position -> replaced.clear(allocations.ordinal(position)));
         BitSet lost = new BitSet(); // lost ones are replaced beside the canaries, and updated later
         groupAllocations
                 .lost
@@ -418,7 +448,8 @@ final class GroupReconciler {
         for (int position : count == 0 ? List.<Integer>of() : firstOf(allocations.byOrdinal(destructive), count)) {
             AllocationId id = allocations.id(position);
             int ordinal = groupAllocations.slots.forReplacement(allocations.ordinal(position));
-            Plan.Stop stop = new Plan.Stop(id, false, StopReason.UPDATED);
+            boolean isCurrent = groupAllocations.isCurrent(allocations.origin(position));
+            Plan.Stop stop = new Plan.Stop(id, false, isCurrent ? StopReason.NOT_NEEDED : StopReason.UPDATED);
             reconcileDraft.destructive.add(
                     new ReconcileResult.Placement(group.name(), ordinal, job, isCounted, id, stop, false, false, ""));
         }
@@ -445,9 +476,7 @@ final class GroupReconciler {
             boolean isOnlyStopped = job.spec().type().runsToCompletion()
                     && (allocation.history().transition().reschedule()
                             || allocation.history().transition().migrateDisablePlacement());
-            // An allocation that has reconnected still names the replacement that was stopped then.
-            boolean isReplaced = allocation.history().next() != null && !DisconnectTimeouts.hasReconnected(allocation);
-            if (!isOnlyStopped && !isReplaced) {
+            if (!isOnlyStopped) {
                 places.add(wanted(new Item(nameOf(allocation), allocation, Cause.MIGRATED), null));
             }
         }
@@ -521,17 +550,21 @@ final class GroupReconciler {
         return stable != null && stable.spec().group(group.name()).isPresent() ? stable : job;
     }
 
-    /** Whether nothing is left to do and the deployment, if any, is healthy. */
-    private boolean isSettled() {
-        boolean isQuiet = destructive.isEmpty()
+    /** Whether nothing is left to update, to migrate or to place, apart from canaries. */
+    private boolean isQuiet() {
+        return destructive.isEmpty()
                 && inPlace.isEmpty()
                 && groupAllocations.migrating.isEmpty()
                 && groupAllocations.rescheduledNow.isEmpty()
                 && groupAllocations.rescheduledLater.isEmpty()
                 && items.isEmpty()
                 && !groupAllocations.isWaiting;
-        if (!isQuiet || state == null) {
-            return isQuiet;
+    }
+
+    /** Whether the group is quiet and the deployment, if any, is healthy. */
+    private boolean isSettled() {
+        if (!isQuiet() || state == null) {
+            return isQuiet();
         }
         boolean isByTotal = reconcileInput.rules().test(ApplyRule.SERVING_VERSION_KEEPS_ITS_COUNT);
         int wantedCount = isByTotal ? state.desiredTotal() : Math.max(state.desiredTotal(), desiredCanaries);

@@ -287,6 +287,25 @@ final class PlannerTest {
         assertTrue(world.view().job(job.key()).stable());
     }
 
+    @Test
+    void completesADeploymentThatLackedOnlyAnUpdateInPlace() {
+        world.nodes(EngineWorld.node("n1", 20_000));
+        TaskGroup api = group("api", 1, Update.NONE, "a");
+        bringUp(job("web", group("web", 1, MP1, "a"), api));
+        Constraint inDc2 = new Constraint("${node.datacenter}", Constraint.Operator.EQUAL, "dc2");
+        Job job = job("web", group("web", 1, MP1, "a"), api.withConstraints(List.of(inDc2)));
+        Evaluation evaluation = world.submit(job);
+        world.commit(planOf(planner.attempt(evaluation, world.view())));
+
+        world.nodes(EngineWorld.node("n1", "dc2", new Resources(20_000, 20_000, 1_000_000)));
+        PlanAttempt update = planner.attempt(evaluation, world.view());
+        assertEquals(1, planOf(update).updates().size());
+        assertTrue(update.hasMore(), "no change of health will cause an evaluation");
+        assertEquals("", world.commit(planOf(update)).refusal());
+        assertTrue(
+                planOf(planner.attempt(evaluation, world.view())).deployment().complete());
+    }
+
     /**
      * Case G64: lost allocations are replaced with the stable version only after a version was given up in a rollout.
      */

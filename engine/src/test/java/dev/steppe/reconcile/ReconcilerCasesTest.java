@@ -17,7 +17,7 @@ import org.junit.jupiter.api.TestFactory;
  */
 final class ReconcilerCasesTest {
     private static final List<String> FILES =
-            List.of("size", "nodes", "failures", "batch", "deployments", "canaries", "disconnects");
+            List.of("size", "names", "nodes", "failures", "batch", "deployments", "canaries", "disconnects");
 
     @TestFactory
     Stream<DynamicTest> playsEachCase() throws IOException {
