@@ -91,8 +91,9 @@ final class ServerFaults {
     private void reelect(int memberId, SeededRandom random) {
         stall(memberId, anyAgent(random), random.between(1, STALL_MAX_MS));
         if (random.hits(500)) {
-            // The other agents learn of a new term from this one, so they propose in the name of the old term.
+            // The applier learns of a new term from the apply agent, so it proposes in the name of the old term.
             stall(memberId, "apply", STALL_MAX_MS);
+            stall(memberId, "applier", random.between(STALL_MAX_MS / 2, STALL_MAX_MS));
         }
         transferTo(memberId % Setup.SERVER_COUNT + 1);
         world.after(random.between(20, 400), () -> transferTo(memberId));

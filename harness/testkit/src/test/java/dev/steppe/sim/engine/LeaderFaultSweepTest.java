@@ -89,6 +89,21 @@ class LeaderFaultSweepTest {
         assertNull(outcome.failure());
     }
 
+    @Test
+    void leaderThatMissedItsReelectionCommitsNoPlanOfTheOldTerm() {
+        EngineRun run = new EngineRun(SETUP, Course.of(new TreeMap<>()), null);
+        EngineWorld world = run.world();
+        SeedOutcome outcome = run.play(() -> {
+            reelectUnnoticed(world, () -> {
+                world.group().stall(Objects.requireNonNull(world.leader()).memberId(), "applier", 2_000);
+                run.jobs().submit(service(0));
+            });
+            world.run(3_000);
+        });
+        assertNull(outcome.failure());
+        assertEquals(1, outcome.coverage().get("entry-of-old-term"));
+    }
+
     /**
      * Soon after {@code prelude}, the leader's apply agent hangs for 5 s, and its server is replaced and elected again.
      */
