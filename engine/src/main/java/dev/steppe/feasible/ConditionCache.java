@@ -3,7 +3,6 @@ package dev.steppe.feasible;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.TemplateCache;
-import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,38 +25,38 @@ public final class ConditionCache {
     private @Nullable Job latestJob;
     private @Nullable TaskGroup latestGroup;
     private @Nullable Numbered latest;
-    /** The node at a position has met the conditions with the number at that position. A newer pass replaces it. */
-    private @Nullable Node[] passedNodes = {};
-
-    private long[] passedNumbers = {};
+    /**
+     * Pairs of a node and the number of conditions that it has met, in one cache line. A newer pass replaces a pair.
+     */
+    private @Nullable Object[] passes = {};
 
     /** Conditions with a number that no others have. */
-    private record Numbered(long number, GroupConditions conditions) {}
+    private record Numbered(Long number, GroupConditions conditions) {}
 
     /** The first reason why the node cannot run {@code group} of {@code job}, with this syntax; null if it can. */
     @SuppressWarnings("ReferenceEquality") // Another object only costs another check.
     public @Nullable String refusal(Job job, TaskGroup group, NodeRow node, ConditionParser parser) {
         Numbered set = conditionsOf(job, group, parser);
-        int position = positionOf(node.ordinal(), set.number);
-        if (passedNodes[position] == node.node() && passedNumbers[position] == set.number) {
+        int at = 2 * positionOf(node.ordinal(), set.number);
+        if (passes[at] == node.node() && set.number.equals(passes[at + 1])) {
             return null;
         }
         String reason = set.conditions.refusal(node.node());
         if (reason == null) {
-            passedNodes[position] = node.node();
-            passedNumbers[position] = set.number;
+            passes[at] = node.node();
+            passes[at + 1] = set.number;
         }
         return reason;
     }
 
     private int positionOf(int ordinal, long number) {
-        if (passedNodes.length < PASSES_MAX && ordinal >= passedNodes.length / PASSES_PER_NODE) {
-            int length = (int) Math.min(PASSES_MAX, Long.highestOneBit(ordinal + 1L) * 2 * PASSES_PER_NODE);
-            passedNodes = new Node[length];
-            passedNumbers = new long[length];
+        int passCount = passes.length / 2;
+        if (passCount < PASSES_MAX && ordinal >= passCount / PASSES_PER_NODE) {
+            passCount = (int) Math.min(PASSES_MAX, Long.highestOneBit(ordinal + 1L) * 2 * PASSES_PER_NODE);
+            passes = new Object[2 * passCount];
         }
         // Each of several sets has a stretch of its own, in which neighbouring nodes are neighbours.
-        return (int) (number * (passedNodes.length / PASSES_PER_NODE) + ordinal) & (passedNodes.length - 1);
+        return (int) (number * (passCount / PASSES_PER_NODE) + ordinal) & (passCount - 1);
     }
 
     @SuppressWarnings("ReferenceEquality") // An equal group that is another object only costs another look-up.

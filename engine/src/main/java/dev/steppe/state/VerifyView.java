@@ -1,5 +1,6 @@
 package dev.steppe.state;
 
+import dev.steppe.base.Internal;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
@@ -10,6 +11,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.volume.Volume;
@@ -143,6 +145,10 @@ public interface VerifyView {
     /** The node, or null. */
     @Nullable
     NodeRow node(String nodeId);
+
+    /** Writes to {@code byRow}, which is empty, those nodes of {@code places} that are cheaper to find together. */
+    @Internal
+    default void findNodes(PlaceColumns places, @Nullable NodeRow[] byRow) {}
 
     /** Capacity less the resources of live allocations, MHz; negative if the capacity was reduced below them. */
     int freeCpuMhz(int nodeOrdinal);

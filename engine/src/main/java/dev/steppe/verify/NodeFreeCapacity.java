@@ -32,6 +32,11 @@ final class NodeFreeCapacity {
         }
     }
 
+    /** Reads the node now, unless the plan has read it. */
+    void readAhead(NodeRow node, VerifyView view) {
+        positionOf(node.ordinal(), view);
+    }
+
     /** Frees {@code amount}, because the plan stops or evicts an allocation. */
     void free(NodeRow node, Resources amount, VerifyView view) {
         add(positionOf(node.ordinal(), view), amount, 1);

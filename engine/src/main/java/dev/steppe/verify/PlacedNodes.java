@@ -3,6 +3,8 @@ package dev.steppe.verify;
 import dev.steppe.base.Invariant;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.PlaceColumns;
+import dev.steppe.state.VerifyView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,12 +12,29 @@ import org.jspecify.annotations.Nullable;
  * again.
  */
 final class PlacedNodes {
-    private final @Nullable NodeRow[] byRow;
+    private final @Nullable NodeRow[] byRow; // also of some placements that are not accepted
     private final @Nullable Resources[] amounts; // by row
 
     PlacedNodes(int rowCount) {
         byRow = new NodeRow[rowCount];
         amounts = new Resources[rowCount];
+    }
+
+    /** Reads most nodes and their free capacity in advance, which costs less than reading them one at a time. */
+    void readAhead(PlaceColumns places, VerifyView view, NodeFreeCapacity capacity) {
+        view.findNodes(places, byRow);
+        for (NodeRow node : byRow) {
+            if (node != null && node.isReady()) {
+                capacity.readAhead(node, view);
+            }
+        }
+    }
+
+    /** The node that placement {@code row} names; null if it does not exist. */
+    @Nullable
+    NodeRow find(PlaceColumns places, int row, VerifyView view) {
+        NodeRow node = byRow[row];
+        return node != null ? node : view.node(places.nodeId(row));
     }
 
     /** Records an accepted placement. */
@@ -26,13 +45,13 @@ final class PlacedNodes {
 
     /** Whether the placement was accepted; false for those not verified yet. */
     boolean has(int row) {
-        return byRow[row] != null;
+        return amounts[row] != null;
     }
 
     /** The node of an accepted placement. */
     NodeRow at(int row) {
         NodeRow node = byRow[row];
-        if (node == null) {
+        if (node == null || !has(row)) {
             throw Invariant.broken("a refused placement has no node: row", row);
         }
         return node;

@@ -46,6 +46,9 @@ final class PlacementCheck {
         this.demands = demands;
         places = context.places();
         evicted = context.plan().evictions().isEmpty() ? Set.of() : new HashSet<>();
+        if (places.size() > 1) {
+            context.placed().readAhead(places, context.view(), capacity);
+        }
     }
 
     /** Why place {@code row} is refused, or null; an accepted placement takes its resources. */
@@ -70,7 +73,7 @@ final class PlacementCheck {
         if (reason != null) {
             return reason;
         }
-        NodeRow node = context.view().node(places.nodeId(row));
+        NodeRow node = context.placed().find(places, row, context.view());
         if (node == null) {
             return refusedBy(row, "it does not exist");
         }

@@ -19,6 +19,8 @@ import dev.steppe.command.CommandOutcome.Refused.Code;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.Equipment;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -110,6 +112,30 @@ final class PlanCommandsTest {
                 world.commit(world.plan(evalId, KEY, world.freshPlaces(WEB, "n1"), List.of(), creation(WEB)));
         assertEquals(new PlanOutcome(1, 2, 1, "n1 refused: cpu 2000+1000 > 2500", true, List.of(2)), outcome);
         assertEquals(2, world.state().allocationsOfJob(KEY).size());
+    }
+
+    @Test
+    void refusesMoreAllocationsThanTheNewestRegistrationAllows() {
+        Node unlimited = node("n1", 9000);
+        Equipment plain = unlimited.equipment();
+        Equipment limit = new Equipment(
+                plain.drivers(),
+                plain.cores(),
+                plain.devices(),
+                plain.networks(),
+                plain.ports(),
+                plain.volumes(),
+                plain.plugins(),
+                2);
+        world.nodes(unlimited, node("n2", 9000));
+        world.nodes(unlimited.toBuilder().equipment(limit).build(), node("n2", 8000));
+        long evalId = world.submit(WEB);
+
+        PlanOutcome outcome =
+                world.commit(world.plan(evalId, KEY, world.freshPlaces(WEB, "n1"), List.of(), creation(WEB)));
+
+        assertEquals(2, outcome.placedCount());
+        assertEquals("n1 refused: it has 2 allocations, at most 2", outcome.refusal());
     }
 
     @Test

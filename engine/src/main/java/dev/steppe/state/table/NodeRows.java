@@ -2,6 +2,7 @@ package dev.steppe.state.table;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.state.page.NameIndex;
 import dev.steppe.state.page.PageTree;
 import java.util.Arrays;
@@ -141,6 +142,36 @@ public final class NodeRows implements NodeColumns {
         }
         int ordinal = ordinals.get(nodeId);
         return ordinal == NameIndex.ABSENT ? null : at(ordinal);
+    }
+
+    /**
+     * Writes to {@code byRow}, which is empty, the nodes of {@code places} that the hints find; skips a placement on
+     * the same node as the one before.
+     *
+     * <p>A look-up is a chain of five cache misses. Each loop follows a part of the chain for all placements, so that
+     * the processor waits for many of them at once.
+     */
+    @SuppressWarnings({"ReferenceEquality", "StringEquality"}) // An equal id only costs another look-up.
+    public void findHinted(PlaceColumns places, @Nullable NodeRow[] byRow) {
+        for (int row = 0; row < byRow.length; row++) {
+            if (row == 0 || places.nodeId(row) != places.nodeId(row - 1)) {
+                int hint = hints.ordinalOf(places.nodeId(row));
+                byRow[row] = hint >= 0 && hint < nodeCount ? at(hint) : null;
+            }
+        }
+        for (int row = 0; row < byRow.length; row++) {
+            NodeRow node = byRow[row];
+            if (node != null
+                    && idAt(node.ordinal()).hashCode() != places.nodeId(row).hashCode()) {
+                byRow[row] = null;
+            }
+        }
+        for (int row = 0; row < byRow.length; row++) {
+            NodeRow node = byRow[row];
+            if (node != null && !idAt(node.ordinal()).equals(places.nodeId(row))) {
+                byRow[row] = null;
+            }
+        }
     }
 
     /** The node at this ordinal, which must exist. */

@@ -8,6 +8,7 @@ import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.state.page.NameIndex;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,6 +67,34 @@ final class NodeHintsTest {
                 int ordinal = view.ordinals().get(id);
                 assertEquals(ordinal == NameIndex.ABSENT ? null : view.at(ordinal), view.node(id), id);
             }
+            assertFindsOnlyNamedNodes(view, ids);
         }
+    }
+
+    @Test
+    void findsNearlyAllNodesOfPlacementsTogether() {
+        List<String> ids =
+                IntStream.range(0, 2_000).mapToObj(number -> "node-" + number).toList();
+        ids.forEach(this::put);
+
+        int foundCount = assertFindsOnlyNamedNodes(table.rows().withNewHints(), ids);
+
+        assertTrue(foundCount > 1_950, foundCount + " of 2,000");
+    }
+
+    /** Returns the number of nodes that were found. */
+    private static int assertFindsOnlyNamedNodes(NodeRows view, List<String> ids) {
+        PlaceColumns.Builder places = new PlaceColumns.Builder(0, ids.size());
+        ids.forEach(id -> places.add("work", 0, id, 1, 0));
+        NodeRow[] byRow = new NodeRow[ids.size()];
+        view.findHinted(places.build(), byRow);
+        int foundCount = 0;
+        for (int row = 0; row < byRow.length; row++) {
+            if (byRow[row] != null) {
+                assertEquals(view.node(ids.get(row)), byRow[row], ids.get(row));
+                foundCount++;
+            }
+        }
+        return foundCount;
     }
 }
