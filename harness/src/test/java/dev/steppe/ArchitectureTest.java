@@ -13,7 +13,7 @@ final class ArchitectureTest extends ArchitectureContract {
             model.job.need model.job.policy model.node model.placement model.rollout
             model.timetable model.volume planner queue raft.api raft.api.machine raft.log raft.node
             raft.node.flight raft.quorum raft.recovery raft.snapshot raft.storage raft.storage.file rank
-            reconcile runtime server server.planning sim sim.region state state.table text transport
+            reconcile runtime server server.planning sim sim.engine sim.region state state.table text transport
             transport.tcp
             """).packages("""
             agent.remote | IO |

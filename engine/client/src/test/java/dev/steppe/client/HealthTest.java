@@ -93,9 +93,11 @@ final class HealthTest {
                       "Name": "shop",
                       "PortLabel": "http",
                       "Checks": [
-                        { "Name": "port", "Type": "tcp", "Interval": "5s" },
-                        { "Name": "page", "Type": "http", "Path": "/up/${NOMAD_JOB_ID}", "Interval": "5s" },
-                        { "Name": "file", "Type": "script", "Command": "test", "Args": ["-e", "up"], "Interval": "5s" }
+                        { "Name": "port", "Type": "tcp", "Interval": "5s", "Timeout": "1m" },
+                        { "Name": "page", "Type": "http", "Path": "/up/${NOMAD_JOB_ID}",
+                          "Interval": "5s", "Timeout": "1m" },
+                        { "Name": "file", "Type": "script", "Command": "test", "Args": ["-e", "up"],
+                          "Interval": "5s", "Timeout": "1m" }
                       ]
                     }],
                     "Tasks": [{
@@ -144,7 +146,7 @@ final class HealthTest {
                       "Name": "shop",
                       "CheckRestart": RESTART,
                       "Checks": [{
-                        "Name": "state", "Type": "script", "Interval": "5s",
+                        "Name": "state", "Type": "script", "Interval": "5s", "Timeout": "1m",
                         "Command": "sh", "Args": ["-c", "exit $(cat $NOMAD_ALLOC_DIR/data/state)"]
                       }]
                     }],
