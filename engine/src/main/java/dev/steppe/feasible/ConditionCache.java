@@ -30,6 +30,9 @@ public final class ConditionCache {
      */
     private @Nullable Object[] passes = {};
 
+    @SuppressWarnings("UnusedVariable") // Keeps the compiler from removing the reads of a prefetch.
+    private int prefetched;
+
     /** Conditions with a number that no others have. */
     private record Numbered(Long number, GroupConditions conditions) {}
 
@@ -47,6 +50,17 @@ public final class ConditionCache {
             passes[at + 1] = set.number;
         }
         return reason;
+    }
+
+    /** Loads the passes of these nodes for the latest group into the processor's cache, many misses at once. */
+    public void prefetch(@Nullable NodeRow[] nodes) {
+        long number = latest == null ? 0 : latest.number;
+        for (NodeRow node : nodes) {
+            if (node != null) {
+                int at = 2 * positionOf(node.ordinal(), number); // May replace the array.
+                prefetched += passes[at] == null ? 0 : 1;
+            }
+        }
     }
 
     private int positionOf(int ordinal, long number) {

@@ -1,6 +1,5 @@
 package dev.steppe.state;
 
-import dev.steppe.base.Internal;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
@@ -12,7 +11,6 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.retention.Past;
 import dev.steppe.model.rollout.Deployment;
@@ -155,12 +153,6 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
     @Override
     public final @Nullable NodeRow node(String nodeId) {
         return nodeRows().node(nodeId);
-    }
-
-    @Internal
-    @Override
-    public final void findNodes(PlaceColumns places, @Nullable NodeRow[] byRow) {
-        nodeRows().findHinted(places, byRow);
     }
 
     /** The node with this ordinal; never null below {@link NodeColumns#nodeCount()}. */

@@ -1,6 +1,7 @@
 package dev.steppe.verify;
 
 import dev.steppe.base.Invariant;
+import dev.steppe.feasible.ConditionCache;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.PlaceColumns;
@@ -28,6 +29,11 @@ final class PlacedNodes {
                 capacity.readAhead(node, view);
             }
         }
+    }
+
+    /** See {@link ConditionCache#prefetch}. */
+    void prefetchIn(ConditionCache conditions) {
+        conditions.prefetch(byRow);
     }
 
     /** The node that placement {@code row} names; null if it does not exist. */

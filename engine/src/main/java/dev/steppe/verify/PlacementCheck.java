@@ -234,6 +234,9 @@ final class PlacementCheck {
             return "it was read at " + places.nodeSpecIndex(row) + " and changed at " + node.specIndex();
         }
         String reason = context.infeasibility(kind.version().spec(), kind.group(), node);
+        if (row == 0 && places.size() > 1) {
+            context.prefetchFeasibility();
+        }
         Held held = places.held(row);
         return reason != null || (held.isNone() && !kind.demands().hasParts() && kind.memoryMaxMb() == 0)
                 ? reason

@@ -123,6 +123,11 @@ final class PlanContext {
         return reason == null ? null : "it does not meet the conditions of group " + group.name() + ": " + reason;
     }
 
+    /** Makes {@link #infeasibility} cheaper for the nodes of the plan and the group that was checked last. */
+    void prefetchFeasibility() {
+        placed.prefetchIn(conditions);
+    }
+
     /** What the plan may still take from the quota of its namespace; null if there is none, or it places nothing. */
     @Nullable
     QuotaBudget quota() {

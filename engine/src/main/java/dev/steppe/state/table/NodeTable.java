@@ -7,6 +7,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.state.page.NameIndex;
+import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.Page;
 import dev.steppe.state.page.PageCopies;
 import dev.steppe.state.page.PageWriter;
@@ -35,6 +36,9 @@ public final class NodeTable {
     private @Nullable Node latestNode;
 
     private int latestClass;
+
+    @SuppressWarnings("UnusedVariable") // Keeps the compiler from removing the reads of a prefetch.
+    private int prefetched;
 
     /** The current rows, with the writes of this batch. */
     public NodeRows rows() {
@@ -165,6 +169,16 @@ public final class NodeTable {
         rows = rows.without(pages.tree(), ordinals);
         if (ordinal != lastOrdinal) {
             noteUnhinted();
+        }
+    }
+
+    /** Loads the lists that {@link #take} extends into the processor's cache, which waits for many misses at once. */
+    public void prefetchLive(@Nullable NodeRow[] nodes) {
+        for (NodeRow node : nodes) {
+            if (node != null) {
+                OrdinalRun live = rows.pageOf(node.ordinal()).live(Page.placeOf(node.ordinal()));
+                prefetched += live.rowCount() == 0 ? 0 : live.at(live.rowCount() - 1);
+            }
         }
     }
 
