@@ -70,6 +70,7 @@ final class GroupTerms implements NodeSearch.Judge {
     private Wish request;
     private @Nullable NodeOffer lastOffer; // for that request: the best node is checked first, and then assigned
     private int lastOfferOrdinal;
+    private boolean isCounted;
     private int liveCount; // allocations of the group in the current plan
 
     /** What all groups of one attempt share. */
@@ -112,9 +113,6 @@ final class GroupTerms implements NodeSearch.Judge {
                 && needs.coreCount() == 0
                 && needs.deviceWeights() == 0;
         equivalenceSearch = hasPreferences && attempt.nodes().isIndexed() ? newEquivalenceSearch() : null;
-        if (hasPreferences) {
-            count();
-        }
     }
 
     /** A search that visits few nodes; null if nodes of one class can differ in more than fullness. */
@@ -138,7 +136,17 @@ final class GroupTerms implements NodeSearch.Judge {
         return group.count();
     }
 
-    private void count() {
+    /**
+     * Must precede scoring. Not done at once, since a check of capacity, as for an update in place, needs no counts.
+     */
+    void countAllocations() {
+        if (isCounted) {
+            return;
+        }
+        isCounted = true;
+        if (version.spec().type().isOnEveryNode()) {
+            return;
+        }
         if (spread != null) {
             countExisting(spread);
         }
@@ -285,6 +293,9 @@ final class GroupTerms implements NodeSearch.Judge {
         }
         if (more < 0) {
             full.clear(ordinal);
+        }
+        if (!isCounted) {
+            return;
         }
         EquivalenceSearch search = equivalenceSearch;
         boolean hadAllocations = hasAllocations(ordinal);

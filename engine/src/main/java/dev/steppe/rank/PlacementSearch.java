@@ -96,6 +96,7 @@ public final class PlacementSearch {
     /** The best feasible node for the request; null if there is none. Changes nothing. */
     public @Nullable PlacementChoice choose(Wish request, NodeFilter filter) {
         GroupTerms terms = termsOf(request);
+        terms.countAllocations();
         arrangeIndexFor(terms.equivalenceSearch());
         terms.begin(request);
         PlacementChoice placementChoice = chooseFree(request.where(), filter, terms);
@@ -272,6 +273,7 @@ public final class PlacementSearch {
     public SortedMap<String, Integer> scores(Wish request, int nodeOrdinal) {
         SortedMap<String, Integer> scores = new TreeMap<>();
         GroupTerms terms = termsOf(request);
+        terms.countAllocations();
         PreemptionSelector.Capacity capacity = NO_VICTIMS;
         if (shortage(request, nodeOrdinal) != null) {
             PreemptionSelector preemptionSelector = request.mayPreempt() ? terms.preemptionSelector() : null;
