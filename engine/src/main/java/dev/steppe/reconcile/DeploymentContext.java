@@ -1,6 +1,7 @@
 package dev.steppe.reconcile;
 
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import java.util.ArrayList;
@@ -64,6 +65,20 @@ record DeploymentContext(
     public boolean isFailed() {
         Deployment deployment = current;
         return deployment != null && (deployment.status() == DeploymentStatus.FAILED || isHalted);
+    }
+
+    /**
+     * Whether the group specifies canaries, and they are not promoted yet. A running deployment that began without the
+     * group could neither count nor promote them.
+     */
+    boolean allowsCanaries(TaskGroup group) {
+        if (group.update().isNone() || group.update().canary() == 0) {
+            return false;
+        }
+        Deployment.GroupState state = groupState(group.name());
+        return state == null
+                ? active() == null || isPaused()
+                : !state.canaries().promoted();
     }
 
     /**

@@ -533,18 +533,14 @@ final class GroupAllocations {
 
     /**
      * Whether canaries of the current version are being tried, or will be because some allocation needs a destructive
-     * update.
+     * update. The group has a surplus, so that unknown allocations are not updated.
      */
     private boolean triesCanaries() {
-        Deployment.GroupState state = deploymentContext.groupState(group.name());
-        boolean mayTry = group.update().canary() > 0
-                && !group.update().isNone()
-                && (state == null || !state.canaries().promoted());
         return isCanarying
-                || (mayTry
+                || (deploymentContext.allowsCanaries(group)
                         && !deploymentContext.isHalted()
                         && untainted.stream()
-                                .filter(position -> !isLeaving(position))
+                                .filter(position -> isWorking(position) && !isLeaving(position))
                                 .anyMatch(position -> difference().of(position) == SpecDifference.Verdict.DESTRUCTIVE));
     }
 

@@ -199,10 +199,9 @@ final class GroupReconciler {
      * deployment that waits for canaries gets them even if nothing is left to update, or it could never be promoted.
      */
     private int missingCanaries() {
-        int wanted = group.update().isNone() ? 0 : group.update().canary();
-        boolean isPromoted = state != null && state.canaries().promoted();
+        int wanted = group.update().canary();
         boolean areAwaited = isCanarying && deploymentContext.active() != null;
-        if (wanted == 0 || isPromoted || (destructive.isEmpty() && !areAwaited)) {
+        if (!deploymentContext.allowsCanaries(group) || (destructive.isEmpty() && !areAwaited)) {
             return 0;
         }
         Set<AllocationId> there = new HashSet<>(groupAllocations.canaries.keySet());

@@ -36,6 +36,9 @@ final class Reconnection {
 
     Reconnection add(Collection<Allocation> reconnecting) {
         for (Allocation allocation : reconnecting) {
+            if (stopped.containsKey(allocation.id())) {
+                continue; // It is a replacement itself, and has lost to its predecessor.
+            }
             if (allocation.status().client() == ClientStatus.FAILED && !allocation.isServerTerminal()) {
                 stopped.put(allocation.id(), StopReason.RESCHEDULED);
             } else if (isUnwanted(allocation)) {

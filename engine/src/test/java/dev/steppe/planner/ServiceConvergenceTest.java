@@ -51,9 +51,9 @@ final class ServiceConvergenceTest {
         new Service(seed).play();
     }
 
-    /** Two names ran twice, a deployment could not reach its goal, and a plan was refused for ever. */
+    /** Two names ran twice, a deployment could not reach its goal, a plan was refused for ever, a surplus stayed. */
     @ParameterizedTest
-    @ValueSource(longs = {10_016, 10_824, 11_043, 10_142})
+    @ValueSource(longs = {10_016, 10_824, 11_043, 10_142, 104_404})
     void convergesForSeedsOfPastFailures(long seed) {
         new Service(seed).play();
     }
@@ -316,16 +316,14 @@ final class ServiceConvergenceTest {
 
         private void checkGroup(JobVersion job, TaskGroup group) {
             List<Allocation.Slot> names = new ArrayList<>();
-            int failedCount = 0;
-            int unknownCount = 0;
+            int absentCount = 0;
+
             for (Allocation allocation : world.view().allocationsOfJob(KEY)) {
                 if (!allocation.slot().group().equals(group.name()) || allocation.isServerTerminal()) {
                     continue;
                 }
-                if (allocation.isTerminal()) {
-                    failedCount++;
-                } else if (allocation.status().client() == ClientStatus.UNKNOWN) {
-                    unknownCount++;
+                if (allocation.isTerminal() || allocation.status().client() == ClientStatus.UNKNOWN) {
+                    absentCount++;
                 } else {
                     names.add(allocation.slot());
                     boolean isOutdated = allocation.origin().jobCreateIndex()
@@ -335,11 +333,8 @@ final class ServiceConvergenceTest {
                 }
             }
             assertEquals(names.stream().distinct().toList(), names, () -> account("a name runs twice"));
-            // A surplus may wait for canaries that only an unknown allocation calls for.
-            assertTrue(names.size() <= group.count() || unknownCount > 0, () -> account("there is a surplus"));
-            assertTrue(
-                    names.size() + failedCount + unknownCount >= group.count(),
-                    () -> account("an allocation is missing"));
+            assertTrue(names.size() <= group.count(), () -> account("there is a surplus"));
+            assertTrue(names.size() + absentCount >= group.count(), () -> account("an allocation is missing"));
         }
 
         private String account(String problem) {
