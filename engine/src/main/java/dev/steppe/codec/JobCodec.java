@@ -52,8 +52,11 @@ public final class JobCodec {
 
     /** The same for a job of which {@code rest} has the bytes that follow key and name. */
     long specHash(Job job, byte[] rest, int restBytes) {
-        BasicCodecs.JOB_KEY.put(job.key(), writer.begin(hashed, 0));
-        int headBytes = writer.text(job.name()).offset();
+        int headBytes = writer.begin(hashed, 0)
+                .text(job.key().namespace())
+                .text(job.key().id())
+                .text(job.name())
+                .offset();
         hashed.putBytes(headBytes, rest, 0, restBytes);
         return hashOf(headBytes + restBytes);
     }

@@ -4,7 +4,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import java.util.Arrays;
 import java.util.SortedMap;
-import org.agrona.concurrent.UnsafeBuffer;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,13 +24,10 @@ final class JobTemplates {
     /** A limit that is never reached. */
     static final int ALL_BYTES = TEMPLATES_MAX * BYTES_MAX;
 
-    // 2^64 / golden ratio
-    private static final long GOLDEN = 0x9E3779B97F4A7C15L;
-
     private final int keptBytesMax;
     private int keptBytes;
     private byte[] rest = {};
-    private final UnsafeBuffer words = new UnsafeBuffer(rest);
+    private final CRC32C checksum = new CRC32C();
     private @Nullable Template[] templates = {};
 
     /** A job, and its bytes without key and name, of which the meta takes [{@code metaFrom}, {@code metaTo}). */
@@ -70,7 +67,6 @@ final class JobTemplates {
         if (templates.length == 0) { // Most codecs never read a job.
             templates = new Template[TEMPLATES_MAX];
             rest = new byte[BYTES_MAX];
-            words.wrap(rest);
         }
         in.copyRest(rest);
         int startOffset = in.offset();
@@ -79,7 +75,7 @@ final class JobTemplates {
         in.skipTexts(2 * in.count(2));
         int metaTo = in.offset() - startOffset;
 
-        int place = (int) (hash(hash(0, 0, metaFrom), metaTo, lengthBytes) >>> 32) & (TEMPLATES_MAX - 1);
+        int place = hash(metaFrom, metaTo, lengthBytes) & (TEMPLATES_MAX - 1);
         for (int i = 0; i < PLACES; i++) {
             Template template = templates[place ^ i];
             if (template == null) {
@@ -114,16 +110,11 @@ final class JobTemplates {
         }
     }
 
-    private long hash(long seed, int from, int to) {
-        long hash = seed + to - from;
-        int at = from;
-        for (; at + Long.BYTES <= to; at += Long.BYTES) {
-            hash = (hash ^ words.getLong(at)) * GOLDEN;
-            hash ^= hash >>> 32;
-        }
-        for (; at < to; at++) {
-            hash = (hash ^ rest[at]) * GOLDEN;
-        }
-        return hash;
+    /** Of {@link #rest} without the meta. A checksum, as the processor computes it from the first call on. */
+    private int hash(int metaFrom, int metaTo, int lengthBytes) {
+        checksum.reset();
+        checksum.update(rest, 0, metaFrom);
+        checksum.update(rest, metaTo, lengthBytes - metaTo);
+        return (int) checksum.getValue();
     }
 }

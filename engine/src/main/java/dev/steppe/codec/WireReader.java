@@ -15,7 +15,20 @@ import org.jspecify.annotations.Nullable;
 public class WireReader {
     private static final char REPLACEMENT = '\ufffd';
 
+    private static final int WINDOW_BYTES = 256;
+
+    private final byte[] copy = new byte[WINDOW_BYTES];
     private DirectBuffer buffer;
+
+    /**
+     * Has the bytes [{@code windowFrom}, {@code windowTo}) of the buffer, each {@code windowShift} further on: its own
+     * array, or a copy. Most values take one byte, and an array serves it without a call.
+     */
+    private byte[] window = copy;
+
+    private int windowFrom;
+    private int windowTo;
+    private int windowShift;
     private int atOffset;
     private int endOffset;
     private byte[] scratch = new byte[256];
@@ -37,12 +50,30 @@ public class WireReader {
         buffer = source;
         atOffset = offset;
         endOffset = offset + lengthBytes;
+        byte[] array = source.byteArray();
+        window = array == null ? copy : array;
+        windowShift = array == null ? 0 : source.wrapAdjustment();
+        windowFrom = offset;
+        windowTo = array == null ? offset : Math.min(endOffset, source.capacity());
         return this;
     }
 
     /** The next byte, 0..255. */
     public int u8() throws MalformedBytes {
-        return buffer.getByte(take(Byte.BYTES)) & 0xff;
+        if (atOffset >= windowTo || atOffset < windowFrom) {
+            moveWindow();
+        }
+        return window[atOffset++ + windowShift] & 0xff;
+    }
+
+    private void moveWindow() throws MalformedBytes {
+        atOffset = take(Byte.BYTES);
+        int lengthBytes = Math.min(WINDOW_BYTES, endOffset - atOffset);
+        buffer.getBytes(atOffset, copy, 0, lengthBytes);
+        window = copy;
+        windowShift = -atOffset;
+        windowFrom = atOffset;
+        windowTo = atOffset + lengthBytes;
     }
 
     /** The next byte, 0 or 1. */
@@ -66,11 +97,16 @@ public class WireReader {
 
     /** The next number of one to ten bytes; refuses a longer form than necessary. */
     public long var() throws MalformedBytes {
-        long value = 0;
-        int part = 0x80;
-        for (int shift = 0; (part & 0x80) != 0; shift += 7) {
+        int first = u8();
+        return first < 0x80 ? first >>> 1 ^ -(first & 1) : longVar(first);
+    }
+
+    private long longVar(int first) throws MalformedBytes {
+        long value = first & 0x7f;
+        int part = first;
+        for (int shift = 7; (part & 0x80) != 0; shift += 7) {
             part = u8();
-            boolean isTooLong = (shift > 0 && part == 0) || (shift == 63 && part > 1);
+            boolean isTooLong = part == 0 || (shift == 63 && part > 1);
             if (isTooLong) {
                 throw new MalformedBytes("a number of too many bytes before byte " + atOffset);
             }
@@ -91,7 +127,7 @@ public class WireReader {
     /** A count of rows of at least {@code rowMinBytes} each; refuses more than can fit. */
     public int count(int rowMinBytes) throws MalformedBytes {
         long count = var();
-        if (count < 0 || count > (endOffset - atOffset) / rowMinBytes) {
+        if (count < 0 || count > endOffset - atOffset || count * rowMinBytes > endOffset - atOffset) {
             throw new MalformedBytes("a count of " + count + " before byte " + atOffset);
         }
         return (int) count;
@@ -123,8 +159,8 @@ public class WireReader {
         int startOffset = atOffset;
         int startChars = text.length();
         for (int left = count(1); left > 0; left--) {
-            byte letter = buffer.getByte(atOffset++);
-            if (letter < 0) {
+            int letter = u8();
+            if (letter >= 0x80) {
                 text.setLength(startChars);
                 text.append(moveTo(startOffset).text());
                 return;

@@ -3,7 +3,9 @@ package dev.steppe.codec;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Writes values one after the other: little-endian numbers, strings as length and UTF-8, enums by name. Reused. */
 public class WireWriter implements ValueWriter {
@@ -31,7 +33,12 @@ public class WireWriter implements ValueWriter {
 
     /** One byte, 0..255. */
     public WireWriter u8(int value) {
-        buffer.putByte(atOffset, (byte) value);
+        byte[] array = arrayFor(Byte.BYTES);
+        if (array != null) {
+            array[atOffset] = (byte) value;
+        } else {
+            buffer.putByte(atOffset, (byte) value);
+        }
         atOffset += Byte.BYTES;
         return this;
     }
@@ -81,12 +88,19 @@ public class WireWriter implements ValueWriter {
         if (!isShortAscii(value)) {
             return bytes(value.getBytes(StandardCharsets.UTF_8));
         }
-        var(value.length());
-        atOffset += buffer.putStringWithoutLengthAscii(atOffset, value);
+        byte[] array = var(value.length()).arrayFor(value.length());
+        if (array == null) {
+            atOffset += buffer.putStringWithoutLengthAscii(atOffset, value);
+            return this;
+        }
+        int from = atOffset;
+        for (int i = 0; i < value.length(); i++) {
+            array[from + i] = (byte) value.charAt(i);
+        }
+        atOffset += value.length();
         return this;
     }
 
-    /** Most texts are such names, which need no array in between. */
     private static boolean isShortAscii(String text) {
         boolean isAscii = text.length() <= SHORT_MAX_CHARS;
         for (int i = 0; isAscii && i < text.length(); i++) {
@@ -95,7 +109,12 @@ public class WireWriter implements ValueWriter {
         return isAscii;
     }
 
-    /** Length, then the bytes. */
+    /** The array of the buffer, if it is an expandable one with that much room: it takes a byte without a call. */
+    private byte @Nullable [] arrayFor(int lengthBytes) {
+        byte[] array = buffer instanceof ExpandableArrayBuffer expandable ? expandable.byteArray() : null;
+        return array != null && lengthBytes <= array.length - atOffset ? array : null;
+    }
+
     @Override
     public WireWriter bytes(byte[] value) {
         var(value.length);

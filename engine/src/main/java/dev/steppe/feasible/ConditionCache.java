@@ -34,12 +34,21 @@ public final class ConditionCache {
     private int prefetched;
 
     /** Conditions with a number that no others have. */
-    private record Numbered(Long number, GroupConditions conditions) {}
+    public record Numbered(Long number, GroupConditions conditions) {}
 
     /** The first reason why the node cannot run {@code group} of {@code job}, with this syntax; null if it can. */
-    @SuppressWarnings("ReferenceEquality") // Another object only costs another check.
     public @Nullable String refusal(Job job, TaskGroup group, NodeRow node, ConditionParser parser) {
-        Numbered set = conditionsOf(job, group, parser);
+        return refusal(conditionsOf(job, group, parser), node);
+    }
+
+    /** The conditions of {@code group} in all jobs of this template; null if an installed check may tell them apart. */
+    public @Nullable Numbered ofTemplate(Job job, TaskGroup group, ConditionParser parser) {
+        return GroupConditions.hasInstalledChecks() ? null : conditionsOf(job, group, parser);
+    }
+
+    /** The first reason why the node does not meet conditions of this cache; null if it does. */
+    @SuppressWarnings("ReferenceEquality") // Another object only costs another check.
+    public @Nullable String refusal(Numbered set, NodeRow node) {
         int at = 2 * positionOf(node.ordinal(), set.number);
         if (passes[at] == node.node() && set.number.equals(passes[at + 1])) {
             return null;

@@ -7,7 +7,7 @@ import java.util.function.ToLongFunction;
 
 /** Those handlers of commands that have state or collaborators, for one state machine. Owned by the apply agent. */
 final class CommandHandlers {
-    final PlanCommands plans = new PlanCommands(new PlanVerifier());
+    final PlanCommands plans;
     final JobCommands jobs;
     final VersionCommands versions;
     final ChildCommands children;
@@ -16,10 +16,11 @@ final class CommandHandlers {
     final EpochCommands epochs;
     final SnapshotCommands snapshots;
 
-    CommandHandlers(ToLongFunction<Job> specHash, HistorySink history, StateStore store) {
+    CommandHandlers(ToLongFunction<Job> specHash, HistorySink history, StateStore store, boolean takesShortcuts) {
+        plans = new PlanCommands(new PlanVerifier(), takesShortcuts ? new SinglePlacements() : null);
         epochs = new EpochCommands(store);
         snapshots = new SnapshotCommands(store);
-        jobs = new JobCommands(specHash);
+        jobs = new JobCommands(specHash, takesShortcuts);
         versions = new VersionCommands(jobs);
         children = new ChildCommands(jobs);
         rollouts = new RolloutCommands(specHash);

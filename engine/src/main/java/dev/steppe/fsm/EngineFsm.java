@@ -57,10 +57,22 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
 
     /** The same; {@code history} receives allocations that are collected. */
     public EngineFsm(StateStore store, Consumer<StateView> published, HistorySink history) {
+        this(store, published, history, true);
+    }
+
+    /**
+     * A state machine that continues from {@code store} without the shortcuts for new jobs. Tests and simulations
+     * compare it with the others: outcomes and states must be equal.
+     */
+    public static EngineFsm withoutShortcuts(StateStore store, Consumer<StateView> published) {
+        return new EngineFsm(store, published, HistorySink.NONE, false);
+    }
+
+    private EngineFsm(StateStore store, Consumer<StateView> published, HistorySink history, boolean takesShortcuts) {
         this.store = store;
         this.published = published;
         this.history = history;
-        handlers = new CommandHandlers(codec::specHash, history, store);
+        handlers = new CommandHandlers(codec::specHash, history, store, takesShortcuts);
     }
 
     @Override
@@ -90,6 +102,11 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
             store.recordTime(entry.index(), entry.nowMs());
         }
         return outcome;
+    }
+
+    /** How many plans were committed by the shortcut for single placements. */
+    public long shortcutCount() {
+        return handlers.plans.shortcutCount();
     }
 
     @Override

@@ -124,7 +124,7 @@ final class EntryTx {
 
     private Evaluation put(EvaluationRequest request, Evaluation.Status status, long waitUntilMs, long deploymentId) {
         Evaluation row = new Evaluation(
-                nextId(evaluationCount++),
+                nextEvaluationId(),
                 request.job(),
                 request.priority(),
                 request.trigger(),
@@ -140,6 +140,11 @@ final class EntryTx {
                 Blockage.NONE);
         state.putEvaluation(row);
         return row;
+    }
+
+    /** An id for a new evaluation. */
+    long nextEvaluationId() {
+        return nextId(evaluationCount++);
     }
 
     /** An id for a new deployment. */

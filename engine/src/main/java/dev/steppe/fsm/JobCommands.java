@@ -18,6 +18,7 @@ import dev.steppe.model.placement.History.Transition;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.state.NewJobs;
 import dev.steppe.state.StateReads;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,10 +31,12 @@ final class JobCommands {
     private static final Transition NO_SHUTDOWN_DELAY = new Transition(false, false, false, false, true);
 
     private final ToLongFunction<Job> specHash;
+    private final boolean takesShortcuts;
     private final ValidJobs valid = new ValidJobs();
 
     /** @param specHash computes the hash of a specification, by which unchanged submissions are recognized */
-    JobCommands(ToLongFunction<Job> specHash) {
+    JobCommands(ToLongFunction<Job> specHash, boolean takesShortcuts) {
+        this.takesShortcuts = takesShortcuts;
         this.specHash = specHash;
     }
 
@@ -61,6 +64,10 @@ final class JobCommands {
 
     /** Registers several jobs. */
     CommandOutcome submit(EntryTx entry, Command.SubmitJobs command) {
+        NewJobs newJobs = entry.state().newJobs();
+        for (int i = 0; i < command.jobs().size(); i++) {
+            newJobs.prefetch(command.jobs().get(i).job().key());
+        }
         return each(entry, command.jobs(), job -> submit(entry, job));
     }
 
@@ -84,8 +91,14 @@ final class JobCommands {
      * @param specVersion earlier version that has the same specification after a revert; -1 = none
      */
     CommandOutcome register(EntryTx entry, Job job, long specVersion, long submitTimeMs, Trigger trigger) {
-        JobVersion current = entry.state().job(job.key());
         long hash = specHash.applyAsLong(job);
+        NewJobs newJobs = entry.state().newJobs();
+        if (takesShortcuts && specVersion < 0 && !job.lineage().isParent() && newJobs.isUnknown(job.key())) {
+            long evalId = entry.nextEvaluationId();
+            newJobs.create(job, hash, submitTimeMs, evalId, trigger);
+            return new CommandOutcome.JobRegistered(entry.index(), 0, evalId, entry.index());
+        }
+        JobVersion current = entry.state().job(job.key());
         JobVersion row = current;
         if (row == null || !isUnchanged(row, hash)) {
             long version = entry.nextVersion(job.key());

@@ -22,8 +22,11 @@ final class PlanCommands {
     private static final long SEQUENCE_MAX = 1L << 43; // leaves the low 20 bits of an allocation id for the row
 
     private final Verifier verifier;
+    private final @Nullable SinglePlacements shortcut;
 
-    PlanCommands(Verifier verifier) {
+    /** @param shortcut null = every plan goes to the verifier */
+    PlanCommands(Verifier verifier, @Nullable SinglePlacements shortcut) {
+        this.shortcut = shortcut;
         this.verifier = verifier;
     }
 
@@ -37,16 +40,34 @@ final class PlanCommands {
         }
         List<PlanOutcome> outcomes = new ArrayList<>(command.plans().size());
         long lastSequence = 0;
+        AllocationId last = entry.state().lastAllocationId(); // Within the entry, sequences ascend.
         for (Command.CommitPlans.Numbered numbered : command.plans()) {
-            String reason = sequenceRefusal(entry, numbered.sequence(), lastSequence);
+            String reason = sequenceRefusal(entry, numbered.sequence(), lastSequence, last);
             lastSequence = Math.max(lastSequence, numbered.sequence());
             if (reason == null) {
                 reason = idRefusal(entry, numbered.plan());
             }
-            PlanVerdict verdict = reason != null ? new PlanVerdict.Refused(reason) : verify(entry, numbered.plan());
-            outcomes.add(outcome(entry, numbered, verdict));
+            outcomes.add(
+                    reason == null
+                            ? commit(entry, numbered)
+                            : outcome(entry, numbered, new PlanVerdict.Refused(reason)));
         }
         return new CommandOutcome.PlansJudged(entry.index(), outcomes);
+    }
+
+    private PlanOutcome commit(EntryTx entry, Command.CommitPlans.Numbered numbered) {
+        return shortcut != null && shortcut.commit(entry, numbered.sequence(), numbered.plan())
+                ? new PlanOutcome(numbered.sequence(), 1, 0, "", false, List.of())
+                : outcome(entry, numbered, verify(entry, numbered.plan()));
+    }
+
+    long shortcutCount() {
+        return shortcut == null ? 0 : shortcut.committedCount();
+    }
+
+    /** The view on which a plan that concludes its evaluation was made: none is newer than the log. */
+    static long snapshotIndexOf(Plan plan, EntryTx entry) {
+        return Math.min(plan.concludesAt(), entry.index() - 1);
     }
 
     /** Verification writes nothing, so a row that it cannot handle need not stop every server. */
@@ -68,8 +89,7 @@ final class PlanCommands {
         }
         int placedCount = new PlanEffect(entry, plan, verdict).apply(numbered.sequence());
         if (plan.concludesAt() != 0 && verdict instanceof PlanVerdict.Accepted) {
-            // No view is newer than the log, whatever the plan says.
-            EvaluationCommands.complete(entry, plan.evalId(), Math.min(plan.concludesAt(), entry.index() - 1));
+            EvaluationCommands.complete(entry, plan.evalId(), snapshotIndexOf(plan, entry));
         }
         List<RowRefusal> refusals = verdict.refusals();
         return refusals.isEmpty()
@@ -99,11 +119,11 @@ final class PlanCommands {
     }
 
     /** Refuses a plan that is out of order: allocation ids are derived from the sequence and must ascend. */
-    private static @Nullable String sequenceRefusal(EntryTx entry, long sequence, long lastSequence) {
+    private static @Nullable String sequenceRefusal(
+            EntryTx entry, long sequence, long lastSequence, @Nullable AllocationId last) {
         if (sequence <= lastSequence || sequence >= SEQUENCE_MAX) {
             return "plan sequence " + sequence + " is not above " + lastSequence + " and below " + SEQUENCE_MAX;
         }
-        AllocationId last = entry.state().lastAllocationId();
         AllocationId first = AllocationId.of(entry.term(), sequence, 0);
         return last == null || first.compareTo(last) > 0
                 ? null

@@ -55,11 +55,14 @@ final class PeriodicDispatcher {
 
     /** The view directly after the last one was published. */
     void published(StateView view) {
+        if (!view.journal().hasPeriodicJobs()) {
+            return;
+        }
         for (JobKey key : view.journal().jobs()) {
             JobVersion row = view.job(key);
             Entry known = entries.get(key);
             if (known == null && (row == null || row.spec().lineage().periodic() == null)) {
-                continue; // Nearly every job: it is neither scheduled nor skipped.
+                continue; // It is neither scheduled nor skipped.
             }
             boolean isKnown = row != null
                     && known != null

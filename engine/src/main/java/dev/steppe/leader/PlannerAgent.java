@@ -18,7 +18,6 @@ import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
 import dev.steppe.verify.Verifier;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
@@ -46,9 +45,7 @@ final class PlannerAgent implements WakeableAgent {
     private final Mailbox<PlannerMessage> inbox = new Mailbox<>(4 * LEASES_MAX, signal);
     private final Consumer<PlannerMessage> delivery = this::deliver;
     /** Leases not started yet: by priority, then in the order of their delivery. */
-    private final PriorityQueue<Work> waiting = new PriorityQueue<>(
-            Comparator.comparingInt((Work work) -> -work.lease.evaluation().priority())
-                    .thenComparingLong(work -> work.lease.token()));
+    private final PriorityQueue<Work> waiting = new PriorityQueue<>(PlannerAgent::compare);
     /** Started leases that have a next step; the first one makes it. */
     private final ArrayDeque<Work> queue = new ArrayDeque<>();
     /** Leases that wait for the response to their plan. */
@@ -73,6 +70,11 @@ final class PlannerAgent implements WakeableAgent {
         private final LeaseClaim leaseClaim;
         private final Lease lease;
         private final EvaluationRun run;
+
+        // Of the lease, which the order of waiting leases need not read then.
+        private final int priority;
+        private final long token;
+
         private @Nullable Step step;
         private boolean isContinued;
         private boolean hasFailed;
@@ -86,6 +88,8 @@ final class PlannerAgent implements WakeableAgent {
         private Work(LeaseClaim leaseClaim, Planner planner) {
             this.leaseClaim = leaseClaim;
             this.lease = leaseClaim.lease();
+            this.priority = lease.evaluation().priority();
+            this.token = lease.token();
             this.run = EvaluationRun.pipelined(planner, lease.evaluation(), lease.waitIndex());
             this.step = new Step.Await(lease.waitIndex());
         }
@@ -146,6 +150,12 @@ final class PlannerAgent implements WakeableAgent {
     /** Queues a plan for the applier; false if the queue is full. */
     boolean submit(Plan plan, long planTerm) {
         return toApplier.offer(new ApplierMessage.PlanSubmitted(plan, planTerm, this));
+    }
+
+    private static int compare(Work left, Work right) {
+        return left.priority != right.priority
+                ? Integer.compare(right.priority, left.priority)
+                : Long.compare(left.token, right.token);
     }
 
     void onLease(PlannerMessage.LeaseGranted granted) {

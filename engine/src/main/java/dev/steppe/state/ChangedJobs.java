@@ -10,11 +10,17 @@ final class ChangedJobs {
     /** In the order of their changes, with duplicates. */
     private final List<JobKey> changes;
 
+    private final boolean hasPeriodic;
     private volatile @Nullable List<JobKey> ordered;
 
     /** Takes a copy. */
-    ChangedJobs(List<JobKey> changes) {
+    ChangedJobs(List<JobKey> changes, boolean hasPeriodic) {
         this.changes = List.copyOf(changes);
+        this.hasPeriodic = hasPeriodic;
+    }
+
+    boolean hasPeriodic() {
+        return hasPeriodic;
     }
 
     /** At least the number of jobs. */

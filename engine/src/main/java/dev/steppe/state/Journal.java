@@ -38,7 +38,7 @@ public final class Journal {
     Journal(
             long sinceIndex,
             int[] nodeOrdinals,
-            List<JobKey> jobs,
+            ChangedJobs jobs,
             StateReads state,
             int[] allocations,
             long[] evaluations,
@@ -46,7 +46,7 @@ public final class Journal {
             List<String> keys) {
         this.sinceIndex = sinceIndex;
         this.nodeOrdinals = nodeOrdinals;
-        this.jobs = new ChangedJobs(jobs);
+        this.jobs = jobs;
         allocationRows = state.allocations();
         this.allocations = OrdinalRun.of(allocations);
         this.evaluations = evaluations;
@@ -97,6 +97,11 @@ public final class Journal {
     /** Whether there is such a job; sorts nothing. */
     public boolean hasJobs() {
         return jobs.changeCount() > 0;
+    }
+
+    /** False only if none of these jobs is or was periodic; looks up nothing. */
+    public boolean hasPeriodicJobs() {
+        return jobs.hasPeriodic();
     }
 
     /** Allocations that were placed or changed. */

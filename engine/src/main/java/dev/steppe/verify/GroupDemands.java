@@ -21,14 +21,18 @@ record GroupDemands(GroupResources requested, int memoryMaxMb, boolean hasParts,
     static GroupDemands of(Job job, TaskGroup group, TemplateCache<GroupDemands> cache) {
         GroupDemands known = cache.get(job, group);
         if (known == null) {
-            known = new GroupDemands(
-                    GroupResources.of(group),
-                    MemoryMax.of(group),
-                    hasParts(group),
-                    PlacementConstraints.matter(job, group));
+            known = of(job, group);
             cache.put(job, group, known);
         }
         return known;
+    }
+
+    static GroupDemands of(Job job, TaskGroup group) {
+        return new GroupDemands(
+                GroupResources.of(group),
+                MemoryMax.of(group),
+                hasParts(group),
+                PlacementConstraints.matter(job, group));
     }
 
     private static boolean hasParts(TaskGroup group) {

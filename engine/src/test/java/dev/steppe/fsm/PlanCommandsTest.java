@@ -142,12 +142,14 @@ final class PlanCommandsTest {
     void refusesAPlanThatCannotBeVerified() {
         Plan odd = PlanAlterations.valid().get(0);
         Plan plain = odd.toBuilder().concludesAt(PlanAlterations.INDEX).build();
-        PlanCommands commands = new PlanCommands((plan, view, nowMs) -> {
-            if (plan.equals(odd)) {
-                throw new ArithmeticException("integer overflow");
-            }
-            return new PlanVerifier().verify(plan, view, nowMs);
-        });
+        PlanCommands commands = new PlanCommands(
+                (plan, view, nowMs) -> {
+                    if (plan.equals(odd)) {
+                        throw new ArithmeticException("integer overflow");
+                    }
+                    return new PlanVerifier().verify(plan, view, nowMs);
+                },
+                null);
         EntryPosition at = new EntryPosition().at(PlanAlterations.INDEX + 1, PlanAlterations.TERM, 2_000);
         long sequence = PlanAlterations.NEXT_SEQUENCE;
         CommandOutcome outcome = commands.commit(

@@ -77,7 +77,8 @@ public record Plan(
 
     /** The same plan, after which the evaluation that was planned on the view at {@code index} is complete. */
     public Plan concludingAt(long index) {
-        return toBuilder().concludesAt(index).build();
+        return new Plan(
+                evalId, job, basis, allAtOnce, places, stops, updates, deployment, marks, evictions, followUps, index);
     }
 
     /** Whether committing it would change nothing. */

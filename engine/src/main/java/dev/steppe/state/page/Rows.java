@@ -95,6 +95,12 @@ public final class Rows<T> {
         return page == null || slot < 0 ? null : page.rowIn(slot);
     }
 
+    /** The low part of the id of the row at {@code ordinal}, which must exist. */
+    public long lowAt(int ordinal) {
+        RowPage<T> page = tree.page(Page.pageOf(ordinal));
+        return page.low[page.slotOf(Page.placeOf(ordinal))];
+    }
+
     /** Hash that the row at {@code ordinal} was stored with; 0 if there is no row. */
     public long hashAt(int ordinal) {
         RowPage<T> page = pageWith(ordinal);

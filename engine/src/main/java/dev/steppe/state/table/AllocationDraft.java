@@ -112,6 +112,16 @@ public final class AllocationDraft {
         return this;
     }
 
+    /** The origin of an allocation outside of deployments. */
+    public AllocationDraft origin(long jobCreateIndex, long jobVersion) {
+        boolean isSame = origin.jobCreateIndex() == jobCreateIndex
+                && origin.jobVersion() == jobVersion
+                && origin.deploymentId() == 0
+                && !origin.canary();
+        origin = isSame ? origin : new Allocation.Origin(jobCreateIndex, jobVersion, 0, false);
+        return this;
+    }
+
     public AllocationDraft resources(Resources value) {
         if (!Objects.equals(resources, value)) {
             resources = value;

@@ -137,7 +137,10 @@ public final class AllocationPages {
     private AllocationShape shapeOf(AllocationDraft row, int ordinal) {
         AllocationShape shape = row.latestShape;
         if (shape == null || !shape.isOf(row)) {
-            shape = ofNeighbour(row, ordinal == Rows.ABSENT ? rows().ordinalCount() - 1 : ordinal, -1);
+            boolean beginsPlan = ordinal == Rows.ABSENT && shape != null && !shape.isOfSamePlan(row);
+            shape = beginsPlan
+                    ? null
+                    : ofNeighbour(row, ordinal == Rows.ABSENT ? rows().ordinalCount() - 1 : ordinal, -1);
             if (shape == null && ordinal != Rows.ABSENT) {
                 shape = ofNeighbour(row, ordinal + 1, 1);
             }

@@ -1,5 +1,6 @@
 package dev.steppe.state.table;
 
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.state.page.Cells;
@@ -59,6 +60,14 @@ public final class EvaluationPages {
         return table.append(0, row.id(), object, cells, !row.status().isTerminal());
     }
 
+    /** The same for a pending evaluation of {@code job}, created by the entry in its id, that waits for nothing. */
+    public int appendPending(long id, Job job, Evaluation.Trigger trigger) {
+        EvaluationRow.splitPending(job, trigger, cells);
+        int ordinal = table.append(0, id, job.key(), cells, true);
+        hashSum += hashesColumns ? EvaluationRow.hashOf(id, job.key(), cells) : hashAt(ordinal);
+        return ordinal;
+    }
+
     /** Replaces the row at {@code ordinal}, which has the same id. */
     public void replace(int ordinal, Evaluation row) {
         hashSum -= hashAt(ordinal);
@@ -87,8 +96,9 @@ public final class EvaluationPages {
     public long[] endBatch() {
         int[] ordinals = table.endBatch();
         long[] ids = new long[ordinals.length];
+        Rows<Object> rows = rows();
         for (int i = 0; i < ids.length; i++) {
-            ids[i] = at(ordinals[i]).id();
+            ids[i] = rows.lowAt(ordinals[i]);
         }
         return ids;
     }

@@ -1,5 +1,6 @@
 package dev.steppe.state.table;
 
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.placement.Blockage;
@@ -48,12 +49,9 @@ public class EvaluationRow extends RowCursor<Object> {
     /** Writes the columns of {@code row}, and returns its object; {@code job} equals the key of its job. */
     static Object split(Evaluation row, JobKey job, Cells cells) {
         boolean hasNode = !row.nodeId().isEmpty();
-        int constants = (hasNode ? HAS_NODE : 0)
-                | row.trigger().ordinal() << TRIGGER_SHIFT
-                | row.type().ordinal() << TYPE_SHIFT
-                | row.status().ordinal();
         cells.clear();
-        cells.putNumber(KIND, (long) row.priority() << PRIORITY_SHIFT | constants);
+        cells.putNumber(
+                KIND, kindOf(row.priority(), row.trigger(), row.type(), row.status()) | (hasNode ? HAS_NODE : 0));
         cells.putNumber(WAIT_UNTIL, row.waitUntilMs());
         cells.putNumber(DEPLOYMENT_ID, row.deploymentId());
         cells.putNumber(SNAPSHOT_INDEX, row.snapshotIndex());
@@ -63,6 +61,17 @@ public class EvaluationRow extends RowCursor<Object> {
             cells.putText(NODE_ID, row.nodeId());
         }
         return row.failures().isEmpty() && row.blockage().equals(Blockage.NONE) ? job : row;
+    }
+
+    /** Writes the columns of an evaluation of {@code job} that was just created, and waits for nothing. */
+    static void splitPending(Job job, Trigger trigger, Cells cells) {
+        cells.clear();
+        cells.putNumber(KIND, kindOf(job.priority(), trigger, job.type(), Status.PENDING));
+    }
+
+    private static long kindOf(int priority, Trigger trigger, JobType type, Status status) {
+        int constants = trigger.ordinal() << TRIGGER_SHIFT | type.ordinal() << TYPE_SHIFT | status.ordinal();
+        return (long) priority << PRIORITY_SHIFT | constants;
     }
 
     /** Changes {@code cells}, the columns of this row, as entry {@code index} completes the evaluation. */

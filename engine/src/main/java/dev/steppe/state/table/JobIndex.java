@@ -27,6 +27,10 @@ public final class JobIndex {
     /** Only the transaction uses it. */
     private int usedCount;
 
+    /** Keeps the compiler from dropping the reads of {@link #prefetch}. */
+    @SuppressWarnings("UnusedVariable")
+    private long prefetched;
+
     /** An empty index. */
     public JobIndex() {
         this(CAPACITY_MIN);
@@ -49,6 +53,14 @@ public final class JobIndex {
                 return ordinalOf(entry);
             }
         }
+    }
+
+    /**
+     * Brings the entry of {@code key} into the processor's cache; only for the transaction. The misses of consecutive
+     * calls overlap, which those of searches amid other work do not.
+     */
+    void prefetch(JobKey key) {
+        prefetched += entries.getPlain(firstOf(key.hashCode()));
     }
 
     /** Adds a job that was just appended to {@code rows}; returns the index to use from now on. Amortised O(1). */

@@ -24,6 +24,7 @@ public final class JobPages {
     private JobIndex index = new JobIndex();
     private boolean hashesColumns;
     private long hashSum;
+    private boolean hasWrittenPeriodic;
 
     /** The key as it was given, and as it is stored: a command mostly uses one of these two objects. */
     private @Nullable JobKey selected;
@@ -96,6 +97,11 @@ public final class JobPages {
         return ordinal == Rows.ABSENT ? null : stored();
     }
 
+    /** See {@link JobIndex#prefetch}. */
+    public void prefetch(JobKey key) {
+        index.prefetch(key);
+    }
+
     /** The whole row of the job; an empty slot if there is none. */
     public JobSlot slotOf(JobKey key) {
         JobRow row = find(key);
@@ -119,6 +125,15 @@ public final class JobPages {
         JobRow.split(version, cells);
         draft = version.spec();
         storedKey = version.key();
+    }
+
+    /** The same for version 0, which entry {@code index} writes, with the evaluation at that ordinal. */
+    public void createFirst(Job spec, long specHash, long submitTimeMs, long index, int evaluation) {
+        select(spec.key());
+        JobRow.splitFirst(specHash, submitTimeMs, index, evaluation, cells);
+        specBefore = null;
+        storedKey = spec.key();
+        write(spec);
     }
 
     /** Stores a slot that was derived from {@link #slotOf}. */
@@ -202,11 +217,17 @@ public final class JobPages {
         }
     }
 
-    /** Ends the batch: rows, index and children may then be shared with readers. */
-    public void endBatch() {
+    /**
+     * Ends the batch: rows, index and children may then be shared with readers. Returns whether it has written a job
+     * that is or was periodic.
+     */
+    public boolean endBatch() {
         flush();
         table.endBatch();
         lookups.endBatch();
+        boolean hasPeriodic = hasWrittenPeriodic;
+        hasWrittenPeriodic = false;
+        return hasPeriodic;
     }
 
     /** The hash of {@code slot} if plain versions are hashed as columns. */
@@ -300,6 +321,10 @@ public final class JobPages {
         }
     }
 
+    private static boolean isPeriodic(@Nullable Job spec) {
+        return spec != null && spec.lineage().periodic() != null;
+    }
+
     private void write(Object object) {
         draft = null;
         if (ordinal == Rows.ABSENT) {
@@ -310,7 +335,9 @@ public final class JobPages {
         }
         isReaderStale = true;
         hashSum += storedHash(object);
-        if (JobLookups.isIndexed(specBefore) || JobLookups.isIndexed(JobRow.specOf(object))) {
+        Job spec = JobRow.specOf(object);
+        hasWrittenPeriodic |= isPeriodic(specBefore) || isPeriodic(spec);
+        if (JobLookups.isIndexed(specBefore) || JobLookups.isIndexed(spec)) {
             lookups.onWrite(ordinal, specBefore, table.rows());
         }
     }

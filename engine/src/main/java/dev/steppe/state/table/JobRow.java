@@ -3,6 +3,7 @@ package dev.steppe.state.table;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.placement.Plan;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.page.Cells;
 import dev.steppe.state.page.OrdinalRun;
@@ -89,6 +90,15 @@ public final class JobRow extends RowCursor<Object> {
         cells.putNumber(MODIFY_INDEX, indexes.modifyIndex() - indexes.createIndex());
         cells.putNumber(JOB_MODIFY_INDEX, indexes.jobModifyIndex() - indexes.createIndex());
         cells.putNumber(PLACEMENT_INDEX, indexes.placementIndex());
+    }
+
+    /** Writes the columns of version 0 of a job that entry {@code index} creates, with its one evaluation. */
+    static void splitFirst(long specHash, long submitTimeMs, long index, int evaluation, Cells cells) {
+        cells.clear();
+        cells.putNumber(SPEC_HASH, specHash);
+        cells.putNumber(SUBMIT_TIME, submitTimeMs);
+        cells.putNumber(CREATE_INDEX, index);
+        cells.putNumber(EVALUATIONS, rangeOf(evaluation, 1));
     }
 
     /** Changes the columns of a plain row as {@link JobVersion#withPlacementIndex} does. */
@@ -178,6 +188,25 @@ public final class JobRow extends RowCursor<Object> {
 
     boolean isPlain() {
         return object() instanceof Job;
+    }
+
+    /** Whether the row is plain, not stopped, without allocations and deployments, and as {@code basis} says. */
+    public boolean isUnplacedAt(Plan.Basis basis) {
+        return isPlain()
+                && number(ALLOCATIONS) == 0
+                && number(DEPLOYMENTS) == 0
+                && (number(FLAGS) & IS_STOPPED) == 0
+                && number(CREATE_INDEX) == basis.jobCreateIndex()
+                && number(VERSION) == basis.jobVersion()
+                && number(PLACEMENT_INDEX) == basis.placementIndex()
+                && basis.deploymentId() == 0
+                && basis.deploymentModifyIndex() == 0;
+    }
+
+    /** The ordinal of the latest evaluation of a plain row; {@link Rows#ABSENT} if there is none. */
+    public int latestEvaluation() {
+        long range = number(EVALUATIONS);
+        return range == 0 ? Rows.ABSENT : firstOf(range) + countOf(range) - 1;
     }
 
     public JobKey key() {

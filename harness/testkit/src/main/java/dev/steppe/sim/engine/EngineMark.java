@@ -25,6 +25,8 @@ enum EngineMark {
     /** A part of a plan was refused. */
     PLAN_PARTIAL,
     PLAN_REFUSED,
+    /** A plan with a single placement was committed by the shortcut. */
+    PLAN_TOOK_SHORTCUT,
     /** A leader lost its term with a plan in flight. */
     PLAN_UNKNOWN,
     /** Plans or conclusions were appended in a later term than their own. */

@@ -18,8 +18,8 @@ import org.agrona.DirectBuffer;
 
 /**
  * A fourth replica, which applies each committed entry as soon as any server does. It publishes a view after every
- * entry for the checkers, and never restarts. The servers apply in batches and restore snapshots, and must still have
- * the same outcomes and records (H1, H2).
+ * entry for the checkers, takes no shortcuts, and never restarts. The servers apply in batches and restore snapshots,
+ * and must still have the same outcomes and records (H1, H2).
  */
 final class ReferenceReplica {
     /** A server that is further behind is compared when it has caught up. */
@@ -29,6 +29,7 @@ final class ReferenceReplica {
     private final Findings findings;
     private final CommandCodec codec = new CommandCodec();
     private final EngineFsm fsm;
+    private final EngineFsm withShortcuts = EngineFsm.ofLog(unused -> {}, HistorySink.NONE);
     private final ReadsChecker reads;
     private final PlacementChecker placement;
     private final DeploymentChecker deployments;
@@ -39,7 +40,7 @@ final class ReferenceReplica {
     ReferenceReplica(EngineWorld world) {
         this.world = world;
         findings = world.findings();
-        fsm = EngineFsm.ofLog(newer -> view = newer, HistorySink.NONE);
+        fsm = EngineFsm.withoutShortcuts(StateStore.ofEmptyLog(), newer -> view = newer);
         reads = new ReadsChecker(findings);
         placement = new PlacementChecker(findings);
         deployments = new DeploymentChecker(findings);
@@ -70,6 +71,7 @@ final class ReferenceReplica {
         StateView before = view;
         CommandOutcome outcome = fsm.apply(at, bytes, 0, bytes.capacity());
         fsm.applied(at.index(), at.logTimeMs());
+        compareShortcuts(at, bytes, outcome);
         AppliedEntry entry = new AppliedEntry(at.term(), command, outcome, before, view);
         world.write("log", () -> "entry " + view.index() + " at " + view.logTimeMs() + " " + command + " " + outcome);
         history.put(at.index(), entry);
@@ -81,6 +83,18 @@ final class ReferenceReplica {
         placement.check(entry);
         deployments.check(entry);
         world.leadership().check(entry);
+    }
+
+    /** Compares the hash after every entry, where servers show it only after a batch. */
+    private void compareShortcuts(EntryPosition at, DirectBuffer bytes, CommandOutcome expected) {
+        long countBefore = withShortcuts.shortcutCount();
+        boolean isEqual = withShortcuts.apply(at, bytes, 0, bytes.capacity()).equals(expected)
+                && withShortcuts.stateHash() == fsm.stateHash();
+        withShortcuts.applied(at.index(), at.logTimeMs());
+        findings.check(isEqual, "H1", "a shortcut has another result at", at.index());
+        if (withShortcuts.shortcutCount() > countBefore) {
+            findings.met(EngineMark.PLAN_TOOK_SHORTCUT);
+        }
     }
 
     Command decode(DirectBuffer bytes) {

@@ -48,7 +48,9 @@ class EngineSimulationTest {
     @Test
     @Tag("campaign")
     void keepsRulesForSomeSeeds() {
-        assertNotEquals(0L, playAll(1, 8).getOrDefault("allocation-placed", 0L));
+        SortedMap<String, Long> coverage = playAll(1, 8);
+        assertNotEquals(0L, coverage.getOrDefault("allocation-placed", 0L));
+        assertNotEquals(0L, coverage.getOrDefault("plan-took-shortcut", 0L));
     }
 
     /** A mark that stays missing means that a fault or a request is no longer effective. */
