@@ -2,6 +2,7 @@ package dev.steppe.codec;
 
 import dev.steppe.command.Command.CommitPlans;
 import dev.steppe.command.Command.CommitPlans.Numbered;
+import dev.steppe.command.PlanColumns;
 import dev.steppe.command.sbe.CommitPlansDecoder;
 import dev.steppe.command.sbe.CompactPlansDecoder;
 import dev.steppe.command.sbe.CompactPlansEncoder;
@@ -162,7 +163,7 @@ final class CompactPlanCodec {
         reader.begin(buffer, offset + headerBytes, length - headerBytes);
         long term = reader.var();
         int planCount = reader.count(1);
-        List<Numbered> plans = new ArrayList<>(planCount);
+        PlanColumns.Builder plans = new PlanColumns.Builder(planCount);
         List<Other> rest = new ArrayList<>();
         for (int i = 0; i < planCount; i++) {
             int flags = WireCursor.flags((short) reader.u8(), IS_PLAIN | CONCLUDES);
@@ -170,7 +171,7 @@ final class CompactPlanCodec {
             if ((flags & IS_PLAIN) == 0) {
                 rest.add(new Other(i, conclusion));
             } else {
-                plans.add(plain(conclusion));
+                takePlain(plans, i, conclusion);
             }
         }
         if (rest.isEmpty()) {
@@ -178,11 +179,10 @@ final class CompactPlanCodec {
         } else {
             insert(rest, plans, buffer);
         }
-        CommitPlans command = new CommitPlans(term, plans);
-        if (!isFor(command)) {
+        if (last.conclusion == 0) {
             throw new MalformedBytes("a compact entry whose plans conclude nothing");
         }
-        return command;
+        return new CommitPlans(term, plans.build());
     }
 
     /** A plan that is not plain: its position in the entry, and what it concludes. */
@@ -196,7 +196,7 @@ final class CompactPlanCodec {
         return last.conclusion;
     }
 
-    private void insert(List<Other> rest, List<Numbered> plans, DirectBuffer buffer) throws MalformedBytes {
+    private void insert(List<Other> rest, PlanColumns.Builder plans, DirectBuffer buffer) throws MalformedBytes {
         int lengthBytes = reader.restBytes();
         if (nested.open(buffer, reader.offset(), lengthBytes) != CommitPlansDecoder.TEMPLATE_ID) {
             throw new MalformedBytes("other plans have another form at byte " + reader.offset());
@@ -211,11 +211,11 @@ final class CompactPlanCodec {
                 throw new MalformedBytes("a plain plan is among the others");
             }
             Plan plan = numbered.plan().concludingAt(rest.get(i).conclusion());
-            plans.add(rest.get(i).place(), new Numbered(numbered.sequence(), plan));
+            plans.set(rest.get(i).place(), new Numbered(numbered.sequence(), plan));
         }
     }
 
-    private Numbered plain(long conclusion) throws MalformedBytes {
+    private void takePlain(PlanColumns.Builder plans, int position, long conclusion) throws MalformedBytes {
         long sequence = last.sequence + reader.var();
         long evalIndex = last.evalIndex + reader.var();
         long number = reader.var();
@@ -224,20 +224,26 @@ final class CompactPlanCodec {
         }
         long jobCreateIndex = evalIndex + reader.var();
         long jobVersion = reader.var();
-        Basis basis = new Basis(jobCreateIndex, jobVersion, jobCreateIndex + reader.var(), 0, 0);
+        long placementIndex = jobCreateIndex + reader.var();
         JobKey job = WireCursor.jobKey(names.take(reader), names.take(reader));
         last.sequence = sequence;
         last.evalIndex = evalIndex;
         last.ordinal = -1;
+        long evalId = evalIndex << ID_BITS | number;
         int placeCount = reader.count(5);
+        if (placeCount == 1) {
+            takePlace(plans.single(position, sequence, evalId, job, conclusion)
+                    .basis(position, jobCreateIndex, jobVersion, placementIndex));
+            return;
+        }
         PlaceColumns.Builder places = new PlaceColumns.Builder(jobVersion, placeCount);
         for (int i = 0; i < placeCount; i++) {
             takePlace(places);
         }
         Plan plan = new Plan(
-                evalIndex << ID_BITS | number,
+                evalId,
                 job,
-                basis,
+                new Basis(jobCreateIndex, jobVersion, placementIndex, 0, 0),
                 false,
                 places.build(),
                 List.of(),
@@ -247,7 +253,7 @@ final class CompactPlanCodec {
                 List.of(),
                 List.of(),
                 conclusion);
-        return new Numbered(sequence, plan);
+        plans.set(position, new Numbered(sequence, plan));
     }
 
     private void takePlace(PlaceColumns.Builder places) throws MalformedBytes {

@@ -9,6 +9,7 @@ import java.security.NoSuchAlgorithmException;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** The binary form of a job. Owned by one thread; jobs are equal if and only if their bytes are. */
 public final class JobCodec {
@@ -19,6 +20,11 @@ public final class JobCodec {
     private final JobEncoder encoder = new JobEncoder();
     private final MessageDigest digest = newDigest();
     private final ByteBuffer sum = ByteBuffer.allocate(digest.getDigestLength());
+
+    /** The namespace whose {@link #namespaceBytes} bytes begin {@link #hashed}, or null. */
+    private @Nullable String hashedNamespace;
+
+    private int namespaceBytes;
 
     /**
      * Writes {@code job} at {@code offset}; returns the number of bytes. {@code buffer} must be large enough or expand.
@@ -40,24 +46,36 @@ public final class JobCodec {
      * accidental collisions negligible. Encodes the groups of a template once.
      */
     public long specHash(Job job) {
+        hashedNamespace = null;
         encoder.put(job, writer.begin(hashed, 0));
         return hashOf(writer.offset());
     }
 
     /** The same for a job whose binary form is known. */
     public long specHash(DirectBuffer buffer, int offset, int lengthBytes) {
+        hashedNamespace = null;
         hashed.putBytes(0, buffer, offset, lengthBytes);
         return hashOf(lengthBytes);
     }
 
     /** The same for a job of which {@code rest} has the bytes that follow key and name. */
+    @SuppressWarnings("ReferenceEquality") // An equal text only costs its encoding.
     long specHash(Job job, byte[] rest, int restBytes) {
-        int headBytes = writer.begin(hashed, 0)
-                .text(job.key().namespace())
-                .text(job.key().id())
-                .text(job.name())
-                .offset();
-        hashed.putBytes(headBytes, rest, 0, restBytes);
+        if (job.key().namespace() != hashedNamespace) {
+            hashedNamespace = job.key().namespace();
+            namespaceBytes = writer.begin(hashed, 0).text(hashedNamespace).offset();
+        }
+        int keyBytes = writer.begin(hashed, namespaceBytes).text(job.key().id()).offset();
+        boolean isNamedById = job.name() == job.key().id();
+        int headBytes = isNamedById
+                ? 2 * keyBytes - namespaceBytes
+                : writer.text(job.name()).offset();
+        hashed.checkLimit(headBytes + restBytes);
+        byte[] bytes = hashed.byteArray();
+        if (isNamedById) {
+            System.arraycopy(bytes, namespaceBytes, bytes, keyBytes, keyBytes - namespaceBytes);
+        }
+        System.arraycopy(rest, 0, bytes, headBytes, restBytes);
         return hashOf(headBytes + restBytes);
     }
 

@@ -5,6 +5,7 @@ import dev.steppe.model.job.JobKey;
 import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.zip.CRC32C;
+import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,11 +25,19 @@ final class JobTemplates {
     /** A limit that is never reached. */
     static final int ALL_BYTES = TEMPLATES_MAX * BYTES_MAX;
 
+    private static final int HINTS_MAX = 4 * TEMPLATES_MAX;
+
     private final int keptBytesMax;
     private int keptBytes;
     private byte[] rest = {};
     private final CRC32C checksum = new CRC32C();
     private @Nullable Template[] templates = {};
+
+    /** By a hash of all its bytes, where the template of a job may be: most jobs then need no search for their meta. */
+    private short[] hints = {};
+
+    /** Of the template that was found or kept last. */
+    private int latestPlace;
 
     /** A job, and its bytes without key and name, of which the meta takes [{@code metaFrom}, {@code metaTo}). */
     private static final class Template {
@@ -58,8 +67,26 @@ final class JobTemplates {
         return takeRest(key, name, in);
     }
 
-    /** The same for a job whose key and name stood elsewhere. */
-    Job takeRest(JobKey key, String name, WireReader in) throws MalformedBytes {
+    /** The job of which {@code bytes} has all that follows key and name; {@code in} is a reader for any use. */
+    Job take(JobKey key, String name, ExpandableArrayBuffer bytes, int lengthBytes, WireReader in)
+            throws MalformedBytes {
+        checksum.reset();
+        checksum.update(bytes.byteArray(), 0, lengthBytes);
+        int hint = (int) checksum.getValue() & (HINTS_MAX - 1);
+        Template likely = hints.length == 0 ? null : templates[hints[hint]];
+        if (likely != null && Arrays.equals(likely.bytes, 0, likely.bytes.length, bytes.byteArray(), 0, lengthBytes)) {
+            return likely.job.instance(key, name, likely.job.meta());
+        }
+        Job job = takeRest(key, name, in.begin(bytes, 0, lengthBytes));
+        in.end();
+        if (templates.length > 0) {
+            hints = hints.length == 0 ? new short[HINTS_MAX] : hints;
+            hints[hint] = (short) latestPlace;
+        }
+        return job;
+    }
+
+    private Job takeRest(JobKey key, String name, WireReader in) throws MalformedBytes {
         int lengthBytes = in.restBytes();
         if (lengthBytes > BYTES_MAX) {
             return JobCodecs.takeRest(key, name, in);
@@ -90,6 +117,7 @@ final class JobTemplates {
                         ? template.job.meta()
                         : BasicCodecs.TEXT_MAP.take(in.moveTo(startOffset + metaFrom));
                 in.moveTo(startOffset + lengthBytes);
+                latestPlace = place ^ i;
                 return template.job.instance(key, name, meta);
             }
         }
@@ -104,6 +132,7 @@ final class JobTemplates {
         Template replaced = templates[place];
         keptBytes += template.bytes.length - (replaced == null ? 0 : replaced.bytes.length);
         templates[place] = template;
+        latestPlace = place;
         if (keptBytes > keptBytesMax) {
             Arrays.fill(templates, null);
             keptBytes = 0;

@@ -149,8 +149,7 @@ final class SubmissionsCodec {
         if (begin != commonBegin(lengthBytes) || end != commonEnd(lengthBytes, begin, end)) {
             throw new MalformedBytes("a job repeats the one before, before byte " + reader.offset());
         }
-        Job job = templates.takeRest(key, name, jobReader.begin(bytes, 0, lengthBytes));
-        jobReader.end();
+        Job job = templates.take(key, name, bytes, lengthBytes, jobReader);
         noteHash(job, lengthBytes);
         next(lengthBytes);
         return new SubmitJob(job, checkIndex, submitTimeMs);

@@ -178,7 +178,12 @@ public class WireReader {
 
     /** Copies the next {@code lengthBytes} bytes. */
     void copy(byte[] into, int offset, int lengthBytes) throws MalformedBytes {
-        buffer.getBytes(take(lengthBytes), into, offset, lengthBytes);
+        int from = take(lengthBytes);
+        if (from >= windowFrom && atOffset <= windowTo) {
+            System.arraycopy(window, from + windowShift, into, offset, lengthBytes);
+        } else {
+            buffer.getBytes(from, into, offset, lengthBytes);
+        }
     }
 
     /** The next list of strings. */

@@ -136,7 +136,7 @@ public sealed interface Command {
     record CommitPlans(long term, List<Numbered> plans) implements Command {
         /** Takes an ordered copy. */
         public CommitPlans {
-            plans = List.copyOf(plans);
+            plans = plans instanceof PlanColumns ? plans : List.copyOf(plans);
         }
 
         /** A plan and its sequence number within the term, from 1, strictly increasing. */

@@ -4,6 +4,7 @@ import dev.steppe.base.InvariantBroken;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandOutcome.PlanOutcome;
+import dev.steppe.command.PlanColumns;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.refusal.RefusalCode;
@@ -38,27 +39,29 @@ final class PlanCommands {
             return entry.refused(
                     RefusalCode.ENTRY_TOO_LARGE, command.plans().size(), "plans", EntryTx.IDS_MAX, "commit in parts");
         }
-        List<PlanOutcome> outcomes = new ArrayList<>(command.plans().size());
+        List<Command.CommitPlans.Numbered> plans = command.plans();
+        List<PlanOutcome> outcomes = new ArrayList<>(plans.size());
         long lastSequence = 0;
         AllocationId last = entry.state().lastAllocationId(); // Within the entry, sequences ascend.
-        for (Command.CommitPlans.Numbered numbered : command.plans()) {
-            String reason = sequenceRefusal(entry, numbered.sequence(), lastSequence, last);
-            lastSequence = Math.max(lastSequence, numbered.sequence());
-            if (reason == null) {
-                reason = idRefusal(entry, numbered.plan());
-            }
+        for (int i = 0; i < plans.size(); i++) {
+            PlanColumns singles = plans instanceof PlanColumns columns && columns.isSingle(i) ? columns : null;
+            long sequence = singles == null ? plans.get(i).sequence() : singles.sequence(i);
+            String reason = sequenceRefusal(entry, sequence, lastSequence, last);
+            lastSequence = Math.max(lastSequence, sequence);
+            boolean isCommitted =
+                    reason == null && singles != null && shortcut != null && shortcut.commit(entry, singles, i);
             outcomes.add(
-                    reason == null
-                            ? commit(entry, numbered)
-                            : outcome(entry, numbered, new PlanVerdict.Refused(reason)));
+                    isCommitted
+                            ? new PlanOutcome(sequence, 1, 0, "", false, List.of())
+                            : commit(entry, plans.get(i), reason));
         }
         return new CommandOutcome.PlansJudged(entry.index(), outcomes);
     }
 
-    private PlanOutcome commit(EntryTx entry, Command.CommitPlans.Numbered numbered) {
-        return shortcut != null && shortcut.commit(entry, numbered.sequence(), numbered.plan())
-                ? new PlanOutcome(numbered.sequence(), 1, 0, "", false, List.of())
-                : outcome(entry, numbered, verify(entry, numbered.plan()));
+    private PlanOutcome commit(EntryTx entry, Command.CommitPlans.Numbered numbered, @Nullable String sequenceRefusal) {
+        String reason = sequenceRefusal == null ? idRefusal(entry, numbered.plan()) : sequenceRefusal;
+        PlanVerdict verdict = reason != null ? new PlanVerdict.Refused(reason) : verify(entry, numbered.plan());
+        return outcome(entry, numbered, verdict);
     }
 
     long shortcutCount() {
@@ -66,8 +69,8 @@ final class PlanCommands {
     }
 
     /** The view on which a plan that concludes its evaluation was made: none is newer than the log. */
-    static long snapshotIndexOf(Plan plan, EntryTx entry) {
-        return Math.min(plan.concludesAt(), entry.index() - 1);
+    static long snapshotIndexOf(long concludesAt, EntryTx entry) {
+        return Math.min(concludesAt, entry.index() - 1);
     }
 
     /** Verification writes nothing, so a row that it cannot handle need not stop every server. */
@@ -89,7 +92,7 @@ final class PlanCommands {
         }
         int placedCount = new PlanEffect(entry, plan, verdict).apply(numbered.sequence());
         if (plan.concludesAt() != 0 && verdict instanceof PlanVerdict.Accepted) {
-            EvaluationCommands.complete(entry, plan.evalId(), snapshotIndexOf(plan, entry));
+            EvaluationCommands.complete(entry, plan.evalId(), snapshotIndexOf(plan.concludesAt(), entry));
         }
         List<RowRefusal> refusals = verdict.refusals();
         return refusals.isEmpty()

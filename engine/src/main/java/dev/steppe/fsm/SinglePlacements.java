@@ -1,59 +1,61 @@
 package dev.steppe.fsm;
 
+import dev.steppe.command.PlanColumns;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.PlaceColumns;
-import dev.steppe.model.placement.Plan;
+import dev.steppe.state.NewJobs;
 import dev.steppe.state.StateTx;
 import dev.steppe.state.table.AllocationDraft;
 import dev.steppe.verify.SinglePlacementCheck;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The shortcut for the first plan of a job with one allocation, where the fixed cost of a plan is all of its cost.
- * Verifies and writes it in one pass, with the result of {@code PlanVerifier} and {@link PlanEffect}. Owned by the
- * apply agent.
+ * Verifies and writes it in one pass over its columns, with the result of {@code PlanVerifier} and {@link PlanEffect}.
+ * Owned by the apply agent.
  */
 final class SinglePlacements {
     private final SinglePlacementCheck check = new SinglePlacementCheck();
     private long committedCount;
 
-    /** Commits the whole plan and completes its evaluation; or returns false, and has written nothing. */
-    boolean commit(EntryTx entry, long sequence, Plan plan) {
+    /**
+     * Commits the single plan at {@code position} and completes its evaluation; or returns false, and writes nothing.
+     */
+    boolean commit(EntryTx entry, PlanColumns plans, int position) {
         StateTx state = entry.state();
-        Job job = SinglePlacementCheck.isSingle(plan) ? state.newJobs().awaiting(plan) : null;
-        if (job == null) {
+        NewJobs newJobs = state.newJobs();
+        long createIndex = plans.jobCreateIndex(position);
+        long version = plans.jobVersion(position);
+        long concludesAt = plans.concludesAt(position);
+        Job job = newJobs.unplaced(plans.job(position), createIndex, version, plans.placementIndex(position));
+        if (job == null || !newJobs.mayConclude(plans.evalId(position), concludesAt, plans.placementIndex(position))) {
             return false;
         }
-        PlaceColumns places = PlaceColumns.of(plan.places());
-        NodeRow node = state.node(places.nodeId(0));
-        Resources amount = node == null ? null : amountOf(plan, job, node, state);
+        PlaceColumns places = plans.places();
+        int row = plans.placeRow(position);
+        NodeRow node = state.node(places.nodeId(row));
+        Resources amount = node == null ? null : check.amountOf(job, places, row, node, state);
         if (node == null || amount == null) {
             return false;
         }
         AllocationDraft draft = state.allocationDraft()
-                .begin(job.key(), places.group(0), entry.index(), entry.nowMs())
-                .origin(plan.basis().jobCreateIndex(), plan.basis().jobVersion())
-                .id(entry.term(), AllocationId.of(entry.term(), sequence, 0).sequence())
+                .begin(job.key(), places.group(row), entry.index(), entry.nowMs())
+                .origin(createIndex, version)
+                .id(
+                        entry.term(),
+                        AllocationId.of(entry.term(), plans.sequence(position), 0)
+                                .sequence())
                 .resources(amount);
-        state.placeAllocations(draft, places, 0, 1, node);
+        state.placeAllocations(draft, places, row, row + 1, node);
         state.putPlacementIndex(job.key(), entry.index());
-        state.newJobs().completeEvaluation(PlanCommands.snapshotIndexOf(plan, entry), entry.index());
+        newJobs.completeEvaluation(PlanCommands.snapshotIndexOf(concludesAt, entry), entry.index());
         committedCount++;
         return true;
     }
 
     long committedCount() {
         return committedCount;
-    }
-
-    private @Nullable Resources amountOf(Plan plan, Job job, NodeRow node, StateTx state) {
-        try {
-            return check.amountOf(plan, job, node, state);
-        } catch (RuntimeException e) {
-            return null; // The verifier meets the same exception, and reports it.
-        }
     }
 }

@@ -3,7 +3,6 @@ package dev.steppe.state;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.Plan;
 import dev.steppe.state.page.Rows;
 import dev.steppe.state.table.EvaluationRow;
 import dev.steppe.state.table.JobRow;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class NewJobs {
     private final StateTx tx;
 
-    /** The ordinal of the evaluation that {@link #awaiting} found last. */
+    /** The ordinal of the evaluation that {@link #unplaced} selected last. */
     private int evaluation = Rows.ABSENT;
 
     NewJobs(StateTx tx) {
@@ -41,26 +40,33 @@ public final class NewJobs {
     }
 
     /**
-     * The job that awaits {@code plan} as its first: it is not stopped, has neither allocations nor deployments, and is
-     * as the basis of the plan describes it; and the plan concludes its latest evaluation, which is open, on a view
-     * that had both. Null if any of this does not hold, or the job is not plain.
+     * The job if it is plain and not stopped, has neither allocations nor deployments, and has these numbers; otherwise
+     * null. Selects its latest evaluation.
      */
-    public @Nullable Job awaiting(Plan plan) {
-        JobRow job = tx.jobs.find(plan.job());
-        evaluation = job != null && job.isUnplacedAt(plan.basis()) ? job.latestEvaluation() : Rows.ABSENT;
-        if (job == null || evaluation == Rows.ABSENT) {
+    public @Nullable Job unplaced(JobKey key, long createIndex, long version, long placementIndex) {
+        JobRow job = tx.jobs.find(key);
+        if (job == null || !job.isUnplacedAt(createIndex, version, placementIndex)) {
             return null;
         }
-        EvaluationRow row = tx.evaluations.at(evaluation);
-        boolean isConcluded = row.id() == plan.evalId()
-                && !row.status().isTerminal()
-                && plan.concludesAt() != 0
-                && plan.concludesAt()
-                        >= Math.max(row.createIndex(), plan.basis().placementIndex());
-        return isConcluded ? job.spec() : null;
+        evaluation = job.latestEvaluation();
+        return job.spec();
     }
 
-    /** {@link StateTx#completeEvaluation} for the plan whose job {@link #awaiting} has just returned. */
+    /**
+     * Whether the selected evaluation has this id and is open, and the view at {@code concludesAt} had both it and the
+     * job's placement index.
+     */
+    public boolean mayConclude(long evalId, long concludesAt, long placementIndex) {
+        if (evaluation == Rows.ABSENT || concludesAt == 0) {
+            return false;
+        }
+        EvaluationRow row = tx.evaluations.at(evaluation);
+        return row.id() == evalId
+                && !row.status().isTerminal()
+                && concludesAt >= Math.max(row.createIndex(), placementIndex);
+    }
+
+    /** {@link StateTx#completeEvaluation} for the selected evaluation, which {@link #mayConclude} has accepted. */
     public void completeEvaluation(long snapshotIndex, long index) {
         tx.evaluations.complete(evaluation, snapshotIndex, index);
     }

@@ -10,7 +10,6 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.TemplateCache;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.PlaceColumns;
-import dev.steppe.model.placement.Plan;
 import dev.steppe.state.VerifyView;
 import org.jspecify.annotations.Nullable;
 
@@ -35,37 +34,23 @@ public final class SinglePlacementCheck {
             ConditionParser parser,
             @Nullable Numbered conditions) {}
 
-    /** Whether the plan has one {@linkplain PlaceColumns#arePlain plain} placement, and nothing else. */
-    public static boolean isSingle(Plan plan) {
-        PlaceColumns places = PlaceColumns.of(plan.places());
-        return places.size() == 1
-                && places.arePlain(plan.basis().jobVersion())
-                && plan.stops().isEmpty()
-                && plan.updates().isEmpty()
-                && plan.marks().isEmpty()
-                && plan.evictions().isEmpty()
-                && plan.followUps().isEmpty()
-                && plan.deployment().isNone();
-    }
-
     /**
-     * The resources that the placement of a {@linkplain #isSingle single} plan takes from its node; null if it is not
-     * certain to be accepted.
-     *
-     * @param job the current version, on which the plan is based; it has neither allocations nor deployments
-     * @param node the node of the placement
+     * The resources that place {@code row}, a plain one and all of its plan, takes from {@code node}; null if it is not
+     * certain to be accepted. {@code job} is the basis of the plan, and has neither allocations nor deployments.
      */
-    public @Nullable Resources amountOf(Plan plan, Job job, NodeRow node, VerifyView view) {
-        PlaceColumns places = PlaceColumns.of(plan.places());
-        FirstGroup group = firstGroupOf(job, ConditionParser.in(view::follows));
-        boolean isCertain = group.conditions != null
-                && plan.allAtOnce() == job.allAtOnce()
-                && isWanted(places, group)
-                && view.quotaOf(job.key().namespace()) == null
-                && isAvailable(node, places.nodeSpecIndex(0))
-                && fits(group.amount, node.ordinal(), view)
-                && conditions.refusal(group.conditions, node) == null;
-        return isCertain ? group.amount : null;
+    public @Nullable Resources amountOf(Job job, PlaceColumns places, int row, NodeRow node, VerifyView view) {
+        try {
+            FirstGroup group = firstGroupOf(job, ConditionParser.in(view::follows));
+            boolean isCertain = group.conditions != null
+                    && isWanted(places, row, group)
+                    && view.quotaOf(job.key().namespace()) == null
+                    && isAvailable(node, places.nodeSpecIndex(row), view)
+                    && fits(group.amount, node.ordinal(), view)
+                    && conditions.refusal(group.conditions, node) == null;
+            return isCertain ? group.amount : null;
+        } catch (RuntimeException e) {
+            return null; // The verifier meets the same exception, and reports it.
+        }
     }
 
     private FirstGroup firstGroupOf(Job job, ConditionParser parser) {
@@ -79,6 +64,7 @@ public final class SinglePlacementCheck {
         boolean needsOnlyAmounts = !demands.hasParts()
                 && !demands.hasConstraints()
                 && demands.memoryMaxMb() == 0
+                && !job.allAtOnce()
                 && !job.type().isOnEveryNode();
         FirstGroup derived = new FirstGroup(
                 group.name(),
@@ -90,17 +76,17 @@ public final class SinglePlacementCheck {
         return derived;
     }
 
-    private static boolean isWanted(PlaceColumns places, FirstGroup group) {
-        return places.group(0).equals(group.name)
-                && places.ordinal(0) >= 0
-                && places.ordinal(0) < group.count
-                && ScoreRange.isAlwaysValid(places.score(0));
+    private static boolean isWanted(PlaceColumns places, int row, FirstGroup group) {
+        return places.group(row).equals(group.name)
+                && places.ordinal(row) >= 0
+                && places.ordinal(row) < group.count
+                && ScoreRange.isAlwaysValid(places.score(row));
     }
 
-    private static boolean isAvailable(NodeRow node, long specIndex) {
+    private static boolean isAvailable(NodeRow node, long specIndex, VerifyView view) {
         return node.isReady()
                 && node.specIndex() == specIndex
-                && node.node().equipment().allocationsMax() == 0;
+                && (!view.mayLimitAllocations() || node.node().equipment().allocationsMax() == 0);
     }
 
     private static boolean fits(Resources amount, int node, VerifyView view) {

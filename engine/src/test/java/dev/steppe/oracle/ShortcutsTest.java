@@ -3,6 +3,7 @@ package dev.steppe.oracle;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.CommitPlans.Numbered;
 import dev.steppe.command.CommandOutcome;
@@ -26,6 +27,7 @@ import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -60,11 +62,14 @@ final class ShortcutsTest {
         StateStore actual = RecordedLog.emptyState(level);
         EngineFsm general = EngineFsm.withoutShortcuts(expected, view -> {});
         EngineFsm fast = new EngineFsm(actual, view -> {});
+        CommandCodec codec = new CommandCodec();
+        ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
         long index = 0;
         for (RegionHistory.Entry entry : log) {
             EntryPosition at = new EntryPosition().at(++index, RegionHistory.TERM, entry.nowMs());
             String where = seed + " entry " + index;
-            assertEquals(general.apply(at, entry.command()), fast.apply(at, entry.command()), where);
+            int lengthBytes = codec.encode(entry.command(), bytes, 0);
+            assertEquals(general.apply(at, entry.command()), fast.apply(at, bytes, 0, lengthBytes), where);
             general.applied(index, entry.nowMs());
             fast.applied(index, entry.nowMs());
             assertEquals(general.stateHash(), fast.stateHash(), where);

@@ -144,7 +144,7 @@ public record Job(
                 allAtOnce,
                 datacenters,
                 constraints,
-                ArraySortedMap.sharingKeys(Required.map("Job.meta", newMeta), meta),
+                newMeta == meta ? meta : ArraySortedMap.sharingKeys(Required.map("Job.meta", newMeta), meta),
                 groups,
                 multiregion,
                 opaque,

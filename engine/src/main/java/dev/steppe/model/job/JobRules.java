@@ -136,7 +136,7 @@ public final class JobRules {
                 && job.key().namespace().equals(valid.key().namespace())
                 && job.isLike(valid);
         for (int i = 0; isRenamed && i < id.length(); i++) {
-            isRenamed = NameKind.JOB.allows(id.charAt(i), Bounds.NARROW);
+            isRenamed = NameKind.isPlain(id.charAt(i)) || id.charAt(i) == '/';
         }
         return isRenamed;
     }

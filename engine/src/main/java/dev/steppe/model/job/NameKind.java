@@ -11,6 +11,8 @@ enum NameKind {
     /** Becomes the name of a directory. */
     TASK(false, true, "/\\");
 
+    private static final boolean[] IS_PLAIN = plainCharacters();
+
     private final boolean hasSlashes;
     private final boolean canBeWide;
     private final String notInWide;
@@ -25,11 +27,20 @@ enum NameKind {
         if (isWide(bounds)) {
             return !Character.isISOControl(character) && notInWide.indexOf(character) < 0;
         }
-        return (character >= 'a' && character <= 'z')
-                || (character >= 'A' && character <= 'Z')
-                || (character >= '0' && character <= '9')
-                || "-_.~:@+".indexOf(character) >= 0
-                || (hasSlashes && character == '/');
+        return isPlain(character) || (hasSlashes && character == '/');
+    }
+
+    /** Whether every kind of name may have the character. */
+    static boolean isPlain(char character) {
+        return character < IS_PLAIN.length && IS_PLAIN[character];
+    }
+
+    private static boolean[] plainCharacters() {
+        boolean[] isPlain = new boolean[0x80];
+        for (char character = 0; character < isPlain.length; character++) {
+            isPlain[character] = Character.isLetterOrDigit(character) || "-_.~:@+".indexOf(character) >= 0;
+        }
+        return isPlain;
     }
 
     /** What to do about a character that is not allowed. */

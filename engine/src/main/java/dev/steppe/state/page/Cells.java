@@ -60,9 +60,17 @@ public final class Cells {
         return (mask & 1 << cell) == 0 ? 0 : cells[cell];
     }
 
-    void putCell(int cell, int value) {
-        cells[cell] = value;
-        mask = value == 0 ? mask & ~(1 << cell) : mask | 1 << cell;
+    /** Takes the cells with a bit in {@code stored} from {@code source}; all others become 0, and the texts null. */
+    void load(int stored, int[] source, int offset) {
+        int present = 0;
+        int from = offset;
+        for (int left = stored; left != 0; left &= left - 1) {
+            int value = source[from++];
+            cells[Integer.numberOfTrailingZeros(left)] = value;
+            present |= value == 0 ? 0 : left & -left;
+        }
+        clear();
+        mask = present;
     }
 
     /** Number of texts up to the last that is not null. */

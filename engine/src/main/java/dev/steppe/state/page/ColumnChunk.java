@@ -82,11 +82,7 @@ final class ColumnChunk {
     }
 
     void read(int at, Cells row) {
-        row.clear();
-        int from = at * cellCount;
-        for (int left = mask; left != 0; left &= left - 1) {
-            row.putCell(Integer.numberOfTrailingZeros(left), cells[from++]);
-        }
+        row.load(mask, cells, at * cellCount);
         for (int column = 0; column < textCount; column++) {
             row.putText(column, texts[column * ROWS + at]);
         }
@@ -94,9 +90,10 @@ final class ColumnChunk {
 
     long number(int at, int column) {
         int present = (mask >>> (2 * column)) & 3;
-        if (present == 0) {
-            return 0;
-        }
+        return present == 0 ? 0 : storedNumber(at, column, present); // small enough to be inlined everywhere
+    }
+
+    private long storedNumber(int at, int column, int present) {
         int first = at * cellCount + Integer.bitCount(mask & ((1 << (2 * column)) - 1));
         return switch (present) {
             case 1 -> cells[first];

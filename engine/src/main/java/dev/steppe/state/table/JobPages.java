@@ -30,6 +30,7 @@ public final class JobPages {
     private @Nullable JobKey selected;
 
     private @Nullable JobKey storedKey;
+    private int selectedHash;
 
     /** Of the selected job; {@link Rows#ABSENT} if it is not in the table. */
     private int ordinal = Rows.ABSENT;
@@ -257,7 +258,8 @@ public final class JobPages {
     }
 
     private void lookUp(JobKey key) {
-        if (!key.equals(selected)) {
+        if (key.hashCode() != selectedHash || !key.equals(selected)) { // Ids differ in their last characters.
+            selectedHash = key.hashCode();
             flush();
             int next = ordinal + 1;
             Object guess = isInOrder ? table.rows().orNull(next) : null;

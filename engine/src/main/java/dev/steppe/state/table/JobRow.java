@@ -3,7 +3,6 @@ package dev.steppe.state.table;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.placement.Plan;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.page.Cells;
 import dev.steppe.state.page.OrdinalRun;
@@ -190,17 +189,15 @@ public final class JobRow extends RowCursor<Object> {
         return object() instanceof Job;
     }
 
-    /** Whether the row is plain, not stopped, without allocations and deployments, and as {@code basis} says. */
-    public boolean isUnplacedAt(Plan.Basis basis) {
+    /** Whether the row is plain, not stopped, without allocations and deployments, and has these numbers. */
+    public boolean isUnplacedAt(long createIndex, long version, long placementIndex) {
         return isPlain()
                 && number(ALLOCATIONS) == 0
                 && number(DEPLOYMENTS) == 0
                 && (number(FLAGS) & IS_STOPPED) == 0
-                && number(CREATE_INDEX) == basis.jobCreateIndex()
-                && number(VERSION) == basis.jobVersion()
-                && number(PLACEMENT_INDEX) == basis.placementIndex()
-                && basis.deploymentId() == 0
-                && basis.deploymentModifyIndex() == 0;
+                && number(CREATE_INDEX) == createIndex
+                && number(VERSION) == version
+                && number(PLACEMENT_INDEX) == placementIndex;
     }
 
     /** The ordinal of the latest evaluation of a plain row; {@link Rows#ABSENT} if there is none. */
