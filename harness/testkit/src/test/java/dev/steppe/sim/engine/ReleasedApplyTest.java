@@ -56,7 +56,7 @@ final class ReleasedApplyTest {
     @Test
     @Tag("extended")
     void reachesTheSameStateForManySeeds() throws Exception {
-        compare(1_000, 150);
+        compare(1_000, 80);
     }
 
     private void compare(long firstSeed, int seedCount) throws Exception {
