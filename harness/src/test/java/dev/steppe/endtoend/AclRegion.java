@@ -133,6 +133,6 @@ final class AclRegion implements AutoCloseable {
     @Override
     public void close() {
         agents.close();
-        TaskProcesses.in(directory).forEach(ProcessHandle::destroyForcibly); // Tasks outlive their clients.
+        TaskProcesses.kill(directory); // Tasks outlive their clients.
     }
 }

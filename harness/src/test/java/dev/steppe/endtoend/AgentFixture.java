@@ -100,6 +100,6 @@ final class AgentFixture implements AutoCloseable {
     @Override
     public void close() {
         agents.forEach(RunningAgent::kill);
-        TaskProcesses.in(directory).forEach(ProcessHandle::destroyForcibly); // Tasks outlive their clients.
+        TaskProcesses.kill(directory); // Tasks outlive their clients.
     }
 }

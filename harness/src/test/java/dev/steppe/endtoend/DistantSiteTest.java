@@ -50,7 +50,7 @@ final class DistantSiteTest {
 
     @AfterEach
     void endTasks() {
-        TaskProcesses.in(directory).forEach(ProcessHandle::destroyForcibly);
+        TaskProcesses.kill(directory);
     }
 
     /**

@@ -100,7 +100,7 @@ final class FourRegionsTest {
         for (int i = opened.size() - 1; i >= 0; i--) {
             opened.get(i).close();
         }
-        TaskProcesses.in(directory).forEach(ProcessHandle::destroyForcibly);
+        TaskProcesses.kill(directory);
     }
 
     /**

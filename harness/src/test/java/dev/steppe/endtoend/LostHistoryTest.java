@@ -44,6 +44,7 @@ final class LostHistoryTest {
     @AfterEach
     void close() throws IOException {
         agents.close();
+        TaskProcesses.kill(directory);
         for (String release : List.of("old", "new")) {
             taskOf(release).forEach(ProcessHandle::destroyForcibly);
         }

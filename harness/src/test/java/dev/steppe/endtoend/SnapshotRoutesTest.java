@@ -65,7 +65,7 @@ final class SnapshotRoutesTest {
     @AfterEach
     void endAgents() {
         agents.close();
-        TaskProcesses.in(directory).forEach(ProcessHandle::destroyForcibly);
+        TaskProcesses.kill(directory);
         assertEquals(List.of(), agents.halts());
     }
 

@@ -1,11 +1,12 @@
 package dev.steppe.endtoend;
 
+import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Finds the tasks of a test that run {@code sleep} as plain processes. */
+/** Finds and kills the tasks of a test that run {@code sleep} as plain processes. */
 public final class TaskProcesses {
     private TaskProcesses() {}
 
@@ -14,6 +15,23 @@ public final class TaskProcesses {
         return ProcessHandle.allProcesses()
                 .filter(process -> isTask(Path.of("/proc", Long.toString(process.pid())), directory))
                 .toList();
+    }
+
+    /** Kills the supervisors first, which would record the ends of their tasks while the directory is deleted. */
+    public static void kill(Path directory) {
+        Eventually.equal(List.of(), () -> {
+            List<ProcessHandle> supervisors = ProcessHandle.allProcesses()
+                    .filter(process -> isSupervisor(process, directory))
+                    .toList();
+            supervisors.forEach(ProcessHandle::destroyForcibly);
+            return supervisors;
+        });
+        in(directory).forEach(ProcessHandle::destroyForcibly);
+    }
+
+    private static boolean isSupervisor(ProcessHandle process, Path directory) {
+        String command = process.info().commandLine().orElse("");
+        return command.contains(".SupervisorMain ") && command.contains(" " + directory.toAbsolutePath() + "/");
     }
 
     private static boolean isTask(Path process, Path directory) {
