@@ -60,7 +60,7 @@ public class WireReader {
 
     /** The next byte, 0..255. */
     public int u8() throws MalformedBytes {
-        if (atOffset >= windowTo || atOffset < windowFrom) {
+        if (atOffset >= windowTo) {
             moveWindow();
         }
         return window[atOffset++ + windowShift] & 0xff;
@@ -179,7 +179,7 @@ public class WireReader {
     /** Copies the next {@code lengthBytes} bytes. */
     void copy(byte[] into, int offset, int lengthBytes) throws MalformedBytes {
         int from = take(lengthBytes);
-        if (from >= windowFrom && atOffset <= windowTo) {
+        if (lengthBytes > 0 && atOffset <= windowTo) {
             System.arraycopy(window, from + windowShift, into, offset, lengthBytes);
         } else {
             buffer.getBytes(from, into, offset, lengthBytes);
@@ -265,6 +265,10 @@ public class WireReader {
     /** Moves to a position within the message. */
     WireReader moveTo(int offset) {
         atOffset = offset;
+        if (offset < windowFrom) { // An empty window moves with the next byte.
+            windowFrom = offset;
+            windowTo = offset;
+        }
         return this;
     }
 

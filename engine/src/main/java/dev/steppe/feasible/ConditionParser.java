@@ -16,6 +16,11 @@ public enum ConditionParser {
 
     /** The syntax in a state that follows these rules. */
     public static ConditionParser in(Predicate<ApplyRule> follows) {
-        return follows.test(ApplyRule.READS_VERSIONS_OF_MACHINES) ? NEWEST : FIRST;
+        return of(follows.test(ApplyRule.READS_VERSIONS_OF_MACHINES));
+    }
+
+    /** The syntax in a state that does or does not follow {@link ApplyRule#READS_VERSIONS_OF_MACHINES}. */
+    public static ConditionParser of(boolean readsVersionsOfMachines) {
+        return readsVersionsOfMachines ? NEWEST : FIRST;
     }
 }

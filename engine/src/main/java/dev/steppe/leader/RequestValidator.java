@@ -2,6 +2,7 @@ package dev.steppe.leader;
 
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.codec.MalformedBytes;
+import dev.steppe.codec.WireWriter;
 import dev.steppe.command.Command;
 import dev.steppe.fsm.CommandRules;
 import dev.steppe.fsm.CommandTable;
@@ -27,7 +28,9 @@ final class RequestValidator {
     private final ValidJobs valid = new ValidJobs();
 
     /** The templates of which a job was decoded; a valid job has a group. */
-    private final TemplateCache<Boolean> decoded = new TemplateCache<>();
+    private final TemplateCache<Decoded> decoded = new TemplateCache<>();
+
+    private final WireWriter names = new WireWriter(scratch);
 
     private final int maxEntryBytes;
     private int checkedBytes;
@@ -81,24 +84,38 @@ final class RequestValidator {
     }
 
     private @Nullable Refusal encodingRefusal(Command command) {
-        checkedBytes = codec.encode(command, scratch, 0);
+        Job job = command instanceof Command.SubmitJob submit ? submit.job() : null;
+        Decoded sibling = job == null ? null : decoded.get(job, job.groups().get(0));
+        checkedBytes = job != null && sibling != null && job.isLike(sibling.job)
+                ? sibling.restBytes + namesBytes(job)
+                : codec.encode(command, scratch, 0);
         if (checkedBytes > maxEntryBytes) {
             return Refusal.of(RefusalCode.COMMAND_TOO_LARGE, checkedBytes, maxEntryBytes);
         }
-        Job job = command instanceof Command.SubmitJob submit ? submit.job() : null;
-        if (job != null && decoded.get(job, job.groups().get(0)) != null) {
+        if (sibling != null) {
             return null; // The rules for jobs have covered what differs from its template.
         }
         try {
             codec.decode(scratch, 0, checkedBytes);
             if (job != null) {
-                decoded.put(job, job.groups().get(0), true);
+                decoded.put(job, job.groups().get(0), new Decoded(job, checkedBytes - namesBytes(job)));
             }
             return null;
         } catch (MalformedBytes e) {
             return Refusal.of(RefusalCode.COMMAND_MALFORMED, String.valueOf(e.getMessage()));
         }
     }
+
+    private int namesBytes(Job job) {
+        return names.begin(scratch, 0)
+                .text(job.key().namespace())
+                .text(job.key().id())
+                .text(job.name())
+                .offset();
+    }
+
+    /** A job that was decoded, and the length of its submission without key and name. */
+    private record Decoded(Job job, int restBytes) {}
 
     private record LeaderContext(StateView view, PendingRegistrations registrations, ValidJobs validJobs)
             implements ValidationContext {

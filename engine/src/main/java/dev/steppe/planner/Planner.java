@@ -257,9 +257,7 @@ public final class Planner {
 
         /** Whether there is nothing to reconcile. */
         private boolean isNew(JobVersion job) {
-            return !job.stopped()
-                    && view.allocationCountOf(job.key()) == 0
-                    && view.deploymentsOfJob(job.key()).isEmpty();
+            return !job.stopped() && view.isUnplaced(job.key());
         }
 
         /**

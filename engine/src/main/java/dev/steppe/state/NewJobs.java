@@ -66,8 +66,8 @@ public final class NewJobs {
                 && concludesAt >= Math.max(row.createIndex(), placementIndex);
     }
 
-    /** {@link StateTx#completeEvaluation} for the selected evaluation, which {@link #mayConclude} has accepted. */
+    /** {@link StateTx#completeEvaluation} for the selected evaluation, directly after {@link #mayConclude}. */
     public void completeEvaluation(long snapshotIndex, long index) {
-        tx.evaluations.complete(evaluation, snapshotIndex, index);
+        tx.evaluations.completeCurrent(evaluation, snapshotIndex, index);
     }
 }

@@ -381,6 +381,13 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return job == null ? 0 : job.allocations().rowCount();
     }
 
+    /** Whether the state has neither allocations nor deployments of the job. */
+    public final boolean isUnplaced(JobKey key) {
+        JobRow job = jobRow(key);
+        return job == null
+                || (job.allocations().rowCount() == 0 && job.deployments().rowCount() == 0);
+    }
+
     /** The number of the job's allocations that {@code filter} accepts; it must not move the cursor. */
     public final int countOfJob(JobKey key, Predicate<AllocationCursor> filter) {
         int count = 0;

@@ -4,6 +4,7 @@ import dev.steppe.capacity.NodeFit;
 import dev.steppe.feasible.ConditionCache;
 import dev.steppe.feasible.ConditionCache.Numbered;
 import dev.steppe.feasible.ConditionParser;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
@@ -40,7 +41,8 @@ public final class SinglePlacementCheck {
      */
     public @Nullable Resources amountOf(Job job, PlaceColumns places, int row, NodeRow node, VerifyView view) {
         try {
-            FirstGroup group = firstGroupOf(job, ConditionParser.in(view::follows));
+            FirstGroup group =
+                    firstGroupOf(job, ConditionParser.of(view.follows(ApplyRule.READS_VERSIONS_OF_MACHINES)));
             boolean isCertain = group.conditions != null
                     && isWanted(places, row, group)
                     && view.quotaOf(job.key().namespace()) == null

@@ -3,6 +3,7 @@ package dev.steppe.leader;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.model.condition.Constraint;
@@ -21,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -42,6 +44,16 @@ final class RequestValidatorTest {
         assertTrue(refusal(command).startsWith("Constraints[0].LTarget is ${node.datacentre}"), refusal(command));
         apply(command);
         assertEquals("", refusal(command));
+    }
+
+    @Test
+    void knowsTheLengthOfAJobThatItDoesNotEncode() {
+        Job first = ServerFixture.job(JobKey.of("web"), 1);
+        for (String id : List.of("web", "w", "gr\u00fc\u00dfe", "x".repeat(100))) {
+            Command command = new Command.SubmitJob(first.named(new JobKey("other", id), id + "!"), id.length(), 7);
+            assertEquals("", refusal(command));
+            assertEquals(new CommandCodec().encode(command, new ExpandableArrayBuffer(), 0), validator.checkedBytes());
+        }
     }
 
     private static Command reports(String nodeId, int count) {

@@ -78,7 +78,13 @@ public final class EvaluationPages {
 
     /** Entry {@code index} completes the row at {@code ordinal}, which loses its failures and its blockage. */
     public void complete(int ordinal, long snapshotIndex, long index) {
-        hashSum -= hashAt(ordinal);
+        at(ordinal);
+        completeCurrent(ordinal, snapshotIndex, index);
+    }
+
+    /** The same for the row that {@link #at} has returned last, if the table was not written since. */
+    public void completeCurrent(int ordinal, long snapshotIndex, long index) {
+        hashSum -= hashOfCurrent();
         long id = reader.id();
         JobKey job = reader.job();
         reader.complete(snapshotIndex, index, cells);
@@ -111,7 +117,12 @@ public final class EvaluationPages {
 
     /** Also moves {@link #reader} to the row, and copies its columns to {@link #cells}. */
     private long hashAt(int ordinal) {
-        Object object = at(ordinal).copyTo(cells);
+        at(ordinal);
+        return hashOfCurrent();
+    }
+
+    private long hashOfCurrent() {
+        Object object = reader.copyTo(cells);
         return hashesColumns ? EvaluationRow.hashOf(reader.id(), object, cells) : RowHash.of(reader.record());
     }
 
