@@ -40,8 +40,9 @@ final class SinglePlacements {
         if (node == null || amount == null) {
             return false;
         }
+        String group = job.groups().get(0).name(); // The row keeps no string of the entry.
         AllocationDraft draft = state.allocationDraft()
-                .begin(job.key(), places.group(row), entry.index(), entry.nowMs())
+                .begin(job.key(), group, entry.index(), entry.nowMs())
                 .origin(createIndex, version)
                 .id(
                         entry.term(),

@@ -37,7 +37,8 @@ public final class SinglePlacementCheck {
 
     /**
      * The resources that place {@code row}, a plain one and all of its plan, takes from {@code node}; null if it is not
-     * certain to be accepted. {@code job} is the basis of the plan, and has neither allocations nor deployments.
+     * of the first group, or not certain to be accepted. {@code job} is the basis of the plan, and has neither
+     * allocations nor deployments.
      */
     public @Nullable Resources amountOf(Job job, PlaceColumns places, int row, NodeRow node, VerifyView view) {
         try {
