@@ -70,6 +70,8 @@ final class MemberHistory {
         taint = isTainted() ? Taint.READ : Taint.NONE;
         long durableIndex = forcedIndex;
         int durableCrc = crcs[(int) durableIndex];
+        int coveredIndex = (int) Math.min(durableIndex, born.log().base().index());
+        int coveredCrc = crcs[coveredIndex];
         InvariantViolated.unless(
                 isTainted() || core.term() >= highestTerm,
                 "R6",
@@ -86,8 +88,10 @@ final class MemberHistory {
         look(born);
         membershipIndex = core.membershipIndex();
         boolean isWhole = lastIndex >= durableIndex && crcs[(int) durableIndex] == durableCrc;
+        // A snapshot that was stored just before a crash replaces a log that has diverged from the committed one.
+        boolean isSuperseded = crcs[coveredIndex] != coveredCrc;
         InvariantViolated.unless(
-                isWhole || isTainted(),
+                isWhole || isSuperseded || isTainted(),
                 "R8",
                 "what was forced is gone after a restart: member, forced before, last now",
                 memberId,
