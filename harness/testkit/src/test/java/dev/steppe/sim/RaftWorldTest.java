@@ -64,10 +64,10 @@ class RaftWorldTest {
      * quarantine was forgotten at its end (1013733); a doubtful member was not counted among those that had forced an
      * entry (1012547); a vote request was sent after its sender had become a voter again (1013437); a hash (1003104)
      * and a removal (20038230) were sent in a term that was not forced; the checker mistook a response to a new disk
-     * for a second vote (5002911).
+     * for a second vote (5002911); a member that caught up through an old membership left its leader for good (904052).
      */
     @ParameterizedTest
-    @ValueSource(longs = {1_000_898, 1_003_104, 1_012_547, 1_013_437, 1_013_733, 5_002_911, 20_038_230})
+    @ValueSource(longs = {904_052, 1_000_898, 1_003_104, 1_012_547, 1_013_437, 1_013_733, 5_002_911, 20_038_230})
     void keepsRulesForSeedsThatOnceRevealedABug(long seed) {
         assertNull(RaftRun.play(seed, SAFETY_NS, null).failure());
     }

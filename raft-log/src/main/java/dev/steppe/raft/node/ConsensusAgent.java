@@ -115,6 +115,9 @@ final class ConsensusAgent<R> implements WakeableAgent {
          */
         void disconnectOthers(Membership membership);
 
+        /** If a link has ended, a leader dials the members whose log may not name it yet. */
+        void reconnect(RaftCore core);
+
         /**
          * Links to servers that {@code committed} does not contain, or that use another directory than it pins; each is
          * returned at least once after it came up and after the membership changed.
@@ -199,6 +202,7 @@ final class ConsensusAgent<R> implements WakeableAgent {
             step(moved);
         }
         removals.poll(core, nowNs);
+        parts.memberLinks().reconnect(core);
         parts.executor().notifyApply(core);
         keepPace(parts.adaptiveTimeout().poll(core, nowNs));
         parts.successorSelector().poll(core);

@@ -3,6 +3,8 @@ package dev.steppe.raft.node;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.RaftConfig;
+import dev.steppe.raft.core.RaftCore;
+import dev.steppe.raft.core.RaftCore.Role;
 import dev.steppe.raft.quorum.Membership;
 import dev.steppe.runtime.ByteMailbox;
 import dev.steppe.transport.Link;
@@ -46,6 +48,7 @@ final class PeerLinks implements LinkListener, AutoCloseable {
     private volatile Membership membership;
     private final PeerDialer dialer;
     private volatile boolean mayHaveUnknownServers = true;
+    private volatile boolean hasLostLink;
     /** By member; the transport's thread only. */
     private final boolean[] areBadFramesLogged = new boolean[NodeMailboxes.MEMBER_ID_MAX + 1];
 
@@ -122,6 +125,31 @@ final class PeerLinks implements LinkListener, AutoCloseable {
         mayHaveUnknownServers = true;
     }
 
+    /**
+     * A member that catches up passes through old memberships. In one that lacks the leader, it closes its link and
+     * stops dialling, and would never get the entry that adds the leader. Consensus agent.
+     */
+    void reconnect(RaftCore core) {
+        if (!hasLostLink) {
+            return;
+        }
+        hasLostLink = false;
+        if (core.role() != Role.LEADER) {
+            return; // A new leader dials every member that has no link.
+        }
+        for (Membership.Server server : core.membership().servers()) {
+            int id = server.memberId();
+            if (id < memberId && !isLinked(server) && core.matchIndexOf(id) < core.membershipIndex()) {
+                dialer.dial(server);
+            }
+        }
+    }
+
+    private boolean isLinked(Membership.Server server) {
+        Link link = mailboxes.links.get(server.memberId());
+        return link != null && server.admits(link.peer().directoryId());
+    }
+
     /** An address that can never be dialled is a fault, unless another address is known. */
     private void dialConfigured(RaftConfig config, Membership inForce) throws OperatingFault {
         for (Member member : config.members()) {
@@ -136,9 +164,7 @@ final class PeerLinks implements LinkListener, AutoCloseable {
     private void dial(Membership inForce, boolean isAlsoDown) {
         for (Membership.Server server : inForce.servers()) {
             int id = server.memberId();
-            Link link = mailboxes.links.get(id);
-            boolean isLinked = link != null && server.admits(link.peer().directoryId());
-            boolean isUnlinked = isAlsoDown && id < memberId && !isLinked;
+            boolean isUnlinked = isAlsoDown && id < memberId && !isLinked(server);
             if (id > memberId || isUnlinked) {
                 dialer.dial(server);
             }
@@ -318,6 +344,7 @@ final class PeerLinks implements LinkListener, AutoCloseable {
         if (id >= 0) {
             linked.updateAndGet(id, present -> without(present, link));
             choose(id);
+            hasLostLink = true;
             if (reason.cause() == LinkDown.Cause.BAD_FRAME && !areBadFramesLogged[id]) {
                 areBadFramesLogged[id] =
                         true; // The link will be dialled again, and may end for the same reason each time.

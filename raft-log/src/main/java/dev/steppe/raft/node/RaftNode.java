@@ -234,6 +234,13 @@ public final class RaftNode<R> implements RaftServer<R> {
         }
 
         @Override
+        public void reconnect(RaftCore core) {
+            if (links != null) {
+                links.reconnect(core);
+            }
+        }
+
+        @Override
         public List<Link> linksOfOthers(Membership committed) {
             return links == null ? List.of() : links.linksOfOthers(committed);
         }
