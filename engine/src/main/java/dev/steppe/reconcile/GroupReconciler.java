@@ -3,6 +3,7 @@ package dev.steppe.reconcile;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -100,7 +101,9 @@ final class GroupReconciler {
         if (!groupAllocations.isWaiting) {
             collectItems();
             if (isReady) {
-                groupAllocations.misnamed(destructive).forEach(this::replace);
+                if (mayRename()) {
+                    groupAllocations.misnamed(destructive).forEach(this::replace);
+                }
                 makeUpForGoal();
             }
         }
@@ -123,6 +126,13 @@ final class GroupReconciler {
         counts.inPlace = inPlace.cardinality();
         reconcileDraft.desiredUpdates.put(group.name(), counts.total());
         return missingCanaries == 0 && places.isEmpty() && isSettled();
+    }
+
+    /** A unique name is not worth the work of a batch allocation, or an update whose health nobody watches. */
+    private boolean mayRename() {
+        boolean isWatched = deploymentContext.active() != null
+                || (job.spec().multiregion() == null && group.update().health() != HealthSource.MANUAL);
+        return isWatched && !job.spec().type().runsToCompletion();
     }
 
     /** Missing allocations that wait for their quota must not stall the update, which may be what makes room. */

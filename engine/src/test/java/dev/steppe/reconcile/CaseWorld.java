@@ -11,6 +11,7 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.job.policy.GroupPolicies;
+import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * job 10 mp=4 canary=2 release=b   a new version; a change of release is destructive, one of priority is not
- *     batch stopped purged stable multiregion life=2 api=5 api-at-once renamed
+ *     batch stopped purged stable multiregion manual life=2 api=5 api-at-once renamed
  *     retry=never|2/10m/5s|unlimited/30s/1h lost-after=5m stop-after=1m keep-running keep=keep_original
  * deployment v1 running total=10 healthy=4 canaries=2 promoted api staged
  * alloc 0..3,7 v0 failed down       by default of the current version, and running on a node of its own
@@ -148,7 +149,10 @@ final class CaseWorld {
         int canaryCount = line.number("canary", 0);
         TaskGroup web =
                 JobFixture.group("web", Integer.parseInt(line.word(1)), JobFixture.rolling(maxParallel), release);
-        groups.add(web.withUpdate(web.update().withCanary(canaryCount, false)));
+        HealthSource health =
+                line.has("manual") ? HealthSource.MANUAL : web.update().health();
+        groups.add(
+                web.withUpdate(web.update().toBuilder().health(health).build().withCanary(canaryCount, false)));
         int api = line.number("api", -1);
         if (api >= 0) {
             TaskGroup second = group("api", api, groups.get(0));
