@@ -14,6 +14,8 @@ import org.agrona.concurrent.EpochClock;
 final class TaskHistory {
     private static final int EVENTS_MAX = 10;
     private static final String RECEIVED = "Received";
+    private static final String STARTED = "Started";
+    private static final String RESTART_SIGNALLED = "Restart Signaled";
 
     private static final String FULL_DISK = "the disk of the node is full";
 
@@ -90,7 +92,17 @@ final class TaskHistory {
         phase = Phase.RUNNING;
         startedAtMs = clock.time();
         finishedAtMs = 0;
-        add("Started", "Task started by client");
+        add(STARTED, "Task started by client");
+    }
+
+    void restartSignalled(String message) {
+        add(RESTART_SIGNALLED, message);
+    }
+
+    /** Whether the current run was to be restarted, so that a later client does not take its end for a failure. */
+    boolean isRestartDue() {
+        List<String> types = events.stream().map(TaskEvent::type).toList();
+        return phase == Phase.RUNNING && types.lastIndexOf(RESTART_SIGNALLED) > types.lastIndexOf(STARTED);
     }
 
     void terminated(TaskExit exit) {

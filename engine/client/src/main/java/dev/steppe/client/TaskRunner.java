@@ -56,7 +56,7 @@ final class TaskRunner {
     private @Nullable RunningTask running;
     private EventLoop.@Nullable Timer timer;
     private boolean wasPaused;
-    private Intent intent = Intent.RUN;
+    private Intent intent;
     /** Whether the task stops in order to wait for its phase again. */
     private boolean isRewinding;
     /** Whether it has not run since it was rewound. */
@@ -124,6 +124,7 @@ final class TaskRunner {
         templates = new TemplateUpdates(parts, this, start.templates());
         wasPaused = start.isPaused();
         step = history.phase() == Phase.DEAD ? Step.DEAD : Step.WAITING;
+        intent = history.isRestartDue() ? Intent.RESTART : Intent.RUN;
     }
 
     /** What a later client must know. */
@@ -498,7 +499,7 @@ final class TaskRunner {
         if (isStopping() || isRewinding || runCount == 0) {
             return;
         }
-        history.add("Restart Signaled", message);
+        history.restartSignalled(message);
         if (step == Step.DEAD || step == Step.PAUSED) {
             cancelTimer();
             rewound();
@@ -527,7 +528,7 @@ final class TaskRunner {
 
     private void restart(Intent kind, String message) {
         if (isRunning()) {
-            history.add("Restart Signaled", message);
+            history.restartSignalled(message);
             intent = kind;
             signalStopAfterDelay();
         }

@@ -39,6 +39,12 @@ class RegionSimulationTest {
         play(1, 6);
     }
 
+    /** In this seed, an agent is killed between the signal of a restart and the end of the task. */
+    @Test
+    void finishesTheRestartThatAnEarlierClientBegan() {
+        play(911_339, 1);
+    }
+
     /**
      * Writes in the authoritative region reach every other region, and deleted tokens stay deleted, through elections,
      * outages and restores.
