@@ -384,11 +384,11 @@ final class TaskRunner {
         } else if (isRewinding) {
             rewound();
             changed.run();
-        } else if (intent == Intent.RESTART) {
+        } else if (intent == Intent.RESTART && !isInterruption(exit)) {
             intent = Intent.RUN;
             history.restarting(0);
             launch();
-        } else if (exit.isSuccess() && endsBySuccess && intent != Intent.RESTART_UNHEALTHY) {
+        } else if (exit.isSuccess() && endsBySuccess && intent == Intent.RUN) {
             die(false);
         } else if (isInterruption(exit)) {
             gate.interrupt();

@@ -39,10 +39,11 @@ class RegionSimulationTest {
         play(1, 6);
     }
 
-    /** In this seed, an agent is killed between the signal of a restart and the end of the task. */
+    /** In these seeds, an agent or its machine ends between the signal of a restart and the end of the task. */
     @Test
     void finishesTheRestartThatAnEarlierClientBegan() {
         play(911_339, 1);
+        play(920_572, 1);
     }
 
     /**
