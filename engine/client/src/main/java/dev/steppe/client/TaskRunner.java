@@ -352,6 +352,7 @@ final class TaskRunner {
             die(false); // No driver knows the run.
             return;
         } else if (handle.isEmpty()) {
+            runCount = Math.max(runCount, inheritedRun); // An outdated record must not start an old run again.
             run();
             return;
         }

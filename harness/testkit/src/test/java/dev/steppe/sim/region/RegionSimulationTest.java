@@ -46,6 +46,12 @@ class RegionSimulationTest {
         play(920_572, 1);
     }
 
+    /** In this seed, a damaged disk leaves a client the record of a run before the latest. */
+    @Test
+    void startsNoRunOfAnOutdatedRecord() {
+        play(941_285, 1);
+    }
+
     /**
      * Writes in the authoritative region reach every other region, and deleted tokens stay deleted, through elections,
      * outages and restores.
