@@ -2,6 +2,7 @@ package dev.steppe.load;
 
 import java.math.BigDecimal;
 import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
 
 /**
  * A service level objective: {@code percentile} percent of the jobs are placed within {@code limitNs} after the moment
@@ -17,9 +18,23 @@ public record Objective(double percentile, long limitNs) {
                 + BigDecimal.valueOf(limitMs()).stripTrailingZeros().toPlainString() + "ms";
     }
 
-    boolean isKept(LoadReport report) {
-        return report.outcome().placed() == report.outcome().submitted()
-                && report.total().getValueAtPercentile(percentile) <= limitNs;
+    /**
+     * How a run compares with an objective.
+     *
+     * @param observedNs the objective's percentile of the latencies
+     * @param isKept never if an allocation found no node
+     */
+    public record Verdict(Objective objective, long observedNs, boolean isKept) {}
+
+    /** Judges the total times of the jobs. */
+    public Verdict judge(LoadReport report) {
+        return judge(
+                report.total(), report.outcome().placed() == report.outcome().submitted());
+    }
+
+    Verdict judge(Histogram nanoseconds, boolean isComplete) {
+        long observedNs = nanoseconds.getValueAtPercentile(percentile);
+        return new Verdict(this, observedNs, isComplete && observedNs <= limitNs);
     }
 
     /** The limit in milliseconds. */

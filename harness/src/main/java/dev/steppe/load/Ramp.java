@@ -43,7 +43,7 @@ public record Ramp(Objective objective, double kneePerSecond, List<Step> steps) 
                     total.getValueAtPercentile(99) / 1e3,
                     total.getValueAtPercentile(99.9) / 1e3,
                     total.getValueAtPercentile(objective.percentile()) / 1e3,
-                    objective.isKept(report));
+                    objective.judge(report).isKept());
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.steppe.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -19,6 +20,8 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** Runs a load test that is too small to measure speed. */
@@ -145,6 +148,22 @@ final class LoadCommandTest {
         assertEquals("burst", text(run.document().get("arrivals"), "shape"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "--jobs 3 --slo p99=1h, 0",
+        "--jobs 3 --slo p99=1ns, 3",
+        "--jobs 3 --rate 100 --burst 2 --slo p99=1ns, 3",
+        "--jobs 3 --closed 2 --slo p99=1ns, 3",
+        "--ramp 100:100 --seconds 1 --slo p99=1ns, 3"
+    })
+    void endsWithThreeIfTheObjectiveIsMissed(String arguments, int exitCode) throws Exception {
+        Run run = load((arguments + " --count 2 --nodes 40 --replicas 1 --warm-up 0").split(" "));
+        assertEquals(exitCode, run.exitCode(), run.err() + run.out());
+        JsonNode slo = run.document().get("slo");
+        assertEquals(exitCode == 0, slo.get("kept").asBoolean());
+        assertEquals(run.document().get("stages").get(STAGES.size() - 1).get("p99Us"), slo.get("objectiveUs"));
+    }
+
     /** Every plan is recorded once in each stage, and the stages add up to the total. */
     private static void explainsTheTotal(Map<String, Histogram> stages, long planCount) {
         Histogram total = stages.remove("total");
@@ -169,9 +188,10 @@ final class LoadCommandTest {
 
     @Test
     void saysWhenThereWasNoSpace() throws Exception {
-        Run run = load("--nodes", "1", "--jobs", "3", "--count", "1000", "--replicas", "1");
+        Run run = load("--nodes", "1", "--jobs", "3", "--count", "1000", "--replicas", "1", "--slo", "p50=1h");
         assertEquals(2, run.exitCode(), run.err() + run.out());
         JsonNode document = run.document();
+        assertFalse(document.get("slo").get("kept").asBoolean(), "however fast the others were");
         assertTrue(document.get("placed").asInt() > 0);
         assertEquals(
                 3_000, document.get("placed").asInt() + document.get("unplaced").asInt());
@@ -231,7 +251,7 @@ final class LoadCommandTest {
         assertEquals(64, load("--replicas", "2").exitCode());
         assertEquals(64, load("--rate", "10", "--closed", "1").exitCode());
         for (String arguments : List.of(
-                "--slo p99=5ms",
+                "--profile backlog --slo p99=5ms",
                 "--rate 5 --ramp 1:2",
                 "--ramp 2:1",
                 "--ramp 5",

@@ -69,7 +69,10 @@ final class ArrivalOptions {
             names = "--slo",
             paramLabel = "pN=TIME",
             converter = ObjectiveText.class,
-            description = "What a rate of --ramp must keep, such as p99.9=20ms. Default: p99=50ms.")
+            description = {
+                "The latency that jobs must keep, such as p99.9=20ms; a miss ends with exit code 3.",
+                "Without it, --ramp searches for p99=50ms."
+            })
     private @Nullable Objective objective;
 
     @Option(
@@ -144,9 +147,6 @@ final class ArrivalOptions {
         if (burst != null && (closed != null || trace != null)) {
             throw refusal("--burst needs a constant rate: leave out --closed and --arrivals");
         }
-        if (objective != null && ramp == null) {
-            throw refusal("--slo is what a ramp must keep: add --ramp FROM:TO");
-        }
         if (hasJobs && (trace != null || ramp != null)) {
             throw refusal("--jobs follows from --arrivals or --ramp: leave it out");
         }
@@ -158,6 +158,9 @@ final class ArrivalOptions {
         if (isGiven && (profile.hasRounds() || profile == LoadProfile.SINGLE)) {
             throw refusal("--profile " + profile.text() + " runs one operation at a time: leave out --rate, --closed,"
                     + " --burst, --arrivals, --ramp and --seconds");
+        }
+        if (objective != null && profile.hasRounds()) {
+            throw refusal("the jobs of --profile " + profile.text() + " wait by design: leave out --slo");
         }
         if (profile == LoadProfile.DISPATCH && trace != null) {
             throw refusal("the children of --profile dispatch all have one size: leave out --arrivals");
@@ -211,6 +214,13 @@ final class ArrivalOptions {
         return ramp == null ? null : new KneeSearch(ramp.from(), ramp.to());
     }
 
+    /** The objective that decides the exit code; null if none was given. */
+    @Nullable
+    Objective slo() {
+        return objective;
+    }
+
+    /** What each rate of a ramp must keep. */
     Objective objective() {
         return objective == null ? OBJECTIVE : objective;
     }

@@ -14,6 +14,7 @@ import dev.steppe.load.LoadOptions.Pace;
 import dev.steppe.load.LoadProfile;
 import dev.steppe.load.LoadReport;
 import dev.steppe.load.LoadSession;
+import dev.steppe.load.Objective;
 import dev.steppe.load.report.Report;
 import dev.steppe.load.report.Run;
 import dev.steppe.runtime.ThreadLayout;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Spec;
         exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 public final class LoadCommand implements Callable<Integer> {
     private static final int INCOMPLETE_EXIT_CODE = 2;
+    private static final int MISSED_EXIT_CODE = 3;
     private static final int WARM_UP_JOBS_MAX = 200;
     /** Placements of a round of {@code --warm}: some seconds of work. */
     private static final int WARM_UP_PLACEMENTS = 50_000;
@@ -181,9 +183,12 @@ public final class LoadCommand implements Callable<Integer> {
             LoadOptions options = options(data.path());
             files.open();
             LoadReport report = run(options);
-            files.write(report);
-            output.print(() -> new LoadDocument(report).text(), out -> new LoadScreen(out).print(report));
-            return exitCode(report.outcome());
+            Objective slo = arrivals.slo();
+            Objective.Verdict verdict = slo == null ? null : slo.judge(report);
+            files.write(report, verdict);
+            output.print(
+                    () -> new LoadDocument(report, verdict).text(), out -> new LoadScreen(out).print(report, verdict));
+            return exitCode(report.outcome(), verdict);
         }
     }
 
@@ -243,11 +248,14 @@ public final class LoadCommand implements Callable<Integer> {
         }
     }
 
-    private static int exitCode(LoadReport.Outcome outcome) {
+    private static int exitCode(LoadReport.Outcome outcome, Objective.@Nullable Verdict verdict) {
         if (!outcome.violations().isEmpty()) {
             return Console.ERROR_EXIT_CODE;
         }
-        return outcome.placed() == outcome.submitted() ? 0 : INCOMPLETE_EXIT_CODE;
+        if (outcome.placed() != outcome.submitted()) {
+            return INCOMPLETE_EXIT_CODE;
+        }
+        return verdict == null || verdict.isKept() ? 0 : MISSED_EXIT_CODE;
     }
 
     private LoadOptions options(Path path) throws OperatingFault, IOException {

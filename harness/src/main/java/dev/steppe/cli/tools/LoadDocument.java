@@ -6,16 +6,20 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.load.LoadOptions;
 import dev.steppe.load.LoadProfile;
 import dev.steppe.load.LoadReport;
+import dev.steppe.load.Objective;
 import dev.steppe.load.Operations;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /** The report of a load run as a JSON document; see {@code engine/docs/measure/load.md}. */
 final class LoadDocument {
     private final LoadReport report;
+    private final Objective.@Nullable Verdict verdict;
 
-    LoadDocument(LoadReport report) {
+    LoadDocument(LoadReport report, Objective.@Nullable Verdict verdict) {
         this.report = report;
+        this.verdict = verdict;
     }
 
     /** The document, with fields in the documented order. */
@@ -47,6 +51,7 @@ final class LoadDocument {
         outcome(root, report.outcome());
         use(root);
         LoadPhases.add(root, report);
+        slo(root, verdict);
         ObjectNode environment = root.putObject("environment");
         report.environment().forEach(environment::put);
         return root;
@@ -105,6 +110,17 @@ final class LoadDocument {
         root.put("heapUsedMb", health.heapUsedMb());
         root.put("stateHash", String.format(Locale.ROOT, "%016x", outcome.stateHash()));
         root.put("violations", outcome.violations().size());
+    }
+
+    static void slo(ObjectNode root, Objective.@Nullable Verdict verdict) {
+        if (verdict != null) {
+            ObjectNode node = root.putObject("slo");
+            node.put("objective", verdict.objective().text());
+            node.put("percentile", verdict.objective().percentile());
+            node.put("limitMs", verdict.objective().limitMs());
+            node.put("objectiveUs", rounded(verdict.observedNs() / 1e3));
+            node.put("kept", verdict.isKept());
+        }
     }
 
     static void stage(ObjectNode node, LoadReport.Stage stage) {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.console.Console;
 import dev.steppe.load.LoadReport;
+import dev.steppe.load.Objective;
 import dev.steppe.load.StageHistogramLog;
 import dev.steppe.load.report.Report;
 import dev.steppe.load.report.Run;
@@ -79,12 +80,12 @@ final class LoadFiles {
         }
     }
 
-    void write(LoadReport report) throws IOException {
+    void write(LoadReport report, Objective.@Nullable Verdict verdict) throws IOException {
         if (hlog != null) {
             write(hlog, StageHistogramLog.text(report));
         }
         if (directory != null) {
-            LoadDocument document = new LoadDocument(report);
+            LoadDocument document = new LoadDocument(report, verdict);
             ObjectNode full = document.withCurves();
             write(directory.resolve(HLOG), StageHistogramLog.text(report));
             write(directory.resolve(DOCUMENT), document.text());

@@ -2,6 +2,7 @@ package dev.steppe.cli.tools;
 
 import dev.steppe.load.LoadOptions;
 import dev.steppe.load.LoadReport;
+import dev.steppe.load.Objective;
 import dev.steppe.load.Operations;
 import dev.steppe.load.Phase;
 import dev.steppe.load.Ramp;
@@ -9,6 +10,7 @@ import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /** The report of a load run as text: the result in two lines, then the time spent in each stage. */
 final class LoadScreen {
@@ -22,7 +24,7 @@ final class LoadScreen {
         this.out = out;
     }
 
-    void print(LoadReport report) {
+    void print(LoadReport report, Objective.@Nullable Verdict verdict) {
         LoadReport.Outcome outcome = report.outcome();
         LoadReport.Health health = report.health();
         print(
@@ -71,6 +73,8 @@ final class LoadScreen {
         }
         if (report.ramp() != null) {
             ramp(report.ramp());
+        } else if (verdict != null) {
+            slo(verdict);
         }
         outcome.violations().stream().limit(20).forEach(violation -> print("violated: %s", violation));
     }
@@ -119,6 +123,18 @@ final class LoadScreen {
                 .map(role -> String.format(Locale.ROOT, "%s %.1f", role.getKey(), role.getValue()))
                 .collect(Collectors.joining(", "));
         print("%s: %,.0f placements a second; CPU us each: %s", name, phase.placementsPerSecond(), roles);
+    }
+
+    private void slo(Objective.Verdict verdict) {
+        Objective objective = verdict.objective();
+        boolean isFull = !verdict.isKept() && verdict.observedNs() <= objective.limitNs();
+        print(
+                "%n%s %s: %s",
+                objective.text(),
+                verdict.isKept() ? "kept" : "missed",
+                isFull
+                        ? "the fleet was full"
+                        : String.format(Locale.ROOT, "the jobs took %,.3f ms", verdict.observedNs() / 1e6));
     }
 
     private void ramp(Ramp ramp) {
