@@ -7,7 +7,8 @@ final class ArchitectureTest extends ArchitectureContract {
     @Override
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
-                agent.config agent.process applier archive capacity client codec command feasible fsm gateway jobspec leader load
+                agent.config agent.process applier archive bench.place bench.raft capacity client codec command feasible
+                fsm gateway jobspec leader load
                 model.condition model.config model.job model.job.need model.job.policy model.node
                 model.placement model.retention model.rollout planner raft.api raft.api.machine raft.log raft.node
                 raft.node.flight raft.snapshot raft.storage raft.storage.file region replay runtime server

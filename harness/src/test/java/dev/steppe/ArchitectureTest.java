@@ -14,9 +14,10 @@ final class ArchitectureTest extends ArchitectureContract {
             model.timetable model.volume planner queue raft.api raft.api.machine raft.log raft.node
             raft.node.flight raft.quorum raft.recovery raft.snapshot raft.storage raft.storage.file rank
             reconcile runtime server server.planning sim sim.engine sim.region state state.table text transport
-            transport.tcp
+            transport.tcp transport.tls
             """).packages("""
             agent.remote | IO |
+            bench.raft   | IO |
             cli.options  | IO |
             cluster      | IO |
             doctor       | IO |
@@ -28,6 +29,7 @@ final class ArchitectureTest extends ArchitectureContract {
             demo         | IO | cluster
             place        | IO | place.world
             replay       | IO | text.table
+            bench.place  | IO | replay workload
             cli.agent    | IO | agent.dev cli.options
             cli.operator | IO | agent.remote cli.agent cli.options
             load         | IO | cluster doctor text.table workload

@@ -1,6 +1,8 @@
 package dev.steppe.benchmarks.baseline;
 
-import dev.steppe.benchmarks.baseline.BestFitLoop.Columns;
+import dev.steppe.bench.place.BestFitLoop;
+import dev.steppe.bench.place.BestFitLoop.Columns;
+import dev.steppe.bench.place.Preference;
 import java.util.Arrays;
 
 /**
@@ -21,18 +23,6 @@ public final class GroupLoop {
     private final int[] own;
     private final int[] ownOfValue;
     private final double[] powers = new double[TABLE_STEPS + 1];
-
-    /** What a group prefers besides full nodes. */
-    public enum Preference {
-        /** No preference. */
-        NONE,
-        /** Nodes whose value is 0. */
-        AFFINITY,
-        /** An even distribution over the values. */
-        SPREAD,
-        /** At most one allocation on each node. */
-        DISTINCT_HOSTS
-    }
 
     /**
      * Copies the free capacity of the nodes.

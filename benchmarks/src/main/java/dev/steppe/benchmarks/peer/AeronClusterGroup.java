@@ -1,7 +1,7 @@
 package dev.steppe.benchmarks.peer;
 
 import dev.steppe.base.OperatingFault;
-import dev.steppe.benchmarks.raft.GroupUnderLoad;
+import dev.steppe.bench.raft.GroupUnderLoad;
 import dev.steppe.transport.tcp.PortReservations;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;

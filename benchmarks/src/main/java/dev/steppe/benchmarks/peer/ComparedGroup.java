@@ -1,8 +1,8 @@
 package dev.steppe.benchmarks.peer;
 
 import dev.steppe.base.OperatingFault;
-import dev.steppe.benchmarks.raft.GroupUnderLoad;
-import dev.steppe.benchmarks.raft.SteppeGroup;
+import dev.steppe.bench.raft.GroupUnderLoad;
+import dev.steppe.bench.raft.SteppeGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;

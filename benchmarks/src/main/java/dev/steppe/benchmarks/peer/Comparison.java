@@ -1,6 +1,6 @@
 package dev.steppe.benchmarks.peer;
 
-import dev.steppe.benchmarks.raft.WindowFigures;
+import dev.steppe.bench.raft.WindowFigures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

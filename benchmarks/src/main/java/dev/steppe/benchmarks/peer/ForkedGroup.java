@@ -1,7 +1,7 @@
 package dev.steppe.benchmarks.peer;
 
+import dev.steppe.bench.raft.WindowFigures;
 import dev.steppe.benchmarks.fixture.BenchmarkMain;
-import dev.steppe.benchmarks.raft.WindowFigures;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

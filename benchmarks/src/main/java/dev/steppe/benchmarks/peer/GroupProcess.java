@@ -1,8 +1,8 @@
 package dev.steppe.benchmarks.peer;
 
 import dev.steppe.base.OperatingFault;
-import dev.steppe.benchmarks.raft.ClosedLoop;
-import dev.steppe.benchmarks.raft.GroupUnderLoad;
+import dev.steppe.bench.raft.ClosedLoop;
+import dev.steppe.bench.raft.GroupUnderLoad;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,6 +1,6 @@
 package dev.steppe.benchmarks.peer;
 
-import dev.steppe.benchmarks.raft.GroupUnderLoad;
+import dev.steppe.bench.raft.GroupUnderLoad;
 import io.microraft.RaftConfig;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;

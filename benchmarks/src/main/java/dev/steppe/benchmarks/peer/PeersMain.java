@@ -1,6 +1,6 @@
 package dev.steppe.benchmarks.peer;
 
-import dev.steppe.benchmarks.raft.WindowFigures;
+import dev.steppe.bench.raft.WindowFigures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import dev.steppe.base.OperatingFault;
-import dev.steppe.benchmarks.raft.GroupUnderLoad;
+import dev.steppe.bench.raft.GroupUnderLoad;
 import dev.steppe.transport.tcp.PortReservations;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,10 @@
 package dev.steppe.benchmarks.place;
 
-import dev.steppe.benchmarks.baseline.GroupLoop.Preference;
-import dev.steppe.benchmarks.place.MixedWork.Shape;
+import dev.steppe.bench.place.Churn;
+import dev.steppe.bench.place.MixedWork;
+import dev.steppe.bench.place.MixedWork.Shape;
+import dev.steppe.bench.place.PlannedRegion;
+import dev.steppe.bench.place.Preference;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;

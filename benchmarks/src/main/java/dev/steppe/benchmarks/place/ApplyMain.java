@@ -1,6 +1,6 @@
 package dev.steppe.benchmarks.place;
 
-import dev.steppe.benchmarks.fixture.InterleavedRuns;
+import dev.steppe.bench.place.InterleavedRuns;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
 import java.util.Locale;

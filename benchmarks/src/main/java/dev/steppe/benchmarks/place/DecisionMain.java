@@ -1,11 +1,15 @@
 package dev.steppe.benchmarks.place;
 
-import dev.steppe.benchmarks.baseline.BestFitLoop.Columns;
+import dev.steppe.bench.place.BestFitLoop.Columns;
+import dev.steppe.bench.place.Churn;
+import dev.steppe.bench.place.FleetColumns;
+import dev.steppe.bench.place.InterleavedRuns;
+import dev.steppe.bench.place.MixedWork;
+import dev.steppe.bench.place.MixedWork.Shape;
+import dev.steppe.bench.place.PlaceWorld;
+import dev.steppe.bench.place.Preference;
 import dev.steppe.benchmarks.baseline.GroupLoop;
-import dev.steppe.benchmarks.baseline.GroupLoop.Preference;
 import dev.steppe.benchmarks.baseline.PageCopyLoop;
-import dev.steppe.benchmarks.fixture.InterleavedRuns;
-import dev.steppe.benchmarks.place.MixedWork.Shape;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.model.job.Resources;
 import dev.steppe.planner.Planner;

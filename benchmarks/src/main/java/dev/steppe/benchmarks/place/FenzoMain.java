@@ -1,9 +1,12 @@
 package dev.steppe.benchmarks.place;
 
-import dev.steppe.benchmarks.baseline.BestFitLoop.Columns;
+import dev.steppe.bench.place.BestFitLoop.Columns;
+import dev.steppe.bench.place.Churn;
+import dev.steppe.bench.place.FleetColumns;
+import dev.steppe.bench.place.InterleavedRuns;
+import dev.steppe.bench.place.PlaceWorld;
 import dev.steppe.benchmarks.fenzo.FenzoFleet;
 import dev.steppe.benchmarks.fenzo.FenzoTask;
-import dev.steppe.benchmarks.fixture.InterleavedRuns;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;

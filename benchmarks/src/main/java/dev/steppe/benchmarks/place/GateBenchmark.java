@@ -1,8 +1,12 @@
 package dev.steppe.benchmarks.place;
 
 import dev.steppe.base.OperatingFault;
-import dev.steppe.benchmarks.baseline.GroupLoop.Preference;
-import dev.steppe.benchmarks.place.MixedWork.Shape;
+import dev.steppe.bench.place.Churn;
+import dev.steppe.bench.place.MixedWork;
+import dev.steppe.bench.place.MixedWork.Shape;
+import dev.steppe.bench.place.PlaceWorld;
+import dev.steppe.bench.place.PlannedRegion;
+import dev.steppe.bench.place.Preference;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.raft.node.flight.EntryWatch;

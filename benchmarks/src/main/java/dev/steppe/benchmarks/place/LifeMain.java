@@ -1,6 +1,6 @@
 package dev.steppe.benchmarks.place;
 
-import dev.steppe.benchmarks.fixture.InterleavedRuns;
+import dev.steppe.bench.place.InterleavedRuns;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import java.util.LinkedHashMap;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package dev.steppe.benchmarks.place;
 
+import dev.steppe.bench.place.InterleavedRuns;
 import dev.steppe.benchmarks.fixture.Fleets;
-import dev.steppe.benchmarks.fixture.InterleavedRuns;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

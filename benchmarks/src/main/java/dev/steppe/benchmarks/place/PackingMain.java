@@ -1,9 +1,13 @@
 package dev.steppe.benchmarks.place;
 
-import dev.steppe.benchmarks.baseline.BestFitLoop;
-import dev.steppe.benchmarks.baseline.BestFitLoop.Columns;
-import dev.steppe.benchmarks.baseline.GroupLoop.Preference;
-import dev.steppe.benchmarks.place.MixedWork.Shape;
+import dev.steppe.bench.place.BestFitLoop;
+import dev.steppe.bench.place.BestFitLoop.Columns;
+import dev.steppe.bench.place.Churn;
+import dev.steppe.bench.place.FleetColumns;
+import dev.steppe.bench.place.MixedWork;
+import dev.steppe.bench.place.MixedWork.Shape;
+import dev.steppe.bench.place.PlannedRegion;
+import dev.steppe.bench.place.Preference;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;

@@ -1,5 +1,6 @@
 package dev.steppe.benchmarks.place;
 
+import dev.steppe.bench.place.PlaceWorld;
 import dev.steppe.benchmarks.baseline.PageCopyLoop;
 import dev.steppe.benchmarks.fixture.Fleets;
 import java.util.concurrent.TimeUnit;

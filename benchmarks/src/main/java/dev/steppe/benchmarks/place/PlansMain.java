@@ -1,6 +1,9 @@
 package dev.steppe.benchmarks.place;
 
 import dev.steppe.applier.PlanAnswer;
+import dev.steppe.bench.place.CommandWriter;
+import dev.steppe.bench.place.MixedWork;
+import dev.steppe.bench.place.PlannedRegion;
 import dev.steppe.command.Command;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.SchedulerConfig;

@@ -1,8 +1,9 @@
 package dev.steppe.benchmarks.place;
 
+import dev.steppe.bench.place.Churn;
+import dev.steppe.bench.place.InterleavedRuns;
+import dev.steppe.bench.place.Preference;
 import dev.steppe.benchmarks.baseline.GroupLoop;
-import dev.steppe.benchmarks.baseline.GroupLoop.Preference;
-import dev.steppe.benchmarks.fixture.InterleavedRuns;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import java.util.ArrayList;

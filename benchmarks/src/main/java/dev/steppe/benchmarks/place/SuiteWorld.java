@@ -1,7 +1,10 @@
 package dev.steppe.benchmarks.place;
 
+import dev.steppe.bench.place.Churn;
+import dev.steppe.bench.place.FleetColumns;
+import dev.steppe.bench.place.PlannedRegion;
+import dev.steppe.bench.place.Preference;
 import dev.steppe.benchmarks.baseline.GroupLoop;
-import dev.steppe.benchmarks.baseline.GroupLoop.Preference;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Preferences;
 import dev.steppe.model.condition.Spread;

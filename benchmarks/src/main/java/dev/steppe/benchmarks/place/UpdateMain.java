@@ -2,6 +2,9 @@ package dev.steppe.benchmarks.place;
 
 import com.sun.management.ThreadMXBean;
 import dev.steppe.applier.PlanAnswer;
+import dev.steppe.bench.place.CommandWriter;
+import dev.steppe.bench.place.MixedWork;
+import dev.steppe.bench.place.PlannedRegion;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;

@@ -1,6 +1,9 @@
 package dev.steppe.benchmarks.raft;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.bench.raft.ClosedLoop;
+import dev.steppe.bench.raft.SteppeGroup;
+import dev.steppe.bench.raft.WindowFigures;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.snapshot.SnapshotHeader;
 import dev.steppe.raft.snapshot.SnapshotPosition;

@@ -1,6 +1,11 @@
 package dev.steppe.benchmarks.raft;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.bench.raft.AllocationMeter;
+import dev.steppe.bench.raft.ClosedLoop;
+import dev.steppe.bench.raft.GroupUnderLoad;
+import dev.steppe.bench.raft.KeyMaker;
+import dev.steppe.bench.raft.WindowFigures;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.SeededEntropy;
 import dev.steppe.runtime.SystemClocks;

@@ -1,7 +1,7 @@
 package dev.steppe.benchmarks.state;
 
+import dev.steppe.bench.place.InterleavedRuns;
 import dev.steppe.benchmarks.baseline.PageCopyLoop;
-import dev.steppe.benchmarks.fixture.InterleavedRuns;
 import dev.steppe.state.page.PageCopies;
 import java.util.List;
 import java.util.Locale;

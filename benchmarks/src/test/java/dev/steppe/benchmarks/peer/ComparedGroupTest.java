@@ -3,8 +3,8 @@ package dev.steppe.benchmarks.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.base.OperatingFault;
-import dev.steppe.benchmarks.raft.ClosedLoop;
-import dev.steppe.benchmarks.raft.GroupUnderLoad;
+import dev.steppe.bench.raft.ClosedLoop;
+import dev.steppe.bench.raft.GroupUnderLoad;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

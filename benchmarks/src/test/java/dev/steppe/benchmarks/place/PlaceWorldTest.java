@@ -3,9 +3,13 @@ package dev.steppe.benchmarks.place;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.steppe.benchmarks.baseline.BestFitLoop;
-import dev.steppe.benchmarks.baseline.GroupLoop.Preference;
-import dev.steppe.benchmarks.place.MixedWork.Shape;
+import dev.steppe.bench.place.BestFitLoop;
+import dev.steppe.bench.place.Churn;
+import dev.steppe.bench.place.FleetColumns;
+import dev.steppe.bench.place.MixedWork;
+import dev.steppe.bench.place.MixedWork.Shape;
+import dev.steppe.bench.place.PlaceWorld;
+import dev.steppe.bench.place.Preference;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Plan;

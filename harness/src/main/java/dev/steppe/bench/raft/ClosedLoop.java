@@ -1,4 +1,4 @@
-package dev.steppe.benchmarks.raft;
+package dev.steppe.bench.raft;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

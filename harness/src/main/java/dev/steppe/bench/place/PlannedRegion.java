@@ -1,4 +1,4 @@
-package dev.steppe.benchmarks.place;
+package dev.steppe.bench.place;
 
 import dev.steppe.applier.PlanAnswer;
 import dev.steppe.applier.PlanCommitter;
@@ -59,7 +59,7 @@ public final class PlannedRegion {
     }
 
     /** Verifies the plans in order and commits what is valid. Returns an answer for each. */
-    List<PlanAnswer> commit(List<Plan> plans) {
+    public List<PlanAnswer> commit(List<Plan> plans) {
         return committer.commit(plans, entry -> writer.write(List.of(entry)).get(0));
     }
 

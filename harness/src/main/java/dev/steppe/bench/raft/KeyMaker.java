@@ -1,4 +1,4 @@
-package dev.steppe.benchmarks.raft;
+package dev.steppe.bench.raft;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.runtime.SystemClocks;
@@ -13,12 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Creates a certificate authority and the members' keys with {@code keytool}, as an operator would. */
-final class KeyMaker {
+public final class KeyMaker {
     /** The cluster in the certificates. */
     static final String CLUSTER = "bench";
 
     /** The region in the certificates. */
-    static final String REGION = "north";
+    public static final String REGION = "north";
 
     private static final String PASSWORD = "only-for-this-run";
 
@@ -28,7 +28,7 @@ final class KeyMaker {
     private final Path password;
 
     /** Creates the authority in {@code directory}, which is created if absent. */
-    KeyMaker(Path directory) throws IOException {
+    public KeyMaker(Path directory) throws IOException {
         this.directory = Files.createDirectories(directory);
         authority = directory.resolve("authority.p12");
         trust = directory.resolve("trust.p12");
@@ -42,7 +42,7 @@ final class KeyMaker {
     }
 
     /** The credentials of server {@code member}, created at the first call. */
-    TlsCredentials credentials(int member) throws IOException, OperatingFault {
+    public TlsCredentials credentials(int member) throws IOException, OperatingFault {
         Path store = directory.resolve("member-" + member + ".p12");
         if (Files.exists(store)) {
             return TlsCredentials.open(new TlsConfig.KeyStores(trust, store, password), SystemClocks.epoch());

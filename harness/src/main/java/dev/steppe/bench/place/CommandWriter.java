@@ -1,4 +1,4 @@
-package dev.steppe.benchmarks.place;
+package dev.steppe.bench.place;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Writes the commands of operators and clients to a log, whose faults end the benchmark. Owned by one thread. */
-record CommandWriter(RegionLog log) {
+public record CommandWriter(RegionLog log) {
     /** Applies the commands. */
-    List<CommandOutcome> write(List<Command> commands) {
+    public List<CommandOutcome> write(List<Command> commands) {
         try {
             return log.write(commands);
         } catch (OperatingFault fault) {
@@ -21,7 +21,7 @@ record CommandWriter(RegionLog log) {
     }
 
     /** Their clients report this status for these allocations. */
-    void report(List<Allocation> allocations, ClientStatus client, Allocation.Health health) {
+    public void report(List<Allocation> allocations, ClientStatus client, Allocation.Health health) {
         List<Command> commands = new ArrayList<>();
         for (Allocation allocation : allocations) {
             var report = new Command.ReportAllocations.Report(allocation.id(), client, health);

@@ -1,6 +1,5 @@
-package dev.steppe.benchmarks.place;
+package dev.steppe.bench.place;
 
-import dev.steppe.benchmarks.baseline.GroupLoop.Preference;
 import dev.steppe.model.condition.Affinity;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Preferences;

@@ -1,4 +1,4 @@
-package dev.steppe.benchmarks.raft;
+package dev.steppe.bench.raft;
 
 import java.io.IOException;
 import org.agrona.DirectBuffer;

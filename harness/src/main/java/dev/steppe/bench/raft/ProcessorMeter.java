@@ -1,4 +1,4 @@
-package dev.steppe.benchmarks.raft;
+package dev.steppe.bench.raft;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;

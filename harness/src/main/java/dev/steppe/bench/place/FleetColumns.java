@@ -1,6 +1,6 @@
-package dev.steppe.benchmarks.place;
+package dev.steppe.bench.place;
 
-import dev.steppe.benchmarks.baseline.BestFitLoop.Columns;
+import dev.steppe.bench.place.BestFitLoop.Columns;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.job.Job;

@@ -1,4 +1,4 @@
-package dev.steppe.benchmarks.place;
+package dev.steppe.bench.place;
 
 import dev.steppe.applier.PlanAnswer;
 import dev.steppe.model.job.Job;

@@ -1,8 +1,6 @@
-package dev.steppe.benchmarks.place;
+package dev.steppe.bench.place;
 
-import dev.steppe.benchmarks.baseline.BestFitLoop;
-import dev.steppe.benchmarks.baseline.GroupLoop.Preference;
-import dev.steppe.benchmarks.place.MixedWork.Shape;
+import dev.steppe.bench.place.MixedWork.Shape;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.model.job.Resources;
 import dev.steppe.planner.Planner;

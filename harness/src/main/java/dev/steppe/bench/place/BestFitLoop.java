@@ -1,4 +1,4 @@
-package dev.steppe.benchmarks.baseline;
+package dev.steppe.bench.place;
 
 /**
  * Best fit as a plain loop over arrays: checks every node for feasibility and capacity, and picks the fullest, or the

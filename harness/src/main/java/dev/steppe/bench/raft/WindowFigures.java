@@ -1,4 +1,4 @@
-package dev.steppe.benchmarks.raft;
+package dev.steppe.bench.raft;
 
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

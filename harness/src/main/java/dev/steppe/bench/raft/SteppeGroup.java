@@ -1,4 +1,4 @@
-package dev.steppe.benchmarks.raft;
+package dev.steppe.bench.raft;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.raft.api.Member;
@@ -191,7 +191,7 @@ public final class SteppeGroup implements GroupUnderLoad {
     }
 
     /** The recent p99.9 of the time from append to quorum, as measured by the leader, in microseconds. */
-    double broadcastP999Us() {
+    public double broadcastP999Us() {
         return leader.status().timing().broadcast().p999Us();
     }
 
