@@ -3,6 +3,7 @@ package dev.steppe.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.steppe.client.docker.FakeEngine;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
@@ -10,12 +11,6 @@ import dev.steppe.model.placement.Held;
 import dev.steppe.processes.StartsProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -111,21 +106,6 @@ final class ClientRuntimeTest {
         }
     }
 
-    /** Answers every request as a container engine answers the one for its version. */
-    private static void serve(ServerSocketChannel engine) {
-        String response = "HTTP/1.1 200 OK\r\nContent-Length: 17\r\n\r\n{\"Version\": \"29\"}";
-        try {
-            while (true) {
-                try (SocketChannel connection = engine.accept()) {
-                    connection.read(ByteBuffer.allocate(1_024));
-                    connection.write(ByteBuffer.wrap(response.getBytes(StandardCharsets.US_ASCII)));
-                }
-            }
-        } catch (IOException closed) {
-            return; // The test has ended.
-        }
-    }
-
     private static void awaitDrivers(ClientFixture fixture, boolean hasDocker) {
         fixture.advanceUntil(
                 ClientRuntime.LOOK_MS,
@@ -138,11 +118,8 @@ final class ClientRuntimeTest {
         Path socket = directory.resolve("engine.sock");
         try (ClientFixture fixture = new ClientFixture(directory.resolve("client"), socket.toString())) {
             assertFalse(fixture.client().node().equipment().drivers().containsKey("docker"));
-            try (ServerSocketChannel engine = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-                engine.bind(UnixDomainSocketAddress.of(socket));
-                Thread thread = new Thread(() -> serve(engine), "engine");
-                thread.setDaemon(true);
-                thread.start();
+            try (FakeEngine engine = new FakeEngine(directory)) {
+                assertEquals(socket.toString(), engine.socket());
                 awaitDrivers(fixture, true);
                 assertEquals(1, fixture.client().nodeChangeCount());
             }

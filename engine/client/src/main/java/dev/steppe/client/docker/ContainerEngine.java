@@ -216,10 +216,11 @@ final class ContainerEngine implements AutoCloseable {
         return engineIds().outside(user);
     }
 
+    /** Empty for a container without the labels of a run: nothing says where its output belongs. */
     Optional<RunningTask> attach(String id) throws IOException {
         JsonNode container = inspect(id);
-        boolean isKnown =
-                !container.isMissingNode() && !container.path("Name").asText().endsWith(KEPT);
+        boolean isKnown = container.at("/Config/Labels").has(ContainerWatch.RUN)
+                && !container.path("Name").asText().endsWith(KEPT);
         return isKnown ? Optional.of(follow(container)) : Optional.empty();
     }
 

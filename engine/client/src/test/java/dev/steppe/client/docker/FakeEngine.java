@@ -41,6 +41,9 @@ public final class FakeEngine implements AutoCloseable {
     /** The id of a pulled image. */
     public volatile String pulledId = "a1";
 
+    /** What it responds when a container is inspected, by path. */
+    final Map<String, Object> details = new ConcurrentHashMap<>();
+
     volatile int newestMinor = 41;
     volatile int oldestMinor = 24;
 
@@ -137,6 +140,8 @@ public final class FakeEngine implements AutoCloseable {
             return response(200, Map.of("MinAPIVersion", "1." + oldestMinor));
         } else if (path.startsWith("/containers/json")) {
             return response(200, containers);
+        } else if (details.containsKey(path)) {
+            return response(200, details.get(path));
         } else if (path.startsWith("/images/create?fromImage=")) {
             return pull(path.substring(path.indexOf('=') + 1), header(head, "X-Registry-Auth"));
         } else if (path.startsWith("/images/")) {

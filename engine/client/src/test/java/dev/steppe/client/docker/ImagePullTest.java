@@ -68,6 +68,13 @@ final class ImagePullTest {
     }
 
     @Test
+    void aContainerWithoutTheLabelsOfARunIsNotFollowed() throws Exception {
+        engine.details.put("/containers/foreign/json", Map.of("Id", "foreign", "Name", "/foreign"));
+        assertTrue(driver.attach("foreign").isEmpty());
+        assertEquals(1, engine.count("/containers/foreign/"));
+    }
+
+    @Test
     void optionsAndTagDecideWhenAnImageIsPulled() throws Exception {
         assertEquals(1, fetch(Map.of("image", "localhost/a:1")));
         assertEquals(List.of("Downloading image localhost/a:1"), events);
