@@ -32,20 +32,18 @@ public final class DisconnectTimeouts {
         return !states.isEmpty() && states.get(states.size() - 1).client() == ClientStatus.RUNNING;
     }
 
-    /** When its node last disconnected; the last change of the row if that was not recorded. */
+    /**
+     * When it last became unknown; the last change of the row if that was not recorded. It becomes unknown again only
+     * after its client has reported it, so each time starts a new timeout, also if no planner accepted it in between.
+     */
     static long sinceMs(Allocation allocation) {
         List<ServerState> states = allocation.history().states();
-        long sinceMs = allocation.history().modifyTimeMs();
-        boolean isSilent = false;
         for (int i = states.size() - 1; i >= 0; i--) {
             if (states.get(i).client() == ClientStatus.UNKNOWN) {
-                sinceMs = states.get(i).atMs();
-                isSilent = true;
-            } else if (isSilent) {
-                break;
+                return states.get(i).atMs();
             }
         }
-        return sinceMs;
+        return allocation.history().modifyTimeMs();
     }
 
     /** Whether the disconnect timeout is over. */

@@ -30,10 +30,10 @@ final class DisconnectTimeoutsTest {
     @CsvSource({
         "'',                    false,  7",
         "U10,                   true,  10",
-        "U10 U20,               true,  10",
+        "U10 U20,               true,  20",
         "U10 R20,               false, 10",
-        "U10 R20 U30 U40,       true,  30",
-        "U10 R20 U30 U40 R50,   false, 30",
+        "U10 R20 U30 U40,       true,  40",
+        "U10 R20 U30 U40 R50,   false, 40",
     })
     void findsTheStartOfTheLastDisconnect(String states, boolean hasToReconnect, long sinceMs) {
         Allocation word = allocation(states);
@@ -44,8 +44,8 @@ final class DisconnectTimeoutsTest {
     @Test
     void isOverAfterTheTimeout() {
         Disconnect policy = new Disconnect(100, 0, true, Disconnect.Keep.BEST_SCORE);
-        assertEquals(false, DisconnectTimeouts.isOver(allocation("U10 U50"), policy, 109));
-        assertEquals(true, DisconnectTimeouts.isOver(allocation("U10 U50"), policy, 110));
+        assertEquals(false, DisconnectTimeouts.isOver(allocation("U10 U50"), policy, 149));
+        assertEquals(true, DisconnectTimeouts.isOver(allocation("U10 U50"), policy, 150));
         assertEquals(false, DisconnectTimeouts.isOver(allocation("U10"), Disconnect.DEFAULT, 110));
     }
 

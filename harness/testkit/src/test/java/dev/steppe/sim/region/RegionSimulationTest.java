@@ -52,6 +52,12 @@ class RegionSimulationTest {
         play(941_285, 1);
     }
 
+    /** In this seed, a draining node reports an unknown allocation, and is silent again before it is ready. */
+    @Test
+    void waitsForLostAfterFromTheLatestDisconnect() {
+        play(951_630, 1);
+    }
+
     /**
      * Writes in the authoritative region reach every other region, and deleted tokens stay deleted, through elections,
      * outages and restores.
