@@ -385,7 +385,7 @@ public final class EvalBroker {
             }
             return;
         }
-        for (TrackedEvaluation superseded = job.pollWaiting(); superseded != null; superseded = job.pollWaiting()) {
+        for (TrackedEvaluation superseded : job.removeSuperseded()) {
             request(superseded, Status.CANCELED, nowMs);
         }
         enqueue(next, job);

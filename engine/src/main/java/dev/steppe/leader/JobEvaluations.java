@@ -1,5 +1,6 @@
 package dev.steppe.leader;
 
+import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -44,5 +45,20 @@ final class JobEvaluations {
     @Nullable
     TrackedEvaluation pollWaiting() {
         return waiting == null ? null : waiting.pollFirst();
+    }
+
+    /**
+     * Removes and returns the waiting evaluations that any other evaluation of the job covers. Follow-ups stay: the
+     * time of a view may lag behind theirs, and only a follow-up itself tells a planner that its allocations are due.
+     */
+    List<TrackedEvaluation> removeSuperseded() {
+        if (waiting == null) {
+            return List.of();
+        }
+        List<TrackedEvaluation> superseded = waiting.stream()
+                .filter(tracked -> tracked.row().waitUntilMs() == 0)
+                .toList();
+        superseded.forEach(waiting::remove);
+        return superseded;
     }
 }

@@ -466,6 +466,7 @@ public final class Planner {
                     view.logTimeMs(),
                     new AllocationColumns(view.cursorOfJob(key)),
                     view.deploymentsOfJob(key),
+                    view::evaluation,
                     new KeptVersions(view, key, submitted),
                     this,
                     view::follows);

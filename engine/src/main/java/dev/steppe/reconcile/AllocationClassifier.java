@@ -9,6 +9,7 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
+import dev.steppe.model.placement.Evaluation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -163,6 +164,12 @@ final class AllocationClassifier {
     boolean isFollowUpOf(Allocation allocation) {
         long followUpId = allocation.history().followUpEvalId();
         return followUpId != 0 && followUpId == reconcileInput.evaluation().id();
+    }
+
+    /** Whether its follow-up is still to come. It may have been deleted, or have passed without effect. */
+    boolean awaitsFollowUp(Allocation allocation) {
+        Evaluation followUp = reconcileInput.followUpOf(allocation);
+        return followUp != null && !followUp.status().isTerminal();
     }
 
     /** Whether its disconnect timeout is over, or is the reason for this evaluation. */

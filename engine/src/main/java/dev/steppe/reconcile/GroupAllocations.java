@@ -5,6 +5,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.MarkKind;
@@ -340,11 +341,22 @@ final class GroupAllocations {
                 allocation, allocationClassifier.groupOf(allocation).orElse(group), reconcileInput.nowMs());
     }
 
-    /** Whether it was lost earlier and its client may still run it; a follow-up comes when that has certainly ended. */
+    /**
+     * Whether it was lost earlier and its client may still run it. Its follow-up has the time until which that is
+     * possible. The version that it ran may be gone, and a time computed from another one would have no follow-up.
+     */
     boolean mayStillRun(Allocation allocation) {
-        return allocation.history().followUpEvalId() != 0
-                && !allocationClassifier.isFollowUpOf(allocation)
-                && endedByMs(allocation) > reconcileInput.nowMs();
+        if (allocation.history().followUpEvalId() == 0 || allocationClassifier.isFollowUpOf(allocation)) {
+            return false;
+        }
+        Evaluation followUp = reconcileInput.followUpOf(allocation);
+        if (followUp == null) { // An operator may have deleted it before its time.
+            return reconcileInput.versionOf(allocation.origin()) != null
+                    && endedByMs(allocation) > reconcileInput.nowMs();
+        }
+        return followUp.trigger() == Trigger.ALLOC_FAILURE
+                && !followUp.status().isTerminal()
+                && followUp.waitUntilMs() > reconcileInput.nowMs();
     }
 
     /** Schedules follow-ups for the allocations that are rescheduled later. */

@@ -10,6 +10,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.AllocationCursor;
 import java.util.List;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param nowMs log time
  * @param allocations all of the job, including terminal ones and those of earlier incarnations
  * @param deployments all of the job, ordered by id
+ * @param evaluations the stored evaluations by id; null for one that is not stored
  * @param versions the stored versions of the job
  * @param nodes the state of nodes
  * @param rules the apply rules of the region, as the result must be accepted by apply
@@ -34,6 +36,7 @@ public record ReconcileInput(
         long nowMs,
         AllocationColumns allocations,
         List<Deployment> deployments,
+        LongFunction<@Nullable Evaluation> evaluations,
         Versions versions,
         NodeState nodes,
         Predicate<ApplyRule> rules) {
@@ -51,6 +54,7 @@ public record ReconcileInput(
             long nowMs,
             List<Allocation> allocations,
             List<Deployment> deployments,
+            LongFunction<@Nullable Evaluation> evaluations,
             Versions versions,
             NodeState nodes) {
         this(
@@ -61,6 +65,7 @@ public record ReconcileInput(
                 nowMs,
                 new AllocationColumns(AllocationCursor.of(List.copyOf(allocations))),
                 deployments,
+                evaluations,
                 versions,
                 nodes,
                 unused -> true);
@@ -73,6 +78,13 @@ public record ReconcileInput(
         return row != null && row.indexes().createIndex() == origin.jobCreateIndex()
                 ? row
                 : versions.earlier(origin.jobCreateIndex(), origin.jobVersion());
+    }
+
+    /** The evaluation that was scheduled for the allocation; null if there is none, or it is no longer stored. */
+    @Nullable
+    Evaluation followUpOf(Allocation allocation) {
+        long followUpId = allocation.history().followUpEvalId();
+        return followUpId == 0 ? null : evaluations.apply(followUpId);
     }
 
     /** The stored versions of the job. */

@@ -122,7 +122,7 @@ final class RescheduleSplit {
             return;
         }
         untainted.add(allocation);
-        if (dueMs != Rescheduling.NEVER && allocation.history().followUpEvalId() == 0) {
+        if (dueMs != Rescheduling.NEVER && !allocationClassifier.awaitsFollowUp(allocation)) {
             rescheduledLater.add(new Due(allocation, dueMs));
         }
     }

@@ -127,7 +127,8 @@ final class CaseRows {
         Preferences preferences = line.has("over-racks")
                 ? new Preferences(List.of(), List.of(new Spread("${attr.rack}", 100, List.of())))
                 : Preferences.NONE;
-        Disconnect disconnect = new Disconnect(line.number("lost-after", 0), 0, true, Disconnect.Keep.BEST_SCORE);
+        Disconnect disconnect = new Disconnect(
+                line.number("lost-after", 0), line.number("stop-after", 0), true, Disconnect.Keep.BEST_SCORE);
         Migrate migrate = new Migrate(line.number("migrate", 1), HealthSource.CHECKS, 10_000, 300_000);
         int staticPort = line.number("static", 0);
         NetworkAsk network = line.has("port") || staticPort > 0

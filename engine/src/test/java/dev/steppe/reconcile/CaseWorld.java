@@ -47,11 +47,13 @@ import org.jspecify.annotations.Nullable;
  *     migrate stay-stopped reschedule force; in the version's deployment: deployed healthy unhealthy canary
  *     ended=10s tries=2 no-node look=this|other next=8 silent=5m heard score=40 since=5m succeeded life=1 api
  * evaluation due=4m                 it has waited for a time that is this much later than the view's
+ * follow-up due=1m complete gone of-disconnect    the evaluation of look=other; by default pending for a minute
  * </pre>
  */
 final class CaseWorld {
     static final long NOW_MS = 100_000_000;
     private static final long EVALUATION_ID = 777;
+    private static final long OTHER_ID = 5;
 
     private final List<JobVersion> versions = new ArrayList<>();
     private final TreeMap<Long, Deployment> deployments = new TreeMap<>();
@@ -59,6 +61,7 @@ final class CaseWorld {
     private final TreeMap<String, NodeRow> nodes = new TreeMap<>();
     private boolean isPurged;
     private long waitUntilMs;
+    private @Nullable Evaluation other = followUp(CaseLine.of("follow-up due=1m"));
 
     void read(CaseLine line) {
         switch (line.word(0)) {
@@ -66,6 +69,7 @@ final class CaseWorld {
             case "deployment" -> deploy(line);
             case "alloc" -> allocate(line);
             case "evaluation" -> waitUntilMs = NOW_MS + line.ms("due", 0);
+            case "follow-up" -> other = followUp(line);
             default -> throw new IllegalArgumentException(line.text());
         }
         line.checkRead();
@@ -88,28 +92,31 @@ final class CaseWorld {
         for (JobVersion version : versions) {
             stable = version.stable() ? version : stable;
         }
-        Evaluation evaluation = new Evaluation(
-                EVALUATION_ID,
-                JobKey.of("j"),
-                50,
-                Evaluation.Trigger.JOB_REGISTER,
-                Evaluation.Status.PENDING,
-                waitUntilMs,
-                0,
-                0,
-                List.of(),
-                1,
-                1);
         return new ReconcileInput(
                 JobKey.of("j"),
                 isPurged ? null : current(),
                 stable,
-                evaluation,
+                evaluation(EVALUATION_ID, Evaluation.Trigger.JOB_REGISTER, waitUntilMs),
                 NOW_MS,
                 List.copyOf(allocations.values()),
                 List.copyOf(deployments.values()),
+                unused -> other,
                 new Kept(),
                 new Seen());
+    }
+
+    static Evaluation evaluation(long id, Evaluation.Trigger trigger, long waitUntilMs) {
+        return new Evaluation(
+                id, JobKey.of("j"), 50, trigger, Evaluation.Status.PENDING, waitUntilMs, 0, 0, List.of(), 1, 1);
+    }
+
+    private static @Nullable Evaluation followUp(CaseLine line) {
+        Evaluation.Trigger trigger = line.has("of-disconnect")
+                ? Evaluation.Trigger.MAX_DISCONNECT_TIMEOUT
+                : Evaluation.Trigger.ALLOC_FAILURE;
+        Evaluation pending = evaluation(OTHER_ID, trigger, NOW_MS + line.ms("due", 0));
+        Evaluation.Status status = line.oneOf(Evaluation.Status.class, Evaluation.Status.PENDING);
+        return line.has("gone") ? null : pending.withStatus(status, 0, List.of(), 1);
     }
 
     private final class Kept implements ReconcileInput.Versions {
@@ -357,7 +364,7 @@ final class CaseWorld {
                 null,
                 transition,
                 tracker,
-                look.isEmpty() ? 0 : look.equals("this") ? EVALUATION_ID : 5,
+                look.isEmpty() ? 0 : look.equals("this") ? EVALUATION_ID : OTHER_ID,
                 states,
                 tasks,
                 0,

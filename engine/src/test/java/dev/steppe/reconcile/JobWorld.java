@@ -90,6 +90,7 @@ final class JobWorld {
                 nowMs,
                 allocations.values().stream().map(disguise).toList(),
                 List.copyOf(deployments.values()),
+                this::followUp,
                 versions::get,
                 new ReconcileInput.NodeState() {
                     @Override
@@ -132,6 +133,11 @@ final class JobWorld {
             }
         }
         recount();
+    }
+
+    private @Nullable Evaluation followUp(long id) {
+        Long atMs = looks.get(id);
+        return atMs == null ? null : CaseWorld.evaluation(id, Evaluation.Trigger.ALLOC_RESCHEDULE, atMs);
     }
 
     private void mark(Plan.Mark mark, long followUpId) {

@@ -43,7 +43,16 @@ final class NewJobTest {
         Evaluation evaluation = new Evaluation(
                 1, job.key(), 50, Evaluation.Trigger.JOB_REGISTER, Evaluation.Status.PENDING, 0, 0, 0, List.of(), 1, 1);
         ReconcileResult expected = Reconciler.reconcile(new ReconcileInput(
-                job.key(), job, null, evaluation, 0, List.of(), List.of(), unused -> job, new NoNodes()));
+                job.key(),
+                job,
+                null,
+                evaluation,
+                0,
+                List.of(),
+                List.of(),
+                unused -> null,
+                unused -> job,
+                new NoNodes()));
 
         assertEquals(oneByOne(expected), oneByOne(Reconciler.ofNewJob(job)));
     }

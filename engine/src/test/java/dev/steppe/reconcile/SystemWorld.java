@@ -59,6 +59,7 @@ final class SystemWorld implements SystemNodes, NodeCheck, ReconcileInput.NodeSt
                 nowMs,
                 List.copyOf(allocations.values()),
                 List.copyOf(deployments.values()),
+                unused -> null,
                 versions::get,
                 this);
     }
