@@ -8,7 +8,7 @@ final class ArchitectureTest extends ArchitectureContract {
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
             access api budget client client.artifact client.driver client.fingerprint client.link
-            client.session command der download fsm gateway hcl ip jobfile jobspec keyvalue model.config
+            client.session command der download fsm gateway hcl ip jobfile jobspec keyvalue metrics model.config
             model.acl model.job model.job.need model.job.policy model.keyvalue model.node model.placement model.quota
             model.refusal model.rollout model.time model.timetable model.volume pattern queue raft.api
             raft.log raft.quorum raft.recovery raft.storage raft.storage.file reconcile
@@ -26,7 +26,8 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.state    | IO | agent.api agent.http agent.object agent.variable
             agent.routing  | IO | agent.api agent.filter agent.http agent.object agent.state
             agent.audit    | IO | agent.config agent.http agent.log agent.routing agent.state
-            agent.routes   | IO | agent.api agent.audit agent.config agent.filter agent.http agent.log agent.object agent.routing agent.snapshot agent.state agent.tls agent.variable
+            agent.metrics  | IO | agent.api agent.http agent.object
+            agent.routes   | IO | agent.api agent.audit agent.config agent.filter agent.http agent.log agent.metrics agent.object agent.routing agent.snapshot agent.state agent.tls agent.variable
             agent.process  | IO | agent.audit agent.config agent.log agent.routes agent.state agent.tls agent.variable
             """);
     }

@@ -5,6 +5,7 @@ import dev.steppe.base.Entropy;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.HistorySink;
+import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.model.time.LogShift;
 import dev.steppe.planner.Planner;
@@ -86,7 +87,13 @@ public final class AgentWiring implements RoleListener {
      * @param ticketBase the tickets of multi-region submissions are numbered above it
      * @param entropy chooses where the sequence numbers of plans begin in each term
      */
-    public record Environment(EpochClock wallClock, ServerWatch watch, long ticketBase, Entropy entropy) {}
+    public record Environment(
+            EpochClock wallClock, ServerWatch watch, long ticketBase, Entropy entropy, ServerMeter meter) {
+        /** For a simulated log, whose stages take no time. */
+        public Environment(EpochClock wallClock, ServerWatch watch, long ticketBase, Entropy entropy) {
+            this(wallClock, watch, ticketBase, entropy, new ServerMeter(() -> 0));
+        }
+    }
 
     /** The agents of one server, not yet running. */
     public static final class Agents {
@@ -176,7 +183,7 @@ public final class AgentWiring implements RoleListener {
         FederationTasks federation = new FederationTasks(region, raft, state, proposals, inbox, published);
         ApplierConfig config =
                 ApplierConfig.DEFAULT.with(scheduling.closing()).withBytesMax(scheduling.entryMaxBytes());
-        ApplierAgent applier = new ApplierAgent(raft, published, config, environment.watch(), environment.entropy());
+        ApplierAgent applier = new ApplierAgent(raft, published, config, environment);
         List<PlannerAgent> planners = new ArrayList<>();
         for (Planner planner : scheduling.planners()) {
             planners.add(new PlannerAgent(
@@ -186,7 +193,7 @@ public final class AgentWiring implements RoleListener {
                     appendedViews.published(),
                     applier,
                     signal,
-                    environment.watch()));
+                    environment));
         }
         long heartbeatMs = scheduling.heartbeatMs();
         LeaderTasks tasks = new LeaderTasks(
@@ -195,7 +202,7 @@ public final class AgentWiring implements RoleListener {
                 heartbeatMs == 0 ? null : new HeartbeatMonitor(HeartbeatConfig.every(heartbeatMs)),
                 new PeriodicJobs(environment.wallClock()),
                 new GarbageCollector(scheduling.retention()),
-                new EvaluationDispatcher(proposals, appendedViews, planners));
+                new EvaluationDispatcher(proposals, appendedViews, planners, environment.meter()));
         RequestValidator validator = new RequestValidator(scheduling.entryMaxBytes());
         PendingRegistrations pending = new PendingRegistrations();
         RequestHandler handler =
@@ -203,6 +210,9 @@ public final class AgentWiring implements RoleListener {
         LeaderAgent leader = new LeaderAgent(
                 new LeaderAgent.Parts(raft, signal, inbox, views, published, proposals, federation, tasks, handler));
         leader.enforce(new FederationState.Acls(leader.replication()::hasAclsIn, environment.wallClock()::time));
+        environment.meter().addBacklog("requests", leader::requestCount);
+        environment.meter().addBacklog("proposals", proposals::backlogCount);
+        environment.meter().addBacklog("plans", applier::waitingCount);
         WatcherAgent watcher = plugin == null
                 ? null
                 : new WatcherAgent(

@@ -8,6 +8,8 @@ import dev.steppe.base.Entropy;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.leader.ApplierMessage.PlanSubmitted;
+import dev.steppe.metrics.ServerMeter;
+import dev.steppe.metrics.Stage;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.raft.api.RaftServer;
 import dev.steppe.runtime.Mailbox;
@@ -45,6 +47,7 @@ final class ApplierAgent implements WakeableAgent {
     private final Proposals proposals;
     private final PlanApplier applier;
     private final ServerWatch watch;
+    private final ServerMeter meter;
     private final Entropy entropy;
     private int nextQueue;
     private long term;
@@ -56,18 +59,17 @@ final class ApplierAgent implements WakeableAgent {
     /**
      * An applier that leads in no term yet.
      *
-     * @param watch receives the progress of plans
-     * @param entropy chooses where the sequence numbers of each term begin. A region that is restored or begins anew
-     *     repeats terms, and must not repeat the ids of allocations that clients may still run
+     * @param environment its entropy chooses where the sequence numbers of each term begin. A region that is restored
+     *     or begins anew repeats terms, and must not repeat the ids of allocations that clients may still run
      */
     ApplierAgent(
             RaftServer<CommandOutcome> raft,
             Published<StateView> published,
             ApplierConfig config,
-            ServerWatch watch,
-            Entropy entropy) {
-        this.entropy = entropy;
-        this.watch = watch;
+            AgentWiring.Environment environment) {
+        entropy = environment.entropy();
+        watch = environment.watch();
+        meter = environment.meter();
         this.published = published;
         this.proposals = new Proposals(raft, inbox, OPEN_MAX);
         this.applier = new PlanApplier(config, new Requests());
@@ -93,6 +95,11 @@ final class ApplierAgent implements WakeableAgent {
         Mailbox<PlanSubmitted> queue = new Mailbox<>(PlannerAgent.LEASES_MAX, signal);
         planQueues.add(queue);
         return queue;
+    }
+
+    /** The plans that wait in the queues of all planners. Any thread. */
+    int waitingCount() {
+        return planQueues.stream().mapToInt(Mailbox::waitingCount).sum();
     }
 
     /** This server leads in {@code newTerm}, or follows. Any thread; false if the mailbox is full. */
@@ -135,8 +142,10 @@ final class ApplierAgent implements WakeableAgent {
         }
         long ticket = nextTicket++;
         open.put(ticket, submitted);
+        submitted.timer().end(Stage.PLAN_QUEUE);
         watch.reached(ServerWatch.Station.TAKEN, submitted.plan().job());
         applier.offer(ticket, submitted.plan());
+        submitted.timer().end(Stage.VERIFY);
         watch.reached(ServerWatch.Station.VERIFIED, submitted.plan().job());
     }
 
@@ -184,6 +193,8 @@ final class ApplierAgent implements WakeableAgent {
         public void answer(long ticket, PlanAnswer response) {
             PlanSubmitted submitted = open.remove(ticket);
             if (submitted != null) {
+                meter.onAnswered(
+                        submitted.timer(), response, published.get().shift().index());
                 watch.answered(submitted.plan().job(), response);
                 undelivered.add(new Undelivered(submitted, response));
             }

@@ -1,5 +1,6 @@
 package dev.steppe.leader;
 
+import dev.steppe.metrics.StageTimer;
 import dev.steppe.model.placement.Plan;
 
 /** Everything that the {@link ApplierAgent} is sent. */
@@ -9,9 +10,10 @@ sealed interface ApplierMessage permits ApplierMessage.PlanSubmitted, ApplierMes
 
     /**
      * From a planner: a plan of {@code term}, to be answered with {@link PlannerMessage.PlanResponse}. Plans have a
-     * mailbox of their own, in which they wait while the applier is at its limit.
+     * mailbox of their own, in which they wait while the applier is at its limit. The applier owns {@code timer} until
+     * it responds.
      */
-    record PlanSubmitted(Plan plan, long term, PlannerAgent planner) implements ApplierMessage {
+    record PlanSubmitted(Plan plan, long term, PlannerAgent planner, StageTimer timer) implements ApplierMessage {
         @Override
         public void deliver(ApplierAgent applier) {
             applier.onPlan(this);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class EvalBroker {
     private final BrokerConfig config;
     private final BrokerOutput output;
+    private final NanoClock clock;
     private final Long2ObjectHashMap<TrackedEvaluation> byId = new Long2ObjectHashMap<>();
     private final Map<JobKey, JobEvaluations> jobs = new HashMap<>(); // look-up only, never iterated
     private final TreeSet<TrackedEvaluation> ready = new TreeSet<>(TrackedEvaluation.READY_ORDER);
@@ -44,6 +46,12 @@ public final class EvalBroker {
 
     /** An empty broker, which does nothing until it is told to {@link #lead}. */
     public EvalBroker(BrokerConfig config, BrokerOutput output) {
+        this(config, output, () -> 0);
+    }
+
+    /** The same with a clock for {@link Lease#readyNs}, on which no decision depends. */
+    EvalBroker(BrokerConfig config, BrokerOutput output, NanoClock clock) {
+        this.clock = clock;
         this.config = config;
         this.output = output;
     }
@@ -152,7 +160,7 @@ public final class EvalBroker {
         // The last leader may have cancelled newer evaluations in favour of this one: the view must contain the changes
         // that caused them.
         long waitIndex = Math.max(job.waitIndex, resetIndex);
-        return new Lease(next.row(), next.token, waitIndex, next.timerMs, queue.positionOf(next.row()));
+        return new Lease(next.row(), next.token, waitIndex, next.timerMs, queue.positionOf(next.row()), next.readyNs);
     }
 
     /** Restarts the time of a lease; false if {@code token} no longer holds it. */
@@ -256,6 +264,7 @@ public final class EvalBroker {
 
     private void offer(TrackedEvaluation tracked) {
         tracked.phase = Phase.READY;
+        tracked.readyNs = clock.nanoTime();
         ready.add(tracked);
         queue.onArrival(tracked.row().priority());
     }

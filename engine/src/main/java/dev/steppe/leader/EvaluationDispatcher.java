@@ -2,6 +2,7 @@ package dev.steppe.leader;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Claims;
@@ -13,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,7 @@ final class EvaluationDispatcher {
     private final Proposals proposals;
     private final ViewSink<AppendedView> views;
     private final List<PlannerAgent> planners;
-    private final EvalBroker broker = new EvalBroker(BrokerConfig.DEFAULT, new Requests());
+    private final EvalBroker broker;
     private final Consumer<AppendedView> viewHandler = this::onView;
     private final PlannerLeases leases = new PlannerLeases();
     private final List<Conclusion> conclusions = new ArrayList<>();
@@ -40,6 +42,10 @@ final class EvaluationDispatcher {
     private final Set<Long> failedOnce = new HashSet<>();
     /** What the planners were shown on views that are not committed yet, oldest first. */
     private final ArrayDeque<Shown> uncommittedQueues = new ArrayDeque<>();
+
+    // The depths after the last duty cycle, for other threads.
+    private final AtomicInteger readyCount = new AtomicInteger();
+    private final AtomicInteger leaseCount = new AtomicInteger();
 
     /** Null while this server follows. */
     private @Nullable AppendedView view;
@@ -52,10 +58,14 @@ final class EvaluationDispatcher {
     /** The state of the queue on a view; null if no job waits. */
     private record Shown(AppendedView view, @Nullable QueueView queue) {}
 
-    EvaluationDispatcher(Proposals proposals, ViewSink<AppendedView> views, List<PlannerAgent> planners) {
+    EvaluationDispatcher(
+            Proposals proposals, ViewSink<AppendedView> views, List<PlannerAgent> planners, ServerMeter meter) {
         this.proposals = proposals;
         this.views = views;
         this.planners = planners;
+        broker = new EvalBroker(BrokerConfig.DEFAULT, new Requests(), meter.clock());
+        meter.addBacklog("evaluations", readyCount::getOpaque);
+        meter.addBacklog("leases", leaseCount::getOpaque);
     }
 
     /** Collects the broker's requests, which are proposed once in each duty cycle. */
@@ -84,6 +94,8 @@ final class EvaluationDispatcher {
         view = null;
         views.drain(viewHandler, Integer.MAX_VALUE);
         broker.follow();
+        readyCount.setOpaque(0);
+        leaseCount.setOpaque(0);
         plannersQueue = null;
         planners.forEach(planner -> planner.show(Optional.empty()));
         uncommittedQueues.clear();
@@ -142,7 +154,10 @@ final class EvaluationDispatcher {
                 && uncommittedQueues.getFirst().view().isCommitted()) {
             committedQueue = uncommittedQueues.removeFirst().queue();
         }
-        return viewCount + grantLeases(current) + flush();
+        int grantedCount = grantLeases(current);
+        readyCount.setOpaque(broker.readyCount());
+        leaseCount.setOpaque(leases.count());
+        return viewCount + grantedCount + flush();
     }
 
     /** Planners must know of a claim before they get a lease that it concerns. */

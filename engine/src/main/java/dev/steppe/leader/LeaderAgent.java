@@ -190,6 +190,11 @@ public final class LeaderAgent implements WakeableAgent {
         return inbox.offer(message);
     }
 
+    /** The messages from outside that wait for this agent. Any thread. */
+    int requestCount() {
+        return requests.waitingCount();
+    }
+
     FederationTasks federation() {
         return federation;
     }

@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param waitIndex the planner needs a view at or above this, which contains the effects of the job's last plan
  * @param expiresAtMs log time at which another planner may get the evaluation, unless extended
  * @param waitingAs the position of the job in the queue; null if it does not wait
+ * @param readyNs when the evaluation became ready for a planner; only for measurements
  */
 public record Lease(
         Evaluation evaluation,
         long token,
         long waitIndex,
         long expiresAtMs,
-        @Nullable QueuePosition waitingAs) {
+        @Nullable QueuePosition waitingAs,
+        long readyNs) {
     /** The position from which the job competes for claimed nodes. */
     public QueuePosition position() {
         return waitingAs == null ? QueuePosition.of(evaluation) : waitingAs;

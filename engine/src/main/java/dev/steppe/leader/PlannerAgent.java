@@ -3,6 +3,8 @@ package dev.steppe.leader;
 import dev.steppe.applier.PlanAnswer;
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.metrics.Stage;
+import dev.steppe.metrics.StageTimer;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.planner.Claims;
@@ -21,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
+import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +44,7 @@ final class PlannerAgent implements WakeableAgent {
     private final Mailbox<ApplierMessage.PlanSubmitted> toApplier;
     private final Mailbox<LeaderMessage.Internal> toLeader;
     private final ServerWatch watch;
+    private final NanoClock clock;
     private final WakeupSignal signal = new WakeupSignal();
     private final Mailbox<PlannerMessage> inbox = new Mailbox<>(4 * LEASES_MAX, signal);
     private final Consumer<PlannerMessage> delivery = this::deliver;
@@ -50,6 +54,8 @@ final class PlannerAgent implements WakeableAgent {
     private final ArrayDeque<Work> queue = new ArrayDeque<>();
     /** Leases that wait for the response to their plan. */
     private final ArrayDeque<Work> submitted = new ArrayDeque<>();
+    /** The timers of ended leases, so that a new lease allocates none. */
+    private final ArrayDeque<StageTimer> spareTimers = new ArrayDeque<>();
 
     /** Written by the leader agent; empty while no job waits. */
     private final Published<Optional<ClaimedView>> queueView = new Published<>(Optional.empty());
@@ -70,6 +76,7 @@ final class PlannerAgent implements WakeableAgent {
         private final LeaseClaim leaseClaim;
         private final Lease lease;
         private final EvaluationRun run;
+        private final StageTimer timer;
 
         // Of the lease, which the order of waiting leases need not read then.
         private final int priority;
@@ -85,8 +92,9 @@ final class PlannerAgent implements WakeableAgent {
         /** Whether the entry with the plan has concluded the evaluation. */
         private boolean isConcluded;
 
-        private Work(LeaseClaim leaseClaim, Planner planner) {
+        private Work(LeaseClaim leaseClaim, Planner planner, StageTimer timer) {
             this.leaseClaim = leaseClaim;
+            this.timer = timer;
             this.lease = leaseClaim.lease();
             this.priority = lease.evaluation().priority();
             this.token = lease.token();
@@ -97,7 +105,7 @@ final class PlannerAgent implements WakeableAgent {
 
     /**
      * Planner {@code number} (0 and up) of its server; {@code leaderSignal} wakes the leader agent for the progress of
-     * leases, and {@code watch} receives that of plans. Create it before {@code applier} runs.
+     * leases, and the watch of {@code environment} receives that of plans. Create it before {@code applier} runs.
      */
     PlannerAgent(
             int number,
@@ -106,7 +114,7 @@ final class PlannerAgent implements WakeableAgent {
             Published<AppendedView> appended,
             ApplierAgent applier,
             WakeupSignal leaderSignal,
-            ServerWatch watch) {
+            AgentWiring.Environment environment) {
         this.number = number;
         this.planner = planner;
         this.verifier = verifier;
@@ -114,7 +122,8 @@ final class PlannerAgent implements WakeableAgent {
         lineage = appended.get().lineage();
         toApplier = applier.newPlanQueue();
         toLeader = new Mailbox<>(2 * LEASES_MAX, leaderSignal);
-        this.watch = watch;
+        watch = environment.watch();
+        clock = environment.meter().clock();
     }
 
     @Override
@@ -148,8 +157,8 @@ final class PlannerAgent implements WakeableAgent {
     }
 
     /** Queues a plan for the applier; false if the queue is full. */
-    boolean submit(Plan plan, long planTerm) {
-        return toApplier.offer(new ApplierMessage.PlanSubmitted(plan, planTerm, this));
+    boolean submit(Plan plan, long planTerm, StageTimer timer) {
+        return toApplier.offer(new ApplierMessage.PlanSubmitted(plan, planTerm, this, timer));
     }
 
     private static int compare(Work left, Work right) {
@@ -164,7 +173,8 @@ final class PlannerAgent implements WakeableAgent {
             term = granted.term();
             renewFor(appended.get());
         }
-        waiting.add(new Work(granted.leaseClaim(), planner));
+        StageTimer timer = spareTimers.isEmpty() ? new StageTimer(clock) : spareTimers.pop();
+        waiting.add(new Work(granted.leaseClaim(), planner, timer));
     }
 
     /** The caches of a planner compare indexes of rows, which mean something else after a restore or a rollback. */
@@ -215,9 +225,12 @@ final class PlannerAgent implements WakeableAgent {
     private @Nullable Work begin() {
         Work next = appended.get().uncommitted().config().pausesPlanning() ? null : waiting.poll();
         while (next != null && !next.leaseClaim.claim()) {
-            next = waiting.poll(); // Another planner has claimed it.
+            spareTimers.push(next.timer); // Another planner has claimed it.
+            next = waiting.poll();
         }
         if (next != null) {
+            next.timer.start(next.lease.readyNs());
+            next.timer.end(Stage.QUEUE);
             watch.reached(ServerWatch.Station.LEASED, next.lease.evaluation().job());
             queue.add(next);
         }
@@ -246,6 +259,7 @@ final class PlannerAgent implements WakeableAgent {
             if (!work.run.isNewEnough(view) || planner.rowsInFlight(view) >= ROWS_IN_FLIGHT_MAX) {
                 return work.step;
             }
+            work.timer.end(Stage.SNAPSHOT);
             watch.reached(ServerWatch.Station.SIGHTED, work.run.evaluation().job());
             Step step = ofQueue == null ? work.run.plan(view) : work.run.plan(view, work.claims, work.lease.position());
             if (step instanceof Step.Submit submit && !view.follows(ApplyRule.REFUSES_UNVERIFIABLE_PLANS)) {
@@ -253,6 +267,7 @@ final class PlannerAgent implements WakeableAgent {
                 verifier.verify(submit.plan(), view, view.logTimeMs());
             }
             if (!(step instanceof Step.Await)) {
+                work.timer.end(Stage.PLAN);
                 watch.reached(ServerWatch.Station.PLANNED, work.run.evaluation().job());
             }
             return step;
@@ -268,7 +283,7 @@ final class PlannerAgent implements WakeableAgent {
 
     /** Submits a plan. If the applier's queue is full, the next duty cycle tries again. */
     private int send(Work work, Step.Submit submit) {
-        if (!submit(submit.plan(), term)) {
+        if (!submit(submit.plan(), term, work.timer)) {
             return 0;
         }
         queue.removeFirst();
@@ -332,6 +347,7 @@ final class PlannerAgent implements WakeableAgent {
             return 0;
         }
         queue.removeFirst();
+        spareTimers.push(work.timer);
         return 1;
     }
 

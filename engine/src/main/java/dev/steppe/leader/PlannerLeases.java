@@ -35,6 +35,15 @@ final class PlannerLeases {
         planners.forEach(planner -> entries.add(new PlannerEntry(planner, nowMs)));
     }
 
+    /** The number of leases of all planners. */
+    int count() {
+        int count = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            count += entries.get(i).claims.size();
+        }
+        return count;
+    }
+
     /** The planner that gets the next lease; null if all are busy or full. */
     @Nullable
     PlannerAgent next() {

@@ -9,6 +9,7 @@ import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.api.RaftServer;
 import dev.steppe.runtime.Mailbox;
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
@@ -40,6 +41,7 @@ final class Proposals {
     private final CommandCodec codec = new CommandCodec();
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer(64 << 10);
     private final ArrayDeque<Repetition> declined = new ArrayDeque<>();
+    private final AtomicInteger backlogCount = new AtomicInteger();
     private int openCount;
     private long repeatMs;
     private int endedLeadershipCount;
@@ -125,7 +127,13 @@ final class Proposals {
             waiting.removeFirst();
             takenCount++;
         }
+        backlogCount.setOpaque(openCount + waiting.size());
         return takenCount;
+    }
+
+    /** The proposals that waited or were in flight after the last {@link #doWork}. Any thread. */
+    int backlogCount() {
+        return backlogCount.getOpaque();
     }
 
     /** Whether the proposal needs no further attempt: it was accepted, or refused for good. */

@@ -64,6 +64,9 @@ final class TrackedEvaluation {
 
     long timerMs;
 
+    /** When it last became READY; only for measurements. */
+    long readyNs;
+
     /** Whether it is among the broker's timers. */
     boolean isArmed;
 

@@ -428,7 +428,7 @@ final class EmbeddedEngine implements Engine {
     @Override
     public List<Gauge> metrics() {
         return new RegionGauges(settings.region())
-                .addLog(server.status())
+                .addServer(server.status(), server.meter())
                 .addRows(
                         sender.viewIf(Rights::isManagement), row -> row.status().client())
                 .addReplication(server.authority(), server.view())

@@ -2,6 +2,7 @@ package dev.steppe.server;
 
 import dev.steppe.api.Gauge;
 import dev.steppe.keyvalue.ReplicationStatus;
+import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.QueueStatus;
@@ -47,12 +48,19 @@ public final class RegionGauges {
         gauges.add(new Gauge(name, all, value));
     }
 
-    /** Adds the numbers of the log. */
-    public RegionGauges addLog(RaftStatus status) {
+    /** Adds the numbers of the log, the counts of plans and placements, and the depths of the server's queues. */
+    public RegionGauges addServer(RaftStatus status, ServerMeter meter) {
         RaftGauges.read(
                 status,
                 (name, followerId, value) -> add(
                         name, followerId == 0 ? Map.of() : Map.of("follower", Integer.toString(followerId)), value));
+        for (ServerMeter.Outcome outcome : ServerMeter.Outcome.values()) {
+            Map<String, String> labels = Map.of("outcome", outcome.name().toLowerCase(Locale.ROOT));
+            add("steppe_plans_total", labels, (double) meter.planCount(outcome));
+        }
+        add("steppe_placements_total", Map.of(), (double) meter.placementCount());
+        add("steppe_raft_written_bytes_total", Map.of(), (double) meter.writtenBytes());
+        meter.backlogs().forEach((queue, depth) -> add("steppe_backlog", Map.of("queue", queue), depth.getAsInt()));
         return this;
     }
 

@@ -4,6 +4,7 @@ import dev.steppe.api.DryRun;
 import dev.steppe.api.RegionMember;
 import dev.steppe.archive.Archive;
 import dev.steppe.base.Api;
+import dev.steppe.base.Internal;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.base.Required;
 import dev.steppe.gateway.GatewayMessage;
@@ -12,6 +13,7 @@ import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.leader.HeartbeatConfig;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.leader.PendingRegistrations;
+import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
@@ -154,6 +156,12 @@ public final class RegionServer implements AutoCloseable {
     /** A consistent snapshot of the status of its Raft member. */
     public RaftStatus status() {
         return parts.raft().status();
+    }
+
+    /** The times of its stages and the depths of its queues. */
+    @Internal
+    public ServerMeter meter() {
+        return parts.meter();
     }
 
     /** The newest published state. */

@@ -5,6 +5,7 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.leader.FederationTasks;
 import dev.steppe.leader.LeaderAgent;
 import dev.steppe.leader.PendingRegistrations;
+import dev.steppe.metrics.ServerMeter;
 import dev.steppe.raft.node.RaftNode;
 import dev.steppe.runtime.FailStop;
 import dev.steppe.runtime.Published;
@@ -22,6 +23,7 @@ record ServerParts(
         PendingRegistrations pendingRegistrations,
         @Nullable ExternalLinks forward,
         @Nullable Archive archive,
+        ServerMeter meter,
         List<Agent> agents) {
     /** Closes the links first: a server that is closing takes no requests. */
     void closeLinks() {

@@ -7,6 +7,7 @@ import dev.steppe.fsm.HistorySink;
 import dev.steppe.leader.AgentWiring;
 import dev.steppe.leader.GuardedWatch;
 import dev.steppe.leader.LeaderAgent;
+import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.planner.Planner;
@@ -14,6 +15,7 @@ import dev.steppe.planner.PlannerConfig;
 import dev.steppe.raft.api.machine.StateMachine;
 import dev.steppe.raft.node.NodeWorld;
 import dev.steppe.raft.node.RaftNode;
+import dev.steppe.raft.node.flight.EntryWatch;
 import dev.steppe.raft.quorum.Membership;
 import dev.steppe.rank.Scorer;
 import dev.steppe.region.FederationState;
@@ -49,11 +51,34 @@ final class ServerWiring {
 
     private final ServerConfig config;
     private final ServerWorld world;
+    private final ServerMeter meter;
     private final AgentWiring agentWiring;
+
+    /** Passes the progress of the log to the meter and to the embedder's watch. */
+    private record MeteredWatch(ServerMeter meter, EntryWatch watch) implements EntryWatch {
+        @Override
+        public void written(int memberId, long lastIndex, int byteCount) {
+            meter.onWritten(lastIndex, byteCount);
+            watch.written(memberId, lastIndex, byteCount);
+        }
+
+        @Override
+        public void forced(int memberId, long tookNs) {
+            meter.onForced(tookNs);
+            watch.forced(memberId, tookNs);
+        }
+
+        @Override
+        public void committed(int memberId, long index) {
+            meter.onCommitted(index);
+            watch.committed(memberId, index);
+        }
+    }
 
     private ServerWiring(ServerConfig config, ServerWorld world) {
         this.config = config;
         this.world = world.with(new GuardedWatch(world.watch()));
+        meter = new ServerMeter(world.clock());
         agentWiring = new AgentWiring(directory(), StateStore.ofEmptyLog().view(), this::onView);
     }
 
@@ -104,6 +129,7 @@ final class ServerWiring {
     }
 
     private void onView(StateView view) {
+        meter.onApplied(view.index() - view.shift().index());
         world.watch().applied(config.raft().memberId(), view.index());
         try {
             world.views().onView(view);
@@ -119,7 +145,7 @@ final class ServerWiring {
                 world.entropy().get(),
                 world.haltSwitch(),
                 network == null ? null : network::raftLane,
-                world.watch(),
+                new MeteredWatch(meter, world.watch()),
                 world.wallClock());
     }
 
@@ -142,7 +168,8 @@ final class ServerWiring {
                         world.wallClock(),
                         world.watch(),
                         ticketBase,
-                        world.entropy().get()));
+                        world.entropy().get(),
+                        meter));
         LeaderAgent leader = wired.leader();
         connectToWorld(leader);
         ExternalLinks forward = forward(raft, leader);
@@ -173,6 +200,7 @@ final class ServerWiring {
                 wired.pendingRegistrations(),
                 forward,
                 archive,
+                meter,
                 agents);
     }
 

@@ -10,6 +10,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.metrics.StageTimer;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
@@ -84,6 +85,8 @@ final class PlanningTermTest {
             new ViewSink<>(new Published<>(AppendedView.ofCommitted(published.get())), 1_024, signal, view -> {});
     private final HaltSwitch.Recorder halts = new HaltSwitch.Recorder();
     private final List<PlannerAgent> planners = new ArrayList<>();
+    private final AgentWiring.Environment environment =
+            new AgentWiring.Environment(() -> 0, ServerWatch.NONE, 0, () -> 0);
     private RaftNode<CommandOutcome> raft;
     private Proposals proposals;
     private ApplierAgent applier;
@@ -107,14 +110,14 @@ final class PlanningTermTest {
         term = raft.status().term();
         assertTrue(term >= 2, "a second leadership");
         proposals = new Proposals(raft, inbox, 64);
-        applier = new ApplierAgent(raft, published, ApplierConfig.DEFAULT, ServerWatch.NONE, () -> 0);
+        applier = new ApplierAgent(raft, published, ApplierConfig.DEFAULT, environment);
         tasks = new LeaderTasks(
                 proposals,
                 new DeploymentWatcher(true),
                 null,
                 new PeriodicJobs(() -> 0),
                 new GarbageCollector(Retention.forever()),
-                new EvaluationDispatcher(proposals, appendedViews, planners));
+                new EvaluationDispatcher(proposals, appendedViews, planners, environment.meter()));
         leader = leader();
         planner = addPlanner();
         write(new Command.RegisterNodes(List.of(ServerFixture.node("n1"), ServerFixture.node("n2"))));
@@ -180,7 +183,7 @@ final class PlanningTermTest {
                 appendedViews.published(),
                 applier,
                 signal,
-                ServerWatch.NONE);
+                environment);
         planners.add(added);
         return added;
     }
@@ -394,7 +397,7 @@ final class PlanningTermTest {
         planner.doWork();
         write(new Command.SubmitJob(ServerFixture.job(FIRST, 20), Command.ANY_INDEX, 0)); // Only 16 fit.
         int plansLeft = 10_000;
-        while (planner.submit(old, term - 1)) {
+        while (planner.submit(old, term - 1, new StageTimer(() -> 0))) {
             assertTrue(--plansLeft > 0, "never full");
         }
         planner.doWork();
@@ -609,9 +612,9 @@ final class PlanningTermTest {
         write(new Command.RegisterNodes(List.of(large)));
         write(new Command.SubmitJob(ServerFixture.job(SECOND, 400), Command.ANY_INDEX, 0));
         lead(term);
-        assertTrue(planner.submit(planOf(FIRST), term));
+        assertTrue(planner.submit(planOf(FIRST), term, new StageTimer(() -> 0)));
         applier.doWork(); // In flight: proposed, without an outcome.
-        assertTrue(planner.submit(planOf(SECOND), term));
+        assertTrue(planner.submit(planOf(SECOND), term, new StageTimer(() -> 0)));
         applier.doWork(); // Too long, which the log refuses at once.
         applier.doWork();
         until(() -> {
@@ -625,11 +628,11 @@ final class PlanningTermTest {
     @Test
     void closesANodeOnWhichPlansFail() {
         ApplierConfig.Closing atOnce = new ApplierConfig.Closing(1, 60_000);
-        applier = new ApplierAgent(raft, published, ApplierConfig.DEFAULT.with(atOnce), ServerWatch.NONE, () -> 0);
+        applier = new ApplierAgent(raft, published, ApplierConfig.DEFAULT.with(atOnce), environment);
         assertTrue(applier.changeTerm(term));
         Plan plan = planOf(FIRST);
         write(new Command.SetNodeStatus(List.of("n1"), NodeStatus.INITIALIZING));
-        assertTrue(addPlanner().submit(plan, term));
+        assertTrue(addPlanner().submit(plan, term, new StageTimer(() -> 0)));
         until(() -> {
             raft.doWork();
             applier.doWork();

@@ -15,11 +15,22 @@ public final class OpenConnections {
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicInteger refusedCount = new AtomicInteger();
     private final Map<String, Integer> byAddress = new ConcurrentHashMap<>(); // look-up only
+    private final HttpMeter meter = new HttpMeter();
     private final Repetition refusals = new Repetition(System::nanoTime);
 
     public OpenConnections(int most, int perAddressMost) {
         this.most = most;
         this.perAddressMost = perAddressMost;
+    }
+
+    /** The connections that are open now, including refused ones. */
+    public int count() {
+        return count.get();
+    }
+
+    /** Measures the requests on all connections. */
+    public HttpMeter meter() {
+        return meter;
     }
 
     /** What becomes of a connection. */

@@ -13,6 +13,7 @@ import dev.steppe.agent.http.MemoryBudget.Lease;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -48,6 +49,8 @@ final class VertxExchange implements Exchange, Stream {
     private final HttpServerResponse response;
     private final Context context;
     private final MemoryBudget budget;
+    private final HttpMeter meter;
+    private final long startNs = System.nanoTime();
     private final AtomicBoolean answered = new AtomicBoolean();
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private final AtomicLong unsentBytes = new AtomicLong();
@@ -58,7 +61,8 @@ final class VertxExchange implements Exchange, Stream {
     private volatile @Nullable Upload upload;
     private volatile @Nullable Principal client;
 
-    VertxExchange(HttpServerRequest request, Context context, MemoryBudget budget) {
+    VertxExchange(HttpServerRequest request, Context context, MemoryBudget budget, HttpMeter meter) {
+        this.meter = meter;
         this.request = request;
         response = request.response();
         this.context = context;
@@ -163,6 +167,8 @@ final class VertxExchange implements Exchange, Stream {
                     UNAVAILABLE, "the server has no memory for this response while it sends others: try again"));
             return;
         }
+        HttpMeter.Kind kind = HttpMeter.Kind.of(request.method().name(), request.query());
+        meter.onResponse(kind, reply.status(), System.nanoTime() - startNs);
         response.setStatusCode(reply.status());
         if (!reply.contentType().isEmpty()) {
             response.putHeader("Content-Type", reply.contentType());
@@ -248,6 +254,7 @@ final class VertxExchange implements Exchange, Stream {
     public CompletionStage<Socket> socket(SocketReceiver receiver) {
         CompletableFuture<Socket> opened = new CompletableFuture<>();
         if (isUpgrade() && answered.compareAndSet(false, true)) {
+            meter.onResponse(HttpMeter.Kind.STREAM, HttpResponseStatus.SWITCHING_PROTOCOLS.code(), 0);
             onLoop(() -> {
                 releaseRequest();
                 request.toWebSocket()
@@ -264,6 +271,7 @@ final class VertxExchange implements Exchange, Stream {
     @Override
     public Stream stream(String contentType, Map<String, String> headers) {
         answered.set(true);
+        meter.onResponse(HttpMeter.Kind.STREAM, HttpStatus.OK, 0);
         onLoop(() -> {
             if (isOpen()) {
                 headers.forEach(response::putHeader);

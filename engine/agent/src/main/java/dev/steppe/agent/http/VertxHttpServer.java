@@ -94,7 +94,8 @@ public final class VertxHttpServer implements HttpServer {
         Set<HttpConnection> refused = ConcurrentHashMap.newKeySet(); // look-up only
         Set<HttpConnection> uncertified = ConcurrentHashMap.newKeySet(); // look-up only
         io.vertx.core.http.HttpServer server = loops.createHttpServer(options).requestHandler(request -> {
-            VertxExchange exchange = new VertxExchange(request, loops.getOrCreateContext(), binding.responses());
+            VertxExchange exchange =
+                    new VertxExchange(request, loops.getOrCreateContext(), binding.responses(), connections.meter());
             if (refused.contains(request.connection())) {
                 exchange.respondAndClose(TOO_MANY_REQUESTS, connections.message() + ": close one, and try again");
             } else if (tls == null || isAuthorized(request, exchange, tls, uncertified)) {

@@ -7,6 +7,7 @@ import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.api.DryRun;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.QueueStatus;
@@ -141,6 +142,11 @@ public final class ServerAccess implements RegionAccess {
             }
         }
         return null;
+    }
+
+    @Override
+    public ServerMeter meter() {
+        return server.meter();
     }
 
     @Override

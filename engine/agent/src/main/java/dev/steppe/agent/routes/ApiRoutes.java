@@ -1,6 +1,7 @@
 package dev.steppe.agent.routes;
 
 import dev.steppe.agent.http.ApiPaths;
+import dev.steppe.agent.metrics.HttpMetrics;
 import dev.steppe.agent.object.ApiEvent;
 import dev.steppe.agent.routing.OpenApi;
 import dev.steppe.agent.routing.Route;
@@ -37,7 +38,8 @@ final class ApiRoutes {
             ScheduledExecutorService executor,
             ScheduledExecutorService files,
             LongSupplier wallClock,
-            ApiOptions options) {
+            ApiOptions options,
+            HttpMetrics http) {
         CertificateWatch certificates = options.certificates();
         List<Route> routes = new ArrayList<>();
         routes.addAll(JobReads.routes());
@@ -76,7 +78,7 @@ final class ApiRoutes {
         routes.addAll(new ScalingRoutes(wallClock).routes());
         routes.add(SubmissionRoutes.route());
         routes.addAll(new SnapshotRoutes(wallClock).routes());
-        routes.add(new MetricsRoute(wallClock, certificates).route());
+        routes.add(new MetricsRoute(wallClock, certificates, http).route());
         routes.add(new Route(
                         "GET",
                         "/v1/event/stream",

@@ -23,6 +23,7 @@ import dev.steppe.agent.http.Readiness;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
 import dev.steppe.agent.http.VertxHttpServer;
+import dev.steppe.agent.metrics.HttpMetrics;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.InputCheck;
 import dev.steppe.agent.routing.ReadDispatcher;
@@ -142,7 +143,9 @@ public final class ApiServer implements AutoCloseable {
                 repeat(new ServerAddresses(region)::publish, ServerAddresses.PERIOD_SECONDS);
             }
         }
-        routes = ApiRoutes.table(regions, EventStreams.startAll(regions, feeds), feeds, files, wallClock, options);
+        HttpMetrics http = new HttpMetrics(connections, this::waitingCount, () -> HELD_MAX - freeReads.get());
+        routes =
+                ApiRoutes.table(regions, EventStreams.startAll(regions, feeds), feeds, files, wallClock, options, http);
         audit = options.audit() == null ? null : new AuditTrail(options.audit(), routes, tokens::rights);
         repeat(this::warn, CERTIFICATE_CHECK_SECONDS);
     }
@@ -155,6 +158,12 @@ public final class ApiServer implements AutoCloseable {
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(queueMax),
                 new NamedThreads(name, HaltSwitch.log()));
+    }
+
+    private int waitingCount() {
+        return workers.getQueue().size()
+                + jobFiles.getQueue().size()
+                + largeBodies.getQueue().size();
     }
 
     private void repeat(Runnable task, long periodSeconds) {

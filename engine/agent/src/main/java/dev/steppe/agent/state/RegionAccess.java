@@ -7,6 +7,7 @@ import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.api.DryRun;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -135,6 +136,11 @@ public interface RegionAccess {
     /** Whether requests are taken: a server knows who leads, a client is known to the servers. */
     default boolean isReady() {
         return status().leaderId() >= 0;
+    }
+
+    /** The measurements of the server; null if this agent is no server. */
+    default @Nullable ServerMeter meter() {
+        return null;
     }
 
     /** How many planners this server runs while it leads; 0 if this agent is no server. */

@@ -8,9 +8,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.Forwarder;
+import dev.steppe.agent.http.OpenConnections;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.VertxHttpServer;
+import dev.steppe.agent.metrics.HttpMetrics;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.InputCheck;
 import dev.steppe.agent.routing.Route;
@@ -62,7 +64,8 @@ final class RouteInputsTest {
         FeedExecutor executor = new FeedExecutor();
         try {
             Regions none = new Regions(List.of(), Forwarder.start(loops, null), false);
-            table = ApiRoutes.table(none, Map.of(), executor, executor, () -> 0, ApiOptions.DEFAULT);
+            HttpMetrics http = new HttpMetrics(new OpenConnections(1, 1), () -> 0, () -> 0);
+            table = ApiRoutes.table(none, Map.of(), executor, executor, () -> 0, ApiOptions.DEFAULT, http);
         } finally {
             executor.shutdownNow();
             VertxHttpServer.close(loops);
