@@ -5,7 +5,6 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
-import dev.steppe.planner.PlanAttempt;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.state.StateView;
@@ -13,13 +12,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A region with constant load: as many random allocations end as are placed. Each planner plans one job on the same
  * view, and the plans are committed in order. Records the evaluations with their views, so that they can be planned
- * again without committing anything. Owned by one thread.
+ * again without committing anything. Allocations that find no node, as happens in small fleets, stay unplaced. Owned by
+ * one thread.
  */
 public final class Churn {
+    /** Rounds in a row that place nothing, after which the fleet counts as full. */
+    private static final int EMPTY_ROUNDS_MAX = 200;
+
     private final PlannedRegion region;
     private final SplittableRandom random;
     private final List<Planner> planners = new ArrayList<>();
@@ -28,6 +32,7 @@ public final class Churn {
     private long requestedCount;
     private long refusedCount;
     private long rejectedPlanCount;
+    private int emptyRoundCount;
 
     /** An evaluation and the view to plan it on. */
     public record Step(Evaluation evaluation, StateView view) {
@@ -58,15 +63,15 @@ public final class Churn {
     /** Each planner places {@code stepCount} jobs while as many allocations end; returns all steps. */
     public List<Step> steps(MixedWork work, int stepCount) {
         List<Step> steps = new ArrayList<>(stepCount * planners.size());
-        for (int i = 0; i < stepCount; i++) {
+        while (steps.size() < stepCount * planners.size()) {
             steps.addAll(replaceSome(work));
         }
-        return steps;
+        return List.copyOf(steps.subList(0, stepCount * planners.size()));
     }
 
-    /** Each planner places one job while as many allocations end. */
+    /** Each planner places one job while as many allocations end; returns the steps that had a plan. */
     public List<Step> replaceSome(MixedWork work) {
-        endSome(work.jobSize() * planners.size());
+        endSome(Math.min(live.size(), work.jobSize() * planners.size()));
         return round(work);
     }
 
@@ -101,29 +106,50 @@ public final class Churn {
     private List<Step> round(MixedWork work) {
         List<Job> jobs = new ArrayList<>();
         planners.forEach(planner -> jobs.add(work.next()));
-        List<Step> steps = region.submit(jobs);
+        List<Step> submitted = region.submit(jobs);
+        List<Integer> planned = new ArrayList<>();
         List<Plan> plans = new ArrayList<>();
-        for (int i = 0; i < steps.size(); i++) {
-            plans.add(plan(i, steps.get(i)));
-        }
-        List<PlanAnswer> responses = region.commit(plans);
-        for (int i = 0; i < steps.size(); i++) {
-            PlanAnswer response = responses.get(i);
-            while (!(response instanceof PlanAnswer.Committed)) {
-                rejectedPlanCount++;
-                refusedCount += response instanceof PlanAnswer.Partial some ? some.refusedCount() : work.jobSize();
-                Step again = new Step(steps.get(i).evaluation(), region.view());
-                response = region.commit(List.of(plan(i, again))).get(0);
+        for (int i = 0; i < submitted.size(); i++) {
+            Plan plan = plan(i, submitted.get(i));
+            if (plan != null) {
+                planned.add(i);
+                plans.add(plan);
             }
-            note(steps.get(i).evaluation());
+        }
+        emptyRoundCount = plans.isEmpty() ? emptyRoundCount + 1 : 0;
+        if (emptyRoundCount == EMPTY_ROUNDS_MAX) {
+            throw new IllegalStateException("no job fits the fleet of "
+                    + region.view().nodes().nodeCount() + " nodes before it has its load: use more nodes");
+        }
+        List<PlanAnswer> responses = plans.isEmpty() ? List.of() : region.commit(plans);
+        List<Step> steps = new ArrayList<>();
+        for (int i = 0; i < plans.size(); i++) {
+            Step step = submitted.get(planned.get(i));
+            retry(planned.get(i), step.evaluation(), responses.get(i), work.jobSize());
+            note(step.evaluation());
+            steps.add(step);
         }
         return steps;
     }
 
-    private Plan plan(int planner, Step step) {
-        PlanAttempt attempt = planners.get(planner).attempt(step.evaluation(), step.view());
-        Plan plan = Objects.requireNonNull(attempt.plan(), () -> "no node found: " + attempt.failures());
-        requestedCount += plan.places().size();
+    /** Plans again until a plan is committed as a whole, or no node is left. */
+    private void retry(int planner, Evaluation evaluation, PlanAnswer first, int jobSize) {
+        PlanAnswer response = first;
+        while (!(response instanceof PlanAnswer.Committed)) {
+            rejectedPlanCount++;
+            refusedCount += response instanceof PlanAnswer.Partial some ? some.refusedCount() : jobSize;
+            Plan plan = plan(planner, new Step(evaluation, region.view()));
+            if (plan == null) {
+                return;
+            }
+            response = region.commit(List.of(plan)).get(0);
+        }
+    }
+
+    private @Nullable Plan plan(int planner, Step step) {
+        Plan plan =
+                planners.get(planner).attempt(step.evaluation(), step.view()).plan();
+        requestedCount += plan == null ? 0 : plan.places().size();
         return plan;
     }
 
