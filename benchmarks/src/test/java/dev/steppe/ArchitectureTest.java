@@ -8,23 +8,23 @@ final class ArchitectureTest extends ArchitectureContract {
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
                 agent.config agent.process applier archive bench.place bench.raft capacity client codec command feasible
-                fsm gateway jobspec leader load
+                console fsm gateway jobspec leader load
                 model.condition model.config model.job model.job.need model.job.policy model.node
                 model.placement model.retention model.rollout planner raft.api raft.api.machine raft.log raft.node
                 raft.node.flight raft.snapshot raft.storage raft.storage.file region replay runtime server
                 server.planning state state.page state.table transport transport.tcp transport.tls workload
                 """).packages("""
-                benchmarks.api      | IO |
+                benchmarks.fixture  | IO |
+                benchmarks.api      | IO | benchmarks.fixture
                 benchmarks.baseline | IO |
                 benchmarks.fenzo    | IO |
-                benchmarks.fixture  | IO |
-                benchmarks.history  | IO |
-                benchmarks.load     | IO |
-                benchmarks.log      | IO | benchmarks.baseline
-                benchmarks.raft     | IO |
+                benchmarks.history  | IO | benchmarks.fixture
+                benchmarks.load     | IO | benchmarks.fixture
+                benchmarks.log      | IO | benchmarks.baseline benchmarks.fixture
+                benchmarks.raft     | IO | benchmarks.fixture
                 benchmarks.peer     | IO | benchmarks.fixture benchmarks.raft
                 benchmarks.place    | IO | benchmarks.baseline benchmarks.fenzo benchmarks.fixture
-                benchmarks.replay   | IO |
+                benchmarks.replay   | IO | benchmarks.fixture
                 benchmarks.state    | IO | benchmarks.baseline benchmarks.fixture
                 """);
     }

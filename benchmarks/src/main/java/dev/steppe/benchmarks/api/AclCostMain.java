@@ -5,7 +5,12 @@ import dev.steppe.agent.config.AgentConfigReader;
 import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.benchmarks.api.JvmMeter.Usage;
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.Positional;
+import dev.steppe.console.Range;
+import dev.steppe.console.TemporaryDirectories;
 import dev.steppe.server.ServerWorld;
+import dev.steppe.transport.tcp.PortReservations;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
@@ -24,20 +29,21 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.ToDoubleFunction;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Measures what ACLs cost reads and submissions. Two servers run in this JVM, so that both use the same compiled code:
  * one without ACLs, and one that gets a client token with each request. They take turns, and the threads of the API are
  * metered; the threads of the log and the scheduler, which ACLs do not concern, would only dilute the ratio.
- *
- * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.api.AclCostMain DIRECTORY}, with an empty
- * directory, and the ports from {@value #FIRST_PORT} free. Expected: no ratio of times above 1.05.
  */
-public final class AclCostMain {
-    private static final int FIRST_PORT = 14646;
+@Command(
+        description = "What ACLs cost reads and submissions: two servers in this JVM take turns, one without ACLs"
+                + " and one with a client token on each request. Expected: no ratio of times above 1.05.",
+        footer = "Generated: batch jobs of one task, on servers without nodes.")
+@Positional("--directory")
+public final class AclCostMain extends BenchmarkProgram {
     private static final int CONNECTIONS = 25;
-    private static final int WARMUP_TURNS = 60;
-    private static final int TURNS = 301;
     private static final int READS_PER_TURN = 500;
     private static final int SUBMISSIONS_PER_TURN = 200;
     private static final long POLL_MS = 50;
@@ -48,8 +54,22 @@ public final class AclCostMain {
         """;
 
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    private final Client plain;
-    private final Client guarded;
+
+    @Option(names = "--directory", paramLabel = "DIR", description = "Where the servers' data are kept during the run.")
+    private Path parent = Path.of(System.getProperty("java.io.tmpdir"));
+
+    @Option(
+            names = "--turns",
+            paramLabel = "N",
+            description = "Measured turns of each server, for each kind of request.")
+    @Range(to = 100_000)
+    private int turnCount = 301;
+
+    @Option(names = "--warm-ups", paramLabel = "N", description = "Unmeasured turns before them.")
+    @Range(from = 0, to = 100_000)
+    private int warmUpCount = 60;
+
+    private record Clients(Client plain, Client guarded) {}
 
     private record Request(String method, String path, String body) {}
 
@@ -59,28 +79,34 @@ public final class AclCostMain {
     /** Two turns, one right after the other; the server that begins alternates. */
     private record Pair(Cost without, Cost with) {}
 
-    private AclCostMain(Client plain, Client guarded) {
-        this.plain = plain;
-        this.guarded = guarded;
+    AclCostMain() {}
+
+    /** See {@code --help}. */
+    public static void main(String[] arguments) {
+        new AclCostMain().launch(arguments);
     }
 
-    /** Takes the directory for the data of the servers. */
-    public static void main(String[] arguments) throws IOException, InterruptedException, OperatingFault {
-        Path directory = Path.of(arguments[0]).toAbsolutePath();
-        try (AgentProcess off = start(directory, FIRST_PORT, "");
-                AgentProcess on = start(directory, FIRST_PORT + 10, "acl { enabled = true }");
+    @Override
+    protected void measure() throws IOException, InterruptedException, OperatingFault {
+        Path directory = Files.createTempDirectory(parent, "steppe-acl-").toAbsolutePath();
+        TemporaryDirectories.add(directory);
+        try (AgentProcess off = start(directory, "");
+                AgentProcess on = start(directory, "acl { enabled = true }");
                 Client plain = new Client(off.address());
                 Client guarded = new Client(on.address())) {
             guarded.secret = secretIn(guarded.send(new Request("PUT", "/v1/acl/bootstrap", "")));
             guarded.send(new Request("PUT", "/v1/acl/policy/own", POLICY));
             guarded.secret = secretIn(
                     guarded.send(new Request("PUT", "/v1/acl/token", "{'Type': 'client', 'Policies': ['own']}")));
-            new AclCostMain(plain, guarded).run();
+            run(plain, guarded);
+        } finally {
+            TemporaryDirectories.delete(directory);
         }
     }
 
-    private static AgentProcess start(Path directory, int port, String acl)
+    private static AgentProcess start(Path directory, String acl)
             throws IOException, InterruptedException, OperatingFault {
+        int port = PortReservations.reserve(2);
         Path file = Files.writeString(
                 directory.resolve(port + ".hcl"),
                 String.format(Locale.ROOT, """
@@ -105,54 +131,59 @@ public final class AclCostMain {
         return token.substring(start, token.indexOf('"', start));
     }
 
-    private void run() throws IOException {
+    private void run(Client plain, Client guarded) throws IOException {
         IntFunction<Request> submission =
                 number -> new Request("PUT", "/v1/jobs", JOB.replace("NUMBER", Integer.toString(number)));
         for (int number = -10; number < 0; number++) {
             plain.send(submission.apply(number));
             guarded.send(submission.apply(number));
         }
-        compare("shared read of a job", READS_PER_TURN, number -> new Request("GET", "/v1/job/job--1", ""));
-        compare("computed read of a job", READS_PER_TURN, number -> new Request("GET", "/v1/job/job--1/scale", ""));
+        Clients both = new Clients(plain, guarded);
+        compare(both, "shared read of a job", READS_PER_TURN, number -> new Request("GET", "/v1/job/job--1", ""));
         compare(
+                both,
+                "computed read of a job",
+                READS_PER_TURN,
+                number -> new Request("GET", "/v1/job/job--1/scale", ""));
+        compare(
+                both,
                 "computed list of all namespaces",
                 READS_PER_TURN,
                 number -> new Request("GET", "/v1/jobs?namespace=*&per_page=" + (number + 100), ""));
-        compare("submission", SUBMISSIONS_PER_TURN, submission);
+        compare(both, "submission", SUBMISSIONS_PER_TURN, submission);
     }
 
-    private void compare(String name, int count, IntFunction<Request> request) throws IOException {
+    private void compare(Clients both, String name, int count, IntFunction<Request> request) throws IOException {
         List<Pair> pairs = new ArrayList<>();
-        for (int turn = -WARMUP_TURNS; turn < TURNS; turn++) {
-            int firstNumber = (turn + WARMUP_TURNS) * count;
+        for (int turn = -warmUpCount; turn < turnCount; turn++) {
+            int firstNumber = (turn + warmUpCount) * count;
             boolean isPlainFirst = turn % 2 == 0;
-            Cost first = measure(isPlainFirst ? plain : guarded, firstNumber, count, request);
-            Cost second = measure(isPlainFirst ? guarded : plain, firstNumber, count, request);
+            Cost first = measure(isPlainFirst ? both.plain() : both.guarded(), firstNumber, count, request);
+            Cost second = measure(isPlainFirst ? both.guarded() : both.plain(), firstNumber, count, request);
             if (turn >= 0) {
                 pairs.add(isPlainFirst ? new Pair(first, second) : new Pair(second, first));
             }
         }
-        System.out.println(name);
+        println(name);
         report("processor time, us", pairs, Cost::processorUs);
         report("elapsed time, us", pairs, Cost::elapsedUs);
         report("allocated bytes", pairs, Cost::allocatedBytes);
     }
 
     /** Prints the median for one request on each side, and the quartiles of the ratios within the pairs. */
-    private static void report(String name, List<Pair> pairs, ToDoubleFunction<Cost> figure) {
+    private void report(String name, List<Pair> pairs, ToDoubleFunction<Cost> figure) {
         double[] without = sorted(pairs, pair -> figure.applyAsDouble(pair.without()));
         double[] with = sorted(pairs, pair -> figure.applyAsDouble(pair.with()));
         double[] ratios =
                 sorted(pairs, pair -> figure.applyAsDouble(pair.with()) / figure.applyAsDouble(pair.without()));
-        System.out.printf(
-                Locale.ROOT,
+        printf(
                 "  %-18s %,9.1f without ACLs, %,9.1f with them: x %.3f (quartiles %.3f, %.3f)%n",
                 name,
-                without[TURNS / 2],
-                with[TURNS / 2],
-                ratios[TURNS / 2],
-                ratios[TURNS / 4],
-                ratios[3 * TURNS / 4]);
+                without[turnCount / 2],
+                with[turnCount / 2],
+                ratios[turnCount / 2],
+                ratios[turnCount / 4],
+                ratios[3 * turnCount / 4]);
     }
 
     private static double[] sorted(List<Pair> pairs, ToDoubleFunction<Pair> figure) {

@@ -3,6 +3,7 @@ package dev.steppe.benchmarks.api;
 import static java.net.HttpURLConnection.HTTP_OK;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -40,11 +41,23 @@ final class AgentCalls {
         return send("DELETE", path, "");
     }
 
+    /** Fails unless a node is ready, since a benchmark would wait in vain for its placements. */
+    void requireNodes() throws IOException, InterruptedException {
+        if (!get("/v1/nodes").text().contains("\"Status\":\"ready\"")) {
+            throw new IOException("the agent at " + address + " has no ready node: start it with --dev --nodes 200");
+        }
+    }
+
     private Reply send(String method, String path, String body) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(address + path))
                 .method(method, BodyPublishers.ofString(body))
                 .build();
-        HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
+        HttpResponse<String> response;
+        try {
+            response = http.send(request, BodyHandlers.ofString());
+        } catch (ConnectException refused) {
+            throw new IOException("no agent listens at " + address + ": start one, or name another address", refused);
+        }
         if (response.statusCode() != HTTP_OK) {
             throw new IOException(method + " " + path + ": " + response.statusCode() + " " + response.body());
         }

@@ -1,82 +1,101 @@
 package dev.steppe.benchmarks.api;
 
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.Positional;
+import dev.steppe.console.Range;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
- * Measures what 5,000 blocking queries and 2,000 idle connections cost an agent: submits small jobs with and without
- * them, in turn, and compares how long their placement takes. Then it lets one change answer all blocking queries.
- *
- * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.api.BlockingQueriesMain [ADDRESS]}, with
- * {@code steppe agent --dev --nodes 200 --no-client} at that address, by default {@value #ADDRESS}. Expected: a ratio
- * of about 1.
+ * Measures what many blocking queries and idle connections cost an agent: submits small jobs with and without them, in
+ * turn, and compares how long their placement takes. Then it lets one change answer all blocking queries.
  */
-public final class BlockingQueriesMain {
-    static final String ADDRESS = "http://127.0.0.1:4646";
-    private static final int HELD_COUNT = 5_000;
-    private static final int IDLE_COUNT = 2_000;
-    private static final int TURNS = 6;
-    private static final int JOBS_PER_TURN = 20;
+@Command(
+        description = "How long an agent takes to place a job with and without many blocking queries and idle"
+                + " connections, and to answer all queries after one change. Expected: a ratio of about 1.",
+        footer = "Generated: batch jobs of one allocation. The nodes are those of the agent.")
+@Positional("--address")
+public final class BlockingQueriesMain extends BenchmarkProgram {
     private static final long TIMEOUT_MS = 60_000;
 
-    private final AgentCalls agent;
+    @Option(
+            names = "--address",
+            paramLabel = "URL",
+            converter = AgentAddress.class,
+            description = AgentAddress.DESCRIPTION)
+    private String address = AgentAddress.DEFAULT;
+
+    @Option(names = "--queries", paramLabel = "N", description = "Blocking queries.")
+    @Range
+    private int heldCount = 5_000;
+
+    @Option(names = "--idle", paramLabel = "N", description = "Idle connections.")
+    @Range(from = 0)
+    private int idleCount = 2_000;
+
+    @Option(names = "--turns", paramLabel = "N", description = "Turns with the queries, and as many without.")
+    @Range
+    private int turnCount = 6;
+
+    @Option(names = "--jobs", paramLabel = "N", description = "Jobs of a turn.")
+    @Range
+    private int jobsPerTurn = 20;
+
     private int jobCount;
 
-    private BlockingQueriesMain(AgentCalls agent) {
-        this.agent = agent;
+    BlockingQueriesMain() {}
+
+    /** See {@code --help}. */
+    public static void main(String[] arguments) {
+        new BlockingQueriesMain().launch(arguments);
     }
 
-    /** Takes the address of the agent. */
-    public static void main(String[] arguments) throws IOException, InterruptedException {
-        new BlockingQueriesMain(new AgentCalls(arguments.length == 0 ? ADDRESS : arguments[0])).run();
-    }
-
-    private void run() throws IOException, InterruptedException {
-        String watched = submit();
+    @Override
+    protected void measure() throws IOException, InterruptedException {
+        AgentCalls agent = new AgentCalls(address);
+        agent.requireNodes();
+        String watched = submit(agent);
         List<Double> alone = new ArrayList<>();
         List<Double> crowded = new ArrayList<>();
-        place(new ArrayList<>()); // Compiles the code on both sides.
-        for (int turn = 0; turn < TURNS; turn++) {
-            place(alone);
-            try (OpenConnections others = held("/v1/job/" + watched)) {
-                for (int i = 0; i < IDLE_COUNT; i++) {
+        place(agent, new ArrayList<>()); // Compiles the code on both sides.
+        for (int turn = 0; turn < turnCount; turn++) {
+            place(agent, alone);
+            try (OpenConnections others = held(agent, "/v1/job/" + watched)) {
+                for (int i = 0; i < idleCount; i++) {
                     others.open();
                 }
-                place(crowded);
+                place(agent, crowded);
             }
         }
-        System.out.printf(
-                Locale.ROOT,
+        printf(
                 "ms until a job is placed, median: alone %.1f, with %,d held reads and %,d idle connections %.1f,"
                         + " ratio %.2f%n",
-                median(alone),
-                HELD_COUNT,
-                IDLE_COUNT,
-                median(crowded),
-                median(crowded) / median(alone));
-        try (OpenConnections others = held("/v1/job/" + watched)) {
+                median(alone), heldCount, idleCount, median(crowded), median(crowded) / median(alone));
+        try (OpenConnections others = held(agent, "/v1/job/" + watched)) {
             long startNs = System.nanoTime();
             agent.put("/v1/job/" + watched + "/evaluate", "{}");
             double committedMs = ms(startNs);
-            int answered = others.receive(HELD_COUNT, TIMEOUT_MS);
-            System.out.printf(
-                    Locale.ROOT,
+            int answered = others.receive(heldCount, TIMEOUT_MS);
+            if (answered == 0) {
+                throw measuredNothing("the change answered no blocking query within " + TIMEOUT_MS + " ms");
+            }
+            printf(
                     "one change: committed after %.1f ms, %,d held reads answered after %.1f ms%n",
-                    committedMs,
-                    answered,
-                    ms(startNs));
+                    committedMs, answered, ms(startNs));
         }
     }
 
     /** Blocking queries that wait for the next change of what is at {@code path}. */
-    private OpenConnections held(String path) throws IOException, InterruptedException {
+    private OpenConnections held(AgentCalls agent, String path) throws IOException, InterruptedException {
         OpenConnections others = new OpenConnections(agent.address());
-        long index = settledIndex(path);
-        for (int i = 0; i < HELD_COUNT; i++) {
+        long index = settledIndex(agent, path);
+        for (int i = 0; i < heldCount; i++) {
             others.sendRequest(path + "?wait=5m&index=" + index);
         }
         int early = others.receive(1, TimeUnit.SECONDS.toMillis(1));
@@ -87,7 +106,7 @@ public final class BlockingQueriesMain {
     }
 
     /** The index of what is at {@code path}, once it has not changed for a second. */
-    private long settledIndex(String path) throws IOException, InterruptedException {
+    private static long settledIndex(AgentCalls agent, String path) throws IOException, InterruptedException {
         long index = 0;
         long next = agent.get(path).index();
         while (next > index) {
@@ -97,12 +116,15 @@ public final class BlockingQueriesMain {
         return index;
     }
 
-    private void place(List<Double> tookMs) throws IOException, InterruptedException {
-        for (int i = 0; i < JOBS_PER_TURN; i++) {
+    private void place(AgentCalls agent, List<Double> tookMs) throws IOException, InterruptedException {
+        for (int i = 0; i < jobsPerTurn; i++) {
             long startNs = System.nanoTime();
-            String allocations = "/v1/job/" + submit() + "/allocations";
+            String allocations = "/v1/job/" + submit(agent) + "/allocations";
             AgentCalls.Reply found = agent.get(allocations);
             while (found.text().equals("[]")) {
+                if (ms(startNs) > TIMEOUT_MS) {
+                    throw measuredNothing(allocations + " stays empty; give the agent more nodes");
+                }
                 found = agent.get(allocations + "?wait=10s&index=" + found.index());
             }
             tookMs.add(ms(startNs));
@@ -110,7 +132,7 @@ public final class BlockingQueriesMain {
     }
 
     /** Submits a job with one allocation; returns its id. */
-    private String submit() throws IOException, InterruptedException {
+    private String submit(AgentCalls agent) throws IOException, InterruptedException {
         String id = "held-" + ProcessHandle.current().pid() + "-" + jobCount++;
         agent.put("/v1/jobs", String.format(Locale.ROOT, """
             {"Job": {"ID": "%s", "Type": "batch", "TaskGroups": [{"Name": "g", "Tasks": [

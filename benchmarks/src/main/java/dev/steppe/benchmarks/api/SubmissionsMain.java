@@ -1,37 +1,34 @@
 package dev.steppe.benchmarks.api;
 
 import dev.steppe.benchmarks.api.JvmMeter.Usage;
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.Positional;
+import dev.steppe.console.Range;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * Measures jobs that arrive one by one through HTTP, with one client at servers that it starts in turn.
- *
- * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.api.SubmissionsMain MEASURE KIND
- * PROGRAM...}. {@code KIND} is a {@link SubmissionKind}; for programs see {@link ServerProcess}. Each figure is also
- * given as a multiple of that of the first program. The measures:
- *
- * <ul>
- *   <li>{@code latency}: one connection, in the first ten seconds of a server without nodes;
- *   <li>{@code rate}: 64 connections to a server without nodes, for ten seconds after ten of warm-up;
- *   <li>{@code cost}: what a job costs the threads of a server, from its request to its end on a simulated node.
- * </ul>
- *
- * <p>{@code -Dseconds} and {@code -Djobs} change the length of warm-up and measurement.
- */
-public final class SubmissionsMain {
-    private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(Integer.getInteger("seconds", 10));
-    private static final int JOB_COUNT = Integer.getInteger("jobs", 50_000);
+/** Measures jobs that arrive one by one through HTTP, with one client at servers that it starts in turn. */
+@Command(
+        description = {
+            "Submits jobs one by one through HTTP, to servers that it starts in turn. Each figure is also"
+                    + " given as a multiple of that of the first program.",
+            "latency: one connection, from the start of a server without nodes.",
+            "rate: 64 connections to a server without nodes, after a warm-up.",
+            "cost: what a job costs the threads of a Steppe server, from its request to its end on a"
+                    + " simulated node."
+        },
+        footer = "A batch job of one allocation with every field, as nomad job run sends it (batch.json and"
+                + " batch.nomad.hcl in this jar).")
+@Positional({"--measure", "--kind", "--program"})
+public final class SubmissionsMain extends BenchmarkProgram {
     private static final int RATE_CONNECTIONS = 64;
     private static final int COST_CONNECTIONS = 32;
-    private static final int NODE_COUNT = 2_000;
     private static final long SETTLED_MS = 500;
 
     /** Parts of the names of threads that belong to the simulated nodes, or to the measurement. */
@@ -39,52 +36,107 @@ public final class SubmissionsMain {
 
     private record Figure(String unit, double value) {}
 
-    private SubmissionsMain() {}
+    private enum Measure {
+        LATENCY,
+        RATE,
+        COST
+    }
 
-    /** Takes the measure, the kind of submission, and the programs. */
-    public static void main(String[] arguments) throws IOException, InterruptedException {
-        if (arguments.length < 3) {
-            throw new IllegalArgumentException(
-                    "usage: latency|rate|cost meta|unique|source|dispatch STEPPE_JAR|STEPPE|NOMAD...");
+    @Option(names = "--measure", paramLabel = "MEASURE", required = true, description = "What to measure.")
+    private Measure measure;
+
+    @Option(
+            names = "--kind",
+            paramLabel = "KIND",
+            required = true,
+            description = "meta: jobs differ in ID and Meta; unique: also in their environment; source: as meta,"
+                    + " with the job file; dispatch: children of one job.")
+    private SubmissionKind kind;
+
+    @Option(
+            names = "--program",
+            paramLabel = "FILE",
+            required = true,
+            converter = AgentProgram.class,
+            description = AgentProgram.DESCRIPTION)
+    private List<Path> programs = List.of();
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "S",
+            defaultValue = "${sys:seconds}",
+            description = "latency, rate: the time of the measurement, and of the warm-up. Also -Dseconds.")
+    @Range(from = 0, isAbove = true, to = SIZE_MAX)
+    private double windowSeconds = 10;
+
+    @Option(
+            names = "--jobs",
+            paramLabel = "N",
+            defaultValue = "${sys:jobs}",
+            description = "cost: measured jobs, after twice as many unmeasured ones. Also -Djobs.")
+    @Range
+    private int jobCount = 50_000;
+
+    @Option(names = "--nodes", paramLabel = "N", description = "cost: simulated nodes.")
+    @Range
+    private int nodeCount = 2_000;
+
+    SubmissionsMain() {}
+
+    /** See {@code --help}. */
+    public static void main(String[] arguments) {
+        new SubmissionsMain().launch(arguments);
+    }
+
+    @Override
+    protected void checkOptions() {
+        if (measure == Measure.COST) {
+            rejectFor(measure, "--seconds");
+        } else {
+            rejectFor(measure, "--jobs", "--nodes");
         }
-        SubmissionKind kind = SubmissionKind.valueOf(arguments[1].toUpperCase(Locale.ROOT));
+    }
+
+    @Override
+    protected void measure() throws IOException, InterruptedException {
         List<Figure> first = List.of();
-        for (String name : Arrays.copyOfRange(arguments, 2, arguments.length)) {
-            System.out.println(name);
-            Path program = Path.of(name);
-            List<Figure> figures = switch (arguments[0]) {
-                case "latency" -> latency(program, kind);
-                case "rate" -> rate(program, kind);
-                case "cost" -> cost(program, kind);
-                default -> throw new IllegalArgumentException(arguments[0] + ": write latency, rate or cost");
+        for (Path program : programs) {
+            println(program.toString());
+            List<Figure> figures = switch (measure) {
+                case LATENCY -> latency(program);
+                case RATE -> rate(program);
+                case COST -> cost(program);
             };
             first = first.isEmpty() ? figures : first;
             for (int i = 0; i < figures.size(); i++) {
                 Figure figure = figures.get(i);
                 double ratio = figure.value() / first.get(i).value();
-                System.out.printf(Locale.ROOT, "  %,12.2f  x %5.2f  %s%n", figure.value(), ratio, figure.unit());
+                printf("  %,12.2f  x %5.2f  %s%n", figure.value(), ratio, figure.unit());
             }
         }
     }
 
-    private static SubmissionLoop loop(ServerProcess server, SubmissionKind kind)
-            throws IOException, InterruptedException {
+    private long windowNs() {
+        return (long) (windowSeconds * 1e9);
+    }
+
+    private SubmissionLoop loop(ServerProcess server) throws IOException, InterruptedException {
         if (kind == SubmissionKind.DISPATCH) {
             server.calls().put("/v1/jobs", SubmissionKind.parent());
         }
         return new SubmissionLoop(server.calls().address(), kind);
     }
 
-    private static List<Figure> latency(Path program, SubmissionKind kind) throws IOException, InterruptedException {
+    private List<Figure> latency(Path program) throws IOException, InterruptedException {
         try (ServerProcess server = ServerProcess.withoutNodes(program)) {
-            return timed(server, loop(server, kind), 1);
+            return timed(server, loop(server), 1);
         }
     }
 
-    private static List<Figure> rate(Path program, SubmissionKind kind) throws IOException, InterruptedException {
+    private List<Figure> rate(Path program) throws IOException, InterruptedException {
         try (ServerProcess server = ServerProcess.withoutNodes(program)) {
-            SubmissionLoop loop = loop(server, kind);
-            SubmissionLoop.Result warmUp = loop.run(RATE_CONNECTIONS, Integer.MAX_VALUE, WINDOW_NS);
+            SubmissionLoop loop = loop(server);
+            SubmissionLoop.Result warmUp = loop.run(RATE_CONNECTIONS, Integer.MAX_VALUE, windowNs());
             return Stream.concat(
                             Stream.of(new Figure("jobs/s during the warm-up", warmUp.jobsPerSecond())),
                             timed(server, loop, RATE_CONNECTIONS).stream())
@@ -92,10 +144,9 @@ public final class SubmissionsMain {
         }
     }
 
-    private static List<Figure> timed(ServerProcess server, SubmissionLoop loop, int connectionCount)
-            throws IOException {
+    private List<Figure> timed(ServerProcess server, SubmissionLoop loop, int connectionCount) throws IOException {
         long processorNs = server.processorNs();
-        SubmissionLoop.Result result = loop.run(connectionCount, Integer.MAX_VALUE, WINDOW_NS);
+        SubmissionLoop.Result result = loop.run(connectionCount, Integer.MAX_VALUE, windowNs());
         return List.of(
                 new Figure("jobs/s", result.jobsPerSecond()),
                 new Figure("ms p50", result.latencyMs(0.5)),
@@ -105,10 +156,10 @@ public final class SubmissionsMain {
                         (server.processorNs() - processorNs) / 1e3 / result.jobCount()));
     }
 
-    private static List<Figure> cost(Path program, SubmissionKind kind) throws IOException, InterruptedException {
-        try (ServerProcess server = ServerProcess.withNodes(program, NODE_COUNT);
+    private List<Figure> cost(Path program) throws IOException, InterruptedException {
+        try (ServerProcess server = ServerProcess.withNodes(program, nodeCount);
                 JvmMeter meter = new JvmMeter(server.pid())) {
-            SubmissionLoop loop = loop(server, kind);
+            SubmissionLoop loop = loop(server);
             runToEnd(server, loop);
             long firstIndex = runToEnd(server, loop);
             long liveBytes = meter.liveBytes();
@@ -116,16 +167,16 @@ public final class SubmissionsMain {
             long lastIndex = runToEnd(server, loop);
             Usage total = serverUsage(before, meter.usageByThread());
             return List.of(
-                    new Figure("us of processor time a job", total.processorNs() / 1e3 / JOB_COUNT),
-                    new Figure("bytes allocated a job", (double) total.allocatedBytes() / JOB_COUNT),
-                    new Figure("bytes of heap kept a job", (double) (meter.liveBytes() - liveBytes) / JOB_COUNT),
-                    new Figure("log entries a job", (double) (lastIndex - firstIndex) / JOB_COUNT));
+                    new Figure("us of processor time a job", total.processorNs() / 1e3 / jobCount),
+                    new Figure("bytes allocated a job", (double) total.allocatedBytes() / jobCount),
+                    new Figure("bytes of heap kept a job", (double) (meter.liveBytes() - liveBytes) / jobCount),
+                    new Figure("log entries a job", (double) (lastIndex - firstIndex) / jobCount));
         }
     }
 
     /** Submits jobs, and returns the index after which no allocation has changed for a while. */
-    private static long runToEnd(ServerProcess server, SubmissionLoop loop) throws IOException, InterruptedException {
-        loop.run(COST_CONNECTIONS, JOB_COUNT, Long.MAX_VALUE);
+    private long runToEnd(ServerProcess server, SubmissionLoop loop) throws IOException, InterruptedException {
+        loop.run(Math.min(COST_CONNECTIONS, jobCount), jobCount, Long.MAX_VALUE);
         long index = -1;
         for (long next = 0; next > index; ) {
             index = next;
@@ -136,16 +187,16 @@ public final class SubmissionsMain {
     }
 
     /** Prints the share of each thread as well. */
-    private static Usage serverUsage(SortedMap<String, Usage> before, SortedMap<String, Usage> after) {
+    private Usage serverUsage(SortedMap<String, Usage> before, SortedMap<String, Usage> after) {
         Usage total = Usage.NONE;
         for (Map.Entry<String, Usage> thread : after.entrySet()) {
             Usage used = thread.getValue().since(before.getOrDefault(thread.getKey(), Usage.NONE));
             if (FOREIGN_THREADS.stream().noneMatch(thread.getKey()::contains)) {
                 total = total.plus(used);
-                double us = used.processorNs() / 1e3 / JOB_COUNT;
+                double us = used.processorNs() / 1e3 / jobCount;
                 if (us >= 1) {
-                    long bytes = used.allocatedBytes() / JOB_COUNT;
-                    System.out.printf(Locale.ROOT, "    %6.1f us %,7d B  %s%n", us, bytes, thread.getKey());
+                    long bytes = used.allocatedBytes() / jobCount;
+                    printf("    %6.1f us %,7d B  %s%n", us, bytes, thread.getKey());
                 }
             }
         }

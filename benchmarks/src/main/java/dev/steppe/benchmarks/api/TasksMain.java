@@ -1,5 +1,8 @@
 package dev.steppe.benchmarks.api;
 
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.Positional;
+import dev.steppe.console.Range;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,75 +10,111 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * Measures what real tasks cost a client, with agents that it starts in turn. Needs root.
- *
- * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.api.TasksMain MEASURE DRIVER PROGRAM...}.
- * {@code DRIVER} is {@code raw_exec} or {@code exec}; for programs see {@link ServerProcess}. The measures:
- *
- * <ul>
- *   <li>{@code rate}: batch jobs of 100 tasks that run {@code /bin/true}, one after the other, each from its submission
- *       until all its tasks are complete, at one agent that is server and client;
- *   <li>{@code memory}: an agent that is only a client, with its helper processes, while 100 tasks sleep.
- * </ul>
- *
- * <p>{@code -Djobs} changes the number of batch jobs.
- */
-public final class TasksMain {
-    private static final int TASK_COUNT = 100;
-    private static final int JOB_COUNT = Integer.getInteger("jobs", 7);
+/** Measures what real tasks cost a client, with agents that it starts in turn. Needs root. */
+@Command(
+        description = {
+            "What real tasks cost a client, with agents that it starts in turn. Needs root.",
+            "rate: batch jobs, one after the other, each until all its tasks are complete, at an agent"
+                    + " that is server and client.",
+            "memory: an agent that is only a client, with its helper processes, while the tasks of one" + " job sleep."
+        },
+        footer = "Generated: jobs whose tasks run this machine's /bin/true or /bin/sleep.")
+@Positional({"--measure", "--driver", "--program"})
+public final class TasksMain extends BenchmarkProgram {
     private static final long SETTLE_MS = 3_000;
     private static final long POLL_MS = 10;
     private static final long JOB_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(5);
     private static final String SLEEP_S = "3601";
     private static final double KIB_PER_MIB = 1_024;
 
-    private TasksMain() {}
+    private enum Measure {
+        RATE,
+        MEMORY
+    }
 
-    /** Takes the measure, the driver, and the programs. */
-    public static void main(String[] arguments) throws IOException, InterruptedException {
-        if (arguments.length < 3) {
-            throw new IllegalArgumentException("usage: rate|memory raw_exec|exec STEPPE_JAR|STEPPE|NOMAD...");
+    private enum Driver {
+        RAW_EXEC,
+        EXEC
+    }
+
+    @Option(names = "--measure", paramLabel = "MEASURE", required = true, description = "What to measure.")
+    private Measure measure;
+
+    @Option(names = "--driver", paramLabel = "DRIVER", required = true, description = "The task driver.")
+    private Driver driver;
+
+    @Option(
+            names = "--program",
+            paramLabel = "FILE",
+            required = true,
+            converter = AgentProgram.class,
+            description = AgentProgram.DESCRIPTION)
+    private List<Path> programs = List.of();
+
+    @Option(names = "--tasks", paramLabel = "N", description = "Tasks of a job.")
+    @Range
+    private int taskCount = 100;
+
+    @Option(
+            names = "--jobs",
+            paramLabel = "N",
+            defaultValue = "${sys:jobs}",
+            description = "rate: batch jobs. Also -Djobs.")
+    @Range(to = SIZE_MAX)
+    private int jobCount = 7;
+
+    TasksMain() {}
+
+    /** See {@code --help}. */
+    public static void main(String[] arguments) {
+        new TasksMain().launch(arguments);
+    }
+
+    @Override
+    protected void checkOptions() {
+        if (measure == Measure.MEMORY) {
+            rejectFor(measure, "--jobs");
         }
-        for (String program : Arrays.copyOfRange(arguments, 2, arguments.length)) {
-            System.out.println(program);
-            switch (arguments[0]) {
-                case "rate" -> rate(Path.of(program), arguments[1]);
-                case "memory" -> memory(Path.of(program), arguments[1]);
-                default -> throw new IllegalArgumentException(arguments[0] + ": write rate or memory");
+    }
+
+    @Override
+    protected void measure() throws IOException, InterruptedException {
+        for (Path program : programs) {
+            println(program.toString());
+            switch (measure) {
+                case RATE -> rate(program);
+                case MEMORY -> memory(program);
             }
         }
     }
 
-    private static void rate(Path program, String driver) throws IOException, InterruptedException {
+    private void rate(Path program) throws IOException, InterruptedException {
         try (ServerProcess agent = ServerProcess.withClient(program)) {
             awaitNode(agent.calls());
             Thread.sleep(SETTLE_MS);
-            double[] rates = new double[JOB_COUNT];
-            for (int i = 0; i < JOB_COUNT; i++) {
+            double[] rates = new double[jobCount];
+            for (int i = 0; i < jobCount; i++) {
                 long processorNs = agent.processorNs();
                 long startNs = System.nanoTime();
-                agent.calls().put("/v1/jobs", job("true-" + i, "batch", driver, "/bin/true", ""));
+                agent.calls().put("/v1/jobs", job("true-" + i, "batch", "/bin/true", ""));
                 awaitAll(agent.calls(), "true-" + i, "Complete");
-                rates[i] = TASK_COUNT * 1e9 / (System.nanoTime() - startNs);
-                double agentMs = (agent.processorNs() - processorNs) / 1e6 / TASK_COUNT;
-                System.out.printf(
-                        Locale.ROOT,
-                        "  %6.1f tasks/s, %4.1f ms of the agent's processor time each%n",
-                        rates[i],
-                        agentMs);
+                rates[i] = taskCount * 1e9 / (System.nanoTime() - startNs);
+                double agentMs = (agent.processorNs() - processorNs) / 1e6 / taskCount;
+                printf("  %6.1f tasks/s, %4.1f ms of the agent's processor time each%n", rates[i], agentMs);
             }
             Arrays.sort(rates);
-            System.out.printf(Locale.ROOT, "  %6.1f tasks/s, median%n", rates[JOB_COUNT / 2]);
+            printf("  %6.1f tasks/s, median%n", rates[jobCount / 2]);
         }
     }
 
-    private static void memory(Path program, String driver) throws IOException, InterruptedException {
+    private void memory(Path program) throws IOException, InterruptedException {
         try (ServerProcess server = ServerProcess.withoutNodes(program);
                 ServerProcess client = ServerProcess.clientOf(server, program)) {
             awaitNode(server.calls());
-            server.calls().put("/v1/jobs", job("sleep", "service", driver, "/bin/sleep", '"' + SLEEP_S + '"'));
+            server.calls().put("/v1/jobs", job("sleep", "service", "/bin/sleep", '"' + SLEEP_S + '"'));
             try {
                 awaitAll(server.calls(), "sleep", "Running");
                 Thread.sleep(SETTLE_MS);
@@ -83,8 +122,7 @@ public final class TasksMain {
                         .filter(process ->
                                 !Arrays.equals(process.info().arguments().orElse(null), new String[] {SLEEP_S}))
                         .toList();
-                System.out.printf(
-                        Locale.ROOT,
+                printf(
                         "  %d processes: PSS %.0f MiB, RSS %.0f MiB; the agent alone: PSS %.0f MiB%n",
                         processes.size(),
                         sumMib(processes, "Pss:"),
@@ -110,22 +148,22 @@ public final class TasksMain {
         return sumKib / KIB_PER_MIB;
     }
 
-    private static String job(String id, String type, String driver, String command, String arguments) {
-        return String.format(Locale.ROOT, """
+    private String job(String id, String type, String command, String arguments) {
+        return String.format(
+                Locale.ROOT, """
                 {"Job": {"ID": "%s", "Type": "%s", "TaskGroups": [{"Name": "g", "Count": %d,
                  "EphemeralDisk": {"SizeMB": 10}, "Update": {"MaxParallel": 0},
                  "Tasks": [{"Name": "t", "Driver": "%s", "Config": {"command": "%s", "args": [%s]},
                   "LogConfig": {"MaxFiles": 2, "MaxFileSizeMB": 1}, "Resources": {"CPU": 10, "MemoryMB": 32}}]}]}}
-                """, id, type, TASK_COUNT, driver, command, arguments);
+                """, id, type, taskCount, driver.name().toLowerCase(Locale.ROOT), command, arguments);
     }
 
     private static void awaitNode(AgentCalls server) throws IOException, InterruptedException {
         await(server, "/v1/nodes", "\"Status\":\"ready\"");
     }
 
-    private static void awaitAll(AgentCalls server, String job, String status)
-            throws IOException, InterruptedException {
-        await(server, "/v1/job/" + job + "/summary", "\"" + status + "\":" + TASK_COUNT);
+    private void awaitAll(AgentCalls server, String job, String status) throws IOException, InterruptedException {
+        await(server, "/v1/job/" + job + "/summary", "\"" + status + "\":" + taskCount);
     }
 
     private static void await(AgentCalls server, String path, String text) throws IOException, InterruptedException {

@@ -2,6 +2,10 @@ package dev.steppe.benchmarks.history;
 
 import dev.steppe.archive.Archive;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.Positional;
+import dev.steppe.console.Range;
+import dev.steppe.console.TemporaryDirectories;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -18,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -27,25 +30,22 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * The heap usage of allocations. With the exports and opens of {@code steppe.jvm.flags}:
- *
- * <pre>
- * CLASS=dev.steppe.benchmarks.history.HistoryMain
- * java -cp benchmarks/target/benchmarks.jar $CLASS heap [ROWS]
- * java -cp benchmarks/target/benchmarks.jar $CLASS churn LIVE FINISHED SECONDS [GETS]
- * </pre>
- *
- * <p>{@code heap}: live bytes after a full collection with {@code ROWS} running allocations (a million by default).
- * {@code churn}: with {@code LIVE} running allocations, others are placed, finish and leave the state until
- * {@code FINISHED} are in the archive, and then at a steady rate for {@code SECONDS}. Prints the pauses of these
- * seconds, the live set, and the cost of look-ups. With 0 finished allocations there is no archive.
- *
- * <p>Expected: at most 64 bytes each; the same live set with and without a history, pauses at most 1.5 times as long,
- * and a look-up within 5 us.
- */
-public final class HistoryMain {
+/** The heap usage of running allocations, and what an archive of ended ones adds to it. */
+@Command(
+        description = {
+            "The heap usage of allocations. Their numbers are rounded up to whole jobs of 100.",
+            "heap: the live bytes after a full collection. Expected: at most 64 bytes for each" + " allocation.",
+            "churn: beside the running allocations, others are placed, end and leave the state, until the"
+                    + " archive is full and then at a steady rate. Prints the pauses at that rate, the live set,"
+                    + " and the cost of look-ups. Expected: the same live set with and without an archive, pauses at"
+                    + " most 1.5 times as long, and a look-up within 5 us."
+        },
+        footer = "Generated: equal nodes, each with one job of 100 allocations. The archive is in" + " java.io.tmpdir.")
+@Positional({"--measure", "--live", "--finished", "--seconds", "--gets"})
+public final class HistoryMain extends BenchmarkProgram {
     private static final int COLLECTIONS = 3;
     private static final int HISTOGRAM_LINES = 25;
     /**
@@ -57,36 +57,81 @@ public final class HistoryMain {
     /** Jobs in progress at the same time, besides those that stay. */
     private static final int JOBS_ON_THE_WAY = 20;
 
-    private HistoryMain() {}
+    private enum Measure {
+        HEAP,
+        CHURN
+    }
 
-    /** See the class. */
-    public static void main(String[] arguments) throws OperatingFault, IOException, InterruptedException {
-        if (arguments.length > 0 && arguments[0].equals("churn")) {
-            churn(
-                    Integer.parseInt(arguments[1]),
-                    Integer.parseInt(arguments[2]),
-                    TimeUnit.SECONDS.toNanos(Long.parseLong(arguments[3])),
-                    arguments.length > 4 ? Integer.parseInt(arguments[4]) : 1_000_000);
-        } else {
-            heap(arguments.length > 1 ? Integer.parseInt(arguments[1]) : 1_000_000);
+    @Option(names = "--measure", paramLabel = "MEASURE", description = "What to measure.")
+    private Measure measure = Measure.HEAP;
+
+    @Option(names = "--live", paramLabel = "N", description = "Running allocations; at least 1 for heap.")
+    @Range(from = 0, to = 100 * SIZE_MAX)
+    private int liveCount = 1_000_000;
+
+    @Option(
+            names = "--finished",
+            paramLabel = "N",
+            description = "churn: ended allocations in the archive; 0 for no archive.")
+    @Range(from = 0, to = 1_000 * SIZE_MAX)
+    private int finishedCount = 10_000_000;
+
+    @Option(names = "--seconds", paramLabel = "N", description = "churn: the time at the steady rate.")
+    @Range(from = 0)
+    private int steadySeconds = 90;
+
+    @Option(names = "--gets", paramLabel = "N", description = "churn: look-ups, if there is an archive.")
+    @Range
+    private int getCount = 1_000_000;
+
+    HistoryMain() {}
+
+    /** See {@code --help}. */
+    public static void main(String[] arguments) {
+        new HistoryMain().launch(arguments);
+    }
+
+    @Override
+    protected void checkOptions() {
+        if (measure == Measure.HEAP) {
+            rejectFor(measure, "--finished", "--seconds", "--gets");
+            if (liveCount == 0) {
+                throw usageError("--live must be at least 1 for heap, not 0");
+            }
         }
     }
 
-    private static void heap(int rowCount) {
-        LoggedFleet fleet = new LoggedFleet(rowCount, HistorySink.NONE);
+    @Override
+    protected void measure() throws OperatingFault, IOException, InterruptedException {
+        liveCount = wholeJobs(liveCount);
+        finishedCount = wholeJobs(finishedCount);
+        if (measure == Measure.HEAP) {
+            heap();
+        } else if (finishedCount == 0) {
+            churn(null);
+        } else {
+            churnWithArchive();
+        }
+    }
+
+    private static int wholeJobs(int allocationCount) {
+        return (allocationCount + LoggedFleet.JOB_ROWS - 1) / LoggedFleet.JOB_ROWS * LoggedFleet.JOB_ROWS;
+    }
+
+    private void heap() {
+        LoggedFleet fleet = new LoggedFleet(liveCount, HistorySink.NONE);
         long emptyBytes = liveBytes(fleet);
-        for (int i = 0; i < rowCount; i += LoggedFleet.JOB_ROWS) {
+        for (int i = 0; i < liveCount; i += LoggedFleet.JOB_ROWS) {
             fleet.run(JobType.SERVICE);
         }
         long fullBytes = liveBytes(fleet);
-        System.out.printf(
-                Locale.ROOT,
+        printf(
                 "%,d allocations: %,d bytes of live heap, %.0f each; without nodes and program %.0f each%n",
                 fleet.view().content().allocationCount(),
                 fullBytes,
-                fullBytes / (double) rowCount,
-                (fullBytes - emptyBytes) / (double) rowCount);
-        System.out.println(histogram(fleet));
+                fullBytes / (double) liveCount,
+                (fullBytes - emptyBytes) / (double) liveCount);
+        println(histogram(fleet));
     }
 
     /** The classes that use most of the heap. */
@@ -106,13 +151,9 @@ public final class HistoryMain {
         }
     }
 
-    private static void churn(int liveCount, int finishedCount, long measuredNs, int getCount)
-            throws OperatingFault, IOException, InterruptedException {
+    private void churnWithArchive() throws OperatingFault, IOException, InterruptedException {
         Path folder = Files.createTempDirectory("steppe-history");
-        if (finishedCount == 0) {
-            churn(liveCount, finishedCount, measuredNs, null);
-            return;
-        }
+        TemporaryDirectories.add(folder);
         try (Archive archive = new Archive(folder, 1, new HistoryLimits(finishedCount, 0))) {
             archive.open();
             // As in a server, the thread that applies the log hands rows over to another, which writes them.
@@ -122,20 +163,19 @@ public final class HistoryMain {
                     IdleChoice.BACK_OFF,
                     HaltSwitch.process(),
                     List.of(archive.agent()))) {
-                AllocationId last = churn(liveCount, finishedCount, measuredNs, archive);
-                lookUp(archive, last, getCount);
+                AllocationId last = churn(archive);
+                lookUp(archive, last);
                 if (!writing.isRunning()) {
                     throw new IllegalStateException("the archive's agent ended");
                 }
             }
         } finally {
-            delete(folder);
+            TemporaryDirectories.delete(folder);
         }
     }
 
     /** Returns the last id that left the state. */
-    private static AllocationId churn(int liveCount, int finishedCount, long measuredNs, @Nullable Archive archive)
-            throws InterruptedException {
+    private AllocationId churn(@Nullable Archive archive) throws InterruptedException {
         LoggedFleet fleet = new LoggedFleet(liveCount, archive == null ? HistorySink.NONE : archive.recorder());
         for (int i = 0; i < liveCount; i += LoggedFleet.JOB_ROWS) {
             fleet.run(JobType.SERVICE);
@@ -145,11 +185,11 @@ public final class HistoryMain {
         while (archive != null && archive.rowCount() < finishedCount) {
             last = replaceOne(fleet, onTheWay, last);
         }
-        System.out.println("measuring");
+        println("measuring");
         PauseWatch watch = new PauseWatch();
         long collectedCount = 0;
         long startNs = System.nanoTime();
-        for (long dueNs = 0; dueNs < measuredNs; dueNs += TURN_NS) {
+        for (long dueNs = 0; dueNs < TimeUnit.SECONDS.toNanos(steadySeconds); dueNs += TURN_NS) {
             LockSupport.parkNanos(startNs + dueNs - System.nanoTime());
             last = replaceOne(fleet, onTheWay, last);
             collectedCount += LoggedFleet.JOB_ROWS;
@@ -159,8 +199,7 @@ public final class HistoryMain {
         if (archive != null && archive.find(last, 0).isEmpty()) { // Waits until everything is written.
             throw new IllegalStateException("not archived: " + last);
         }
-        System.out.printf(
-                Locale.ROOT,
+        printf(
                 "%,d live, %,d archived, %,d more ended in %.0f s: live set %.1f MB;"
                         + " %,d pauses, p50 %.3f, p99 %.3f, max %.3f ms%n",
                 liveCount,
@@ -188,7 +227,7 @@ public final class HistoryMain {
     }
 
     /** Ids count plans and rows, so every number below the last one is an id of the past. */
-    private static void lookUp(Archive archive, AllocationId last, int getCount) {
+    private void lookUp(Archive archive, AllocationId last) {
         SplittableRandom random = new SplittableRandom(1);
         long planCount = last.sequence() / AllocationId.of(1, 1, 0).sequence();
         long oldestPlan = planCount - archive.rowCount() / LoggedFleet.JOB_ROWS + 1;
@@ -206,12 +245,9 @@ public final class HistoryMain {
                 ns.recordValue(tookNs);
             }
         }
-        System.out.printf(
-                Locale.ROOT,
+        printf(
                 "look-up by id, decoded: p50 %,d, p99 %,d ns, mean %,.0f ns%n",
-                ns.getValueAtPercentile(50),
-                ns.getValueAtPercentile(99),
-                ns.getMean());
+                ns.getValueAtPercentile(50), ns.getValueAtPercentile(99), ns.getMean());
     }
 
     /** Measured after full collections. */
@@ -224,14 +260,5 @@ public final class HistoryMain {
         } finally {
             Reference.reachabilityFence(fleet); // Otherwise the fleet might be collected before the measurement.
         }
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (var files = Files.newDirectoryStream(folder)) {
-            for (Path file : files) {
-                Files.delete(file);
-            }
-        }
-        Files.delete(folder);
     }
 }

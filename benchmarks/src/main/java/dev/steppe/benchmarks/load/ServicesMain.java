@@ -1,8 +1,11 @@
 package dev.steppe.benchmarks.load;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.Positional;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.console.Range;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
@@ -19,22 +22,28 @@ import dev.steppe.workload.FleetGenerator;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
 
 /**
  * The profile {@code services} for builds whose {@code steppe load} lacks it: what a server spends when a new
  * allocation is reported healthy, and its rolling update replaces the next allocation or succeeds. Services have ten
  * allocations with two dynamic ports each, on 1,000 nodes.
- *
- * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.load.ServicesMain [UPDATES [DEPLOYMENTS]]}
- * with the exports of {@code steppe.jvm.flags}. Default: 3,000 measured updates after as many unmeasured ones, while
- * 1,500 deployments are open. Baseline: another build, through {@link dev.steppe.benchmarks.fixture.PairedMain}.
  */
-public final class ServicesMain {
+@CommandLine.Command(
+        description = {
+            "What a server spends when an allocation is reported healthy and its rolling update"
+                    + " continues: the profile services, also for builds whose steppe load lacks it.",
+            "Baseline: another build, through fixture.PairedMain."
+        },
+        footer = "Generated from a fixed seed: 1,000 nodes as steppe load has them, and services of ten"
+                + " allocations with two dynamic ports each.")
+@Positional({"--updates", "--deployments"})
+public final class ServicesMain extends BenchmarkProgram {
     private static final long SEED = 1;
     private static final int NODE_COUNT = 1_000;
     private static final int JOB_SIZE = 10;
@@ -43,41 +52,48 @@ public final class ServicesMain {
     private static final NetworkAsk PORTS = new NetworkAsk(
             "", List.of(new NetworkAsk.Port("http", 0, 0, "", false), new NetworkAsk.Port("admin", 0, 0, "", false)));
 
-    private final InvokedServer server;
+    @Option(names = "--updates", paramLabel = "N", description = "Measured updates, after as many unmeasured ones.")
+    @Range(to = SIZE_MAX)
+    private int updateCount = 3_000;
 
-    private ServicesMain(InvokedServer server) {
-        this.server = server;
+    @Option(names = "--deployments", paramLabel = "N", description = "Deployments that are open meanwhile.")
+    @Range(to = SIZE_MAX)
+    private int openCount = 1_500;
+
+    ServicesMain() {}
+
+    /** See {@code --help}. */
+    public static void main(String[] arguments) {
+        new ServicesMain().launch(arguments);
     }
 
-    /** Takes the number of measured updates and the number of open deployments. */
-    public static void main(String[] arguments) throws IOException, OperatingFault {
-        int updateCount = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 3_000;
-        int openCount = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 1_500;
+    @Override
+    protected void measure() throws IOException, OperatingFault {
         try (InvokedServer server = new InvokedServer()) {
-            new ServicesMain(server).print(updateCount, openCount);
+            print(server);
         }
     }
 
-    private void print(int updateCount, int openCount) {
+    private void print(InvokedServer server) {
         server.propose(new Command.RegisterNodes(new FleetGenerator(SEED, FleetGenerator.DENSE).nodes(NODE_COUNT)));
         server.runUntil(view -> view.nodeCount() == NODE_COUNT);
-        IntStream.range(0, openCount - 1).forEach(number -> beginUpdate(keyOf(number)));
+        IntStream.range(0, openCount - 1).forEach(number -> beginUpdate(server, keyOf(number)));
         long[] ns = new long[2 * updateCount];
         long[] bytes = new long[2 * updateCount];
         for (int number = 0; number < ns.length; number++) {
             JobKey oldest = keyOf(number);
-            beginUpdate(keyOf(number + openCount - 1));
+            beginUpdate(server, keyOf(number + openCount - 1));
             long startNs = server.cpuNs();
             long startBytes = server.allocatedBytes();
-            finishUpdate(oldest);
+            finishUpdate(server, oldest);
             ns[number] = server.cpuNs() - startNs;
             bytes[number] = server.allocatedBytes() - startBytes;
             server.view().allocationsOfJob(oldest).stream()
                     .filter(Allocation::isShuttingDown)
-                    .forEach(replaced -> report(replaced, ClientStatus.COMPLETE));
+                    .forEach(replaced -> report(server, replaced, ClientStatus.COMPLETE));
         }
-        System.out.println("| deployments | a health report, ns | B |\n|--:|--:|--:|");
-        System.out.printf(Locale.ROOT, "| %,d | %,d | %,d |%n", openCount, perReport(ns), perReport(bytes));
+        println("| deployments | a health report, ns | B |\n|--:|--:|--:|");
+        printf("| %,d | %,d | %,d |%n", openCount, perReport(ns), perReport(bytes));
     }
 
     /** The median of the second half of the updates. */
@@ -87,23 +103,23 @@ public final class ServicesMain {
     }
 
     /** Starts a new service, and submits its second version once the first is healthy. */
-    private void beginUpdate(JobKey key) {
+    private static void beginUpdate(InvokedServer server, JobKey key) {
         server.submit(service(key, 1));
         server.runUntil(view -> unreported(view, key).size() == JOB_SIZE);
-        unreported(server.view(), key).forEach(allocation -> report(allocation, ClientStatus.RUNNING));
+        unreported(server.view(), key).forEach(allocation -> report(server, allocation, ClientStatus.RUNNING));
         server.runUntil(view -> isDeployed(view, key));
         server.submit(service(key, 2));
         server.runUntil(view -> !unreported(view, key).isEmpty());
     }
 
-    private void finishUpdate(JobKey key) {
+    private static void finishUpdate(InvokedServer server, JobKey key) {
         for (int i = 0; i < JOB_SIZE; i++) {
-            report(unreported(server.view(), key).get(0), ClientStatus.RUNNING);
+            report(server, unreported(server.view(), key).get(0), ClientStatus.RUNNING);
             server.runUntil(view -> !unreported(view, key).isEmpty() || isDeployed(view, key));
         }
     }
 
-    private void report(Allocation allocation, ClientStatus status) {
+    private static void report(InvokedServer server, Allocation allocation, ClientStatus status) {
         Report report = new Report(allocation.id(), status, Allocation.Health.HEALTHY);
         server.propose(new Command.ReportAllocations(allocation.nodeId(), List.of(report)));
     }

@@ -43,6 +43,12 @@ public enum ComparedGroup {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /** The help lists the groups by this name. */
+    @Override
+    public String toString() {
+        return optionName();
+    }
+
     /** Whether an acknowledged command survives power loss; otherwise the files belong on an in-memory file system. */
     boolean isForced() {
         return isForced;

@@ -34,6 +34,11 @@ final class Comparison {
                 .add(figures);
     }
 
+    /** Whether any window had a commit. */
+    boolean hasCommits() {
+        return windows.values().stream().flatMap(List::stream).anyMatch(figures -> figures.commitsPerSecond() > 0);
+    }
+
     /** All results as a Markdown table. A star marks rows without a quiet window. */
     String table() {
         StringBuilder table = new StringBuilder();

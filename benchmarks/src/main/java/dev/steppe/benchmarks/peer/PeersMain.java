@@ -1,117 +1,136 @@
 package dev.steppe.benchmarks.peer;
 
 import dev.steppe.bench.raft.WindowFigures;
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.console.Range;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /**
- * Measures Steppe's log and its peers with the same closed loop and prints a table and the ratios:
- *
- * <pre>
- * mvn -q -pl benchmarks -am package -DskipTests
- * java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.peer.PeersMain --seconds 360
- * </pre>
- *
- * <p>{@code --seconds} limits the total time; {@code --only steppe,aeron} selects groups; {@code --disk} and
- * {@code --memory} are the directories of forced groups (default: that of temporary files) and of unforced ones
- * (default: {@code /dev/shm}). Compared groups run in one round: all are opened and warmed up, and then take turns,
- * window by window, until the round's time is over. Idle groups stay open; the CPU that they use meanwhile counts as
- * that of others.
+ * Measures Steppe's log and its peers with the same closed loop, and prints a table and the ratios. Compared groups run
+ * in one round: all are opened and warmed up, and then take turns, window by window, until the round's time is over.
+ * Idle groups stay open; the CPU that they use meanwhile counts as that of others.
  */
-public final class PeersMain {
-    private static final List<List<ComparedGroup>> ROUNDS = List.of(
-            List.of(ComparedGroup.STEPPE, ComparedGroup.AERON, ComparedGroup.SOFA),
+@Command(
+        description = "Commits per second and latency of Steppe's log and of other replicated logs, each in a"
+                + " process of its own. A group that fails is reported and left out.",
+        footer = "Generated: commands of 256 bytes. The peers are the libraries in peers.classpath, beside"
+                + " benchmarks.jar.")
+public final class PeersMain extends BenchmarkProgram {
+    private static final List<List<ComparedGroup>> COMPARED = List.of(
+            List.of(
+                    ComparedGroup.STEPPE,
+                    ComparedGroup.STEPPE_YIELD,
+                    ComparedGroup.AERON,
+                    ComparedGroup.AERON_YIELD,
+                    ComparedGroup.SOFA),
             List.of(ComparedGroup.STEPPE_UNFORCED, ComparedGroup.AERON_UNFORCED),
             List.of(ComparedGroup.STEPPE_1, ComparedGroup.STEPPE_5, ComparedGroup.STEPPE_7, ComparedGroup.STEPPE_TLS),
             List.of(ComparedGroup.RATIS, ComparedGroup.MICRORAFT));
     private static final int[] IN_FLIGHT_COUNTS = {1, 256, 1024};
-    private static final long WINDOW_MS = 1_500;
-    private static final long WARM_UP_MS = 5_000;
 
     private final Comparison comparison = new Comparison();
-    private final Options options;
 
-    /** The command line options. */
-    private record Options(long seconds, List<ComparedGroup> only, Path disk, Path memory) {
-        static Options of(String[] arguments) {
-            Options options = new Options(
-                    360,
-                    ROUNDS.stream().flatMap(List::stream).toList(),
-                    Path.of(System.getProperty("java.io.tmpdir")),
-                    Path.of("/dev/shm"));
-            for (int i = 0; i + 1 < arguments.length; i += 2) {
-                options = options.with(arguments[i], arguments[i + 1]);
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            description =
+                    "The time of the whole run. Each group gets at least its warm-up and one window of each" + " load.")
+    @Range(to = SIZE_MAX)
+    private long totalSeconds = 360;
+
+    @Option(
+            names = "--only",
+            paramLabel = "GROUP",
+            split = ",",
+            converter = GroupName.class,
+            description = "Groups to measure: ${COMPLETION-CANDIDATES}. By default all but those with busy threads,"
+                    + " whose names end in yield.")
+    private List<ComparedGroup> only = List.of();
+
+    @Option(names = "--disk", paramLabel = "DIR", description = "The directory of forced groups.")
+    private Path disk = Path.of(System.getProperty("java.io.tmpdir"));
+
+    @Option(names = "--memory", paramLabel = "DIR", description = "The directory of unforced groups.")
+    private Path memory = Path.of("/dev/shm");
+
+    @Option(names = "--window-ms", paramLabel = "MS", description = "The time of a measured window.")
+    @Range(to = SIZE_MAX)
+    private long windowMs = 1_500;
+
+    @Option(
+            names = "--warm-up-ms",
+            paramLabel = "MS",
+            description = "The unmeasured time of a group at each high load.")
+    @Range(from = 0, to = SIZE_MAX)
+    private long warmUpMs = 5_000;
+
+    PeersMain() {}
+
+    /** Converts the name of a group. */
+    static final class GroupName implements ITypeConverter<ComparedGroup> {
+        @Override
+        public ComparedGroup convert(String name) {
+            try {
+                return ComparedGroup.named(name);
+            } catch (IllegalArgumentException unknown) {
+                throw new TypeConversionException(
+                        "there is no group " + name + "; choose from " + List.of(ComparedGroup.values()));
             }
-            if (arguments.length % 2 != 0) {
-                throw new IllegalArgumentException("an option without a value: " + Arrays.toString(arguments));
-            }
-            return options;
-        }
-
-        private Options with(String option, String text) {
-            return switch (option) {
-                case "--seconds" -> new Options(Long.parseLong(text), only, disk, memory);
-                case "--only" ->
-                    new Options(
-                            seconds,
-                            Arrays.stream(text.split(",", -1))
-                                    .map(ComparedGroup::named)
-                                    .toList(),
-                            disk,
-                            memory);
-                case "--disk" -> new Options(seconds, only, Path.of(text), memory);
-                case "--memory" -> new Options(seconds, only, disk, Path.of(text));
-                default ->
-                    throw new IllegalArgumentException(
-                            "options are --seconds, --only, --disk and --memory, not " + option);
-            };
         }
     }
 
-    private PeersMain(Options options) {
-        this.options = options;
+    /** See {@code --help}. */
+    public static void main(String[] arguments) {
+        new PeersMain().launch(arguments);
     }
 
-    /** Measures and prints. */
-    public static void main(String[] arguments) throws IOException {
-        new PeersMain(Options.of(arguments)).run();
-    }
-
-    private void run() throws IOException {
-        List<List<ComparedGroup>> rounds = ROUNDS.stream()
-                .map(round -> round.stream().filter(options.only()::contains).toList())
+    @Override
+    protected void measure() throws IOException {
+        List<List<ComparedGroup>> rounds = COMPARED.stream()
+                .map(round -> round.stream().filter(this::isSelected).toList())
                 .filter(round -> !round.isEmpty())
                 .toList();
         long groupCount = rounds.stream().mapToLong(List::size).sum();
         for (List<ComparedGroup> round : rounds) {
-            measure(round, TimeUnit.SECONDS.toNanos(options.seconds()) * round.size() / groupCount);
+            measureRound(round, TimeUnit.SECONDS.toNanos(totalSeconds) * round.size() / groupCount);
         }
-        System.out.println();
-        System.out.println(comparison.table());
-        System.out.println(comparison.ratios());
+        if (!comparison.hasCommits()) {
+            throw measuredNothing(
+                    "no group committed a command in a window; see the lines above, or raise --window-ms");
+        }
+        println("");
+        println(comparison.table());
+        println(comparison.ratios());
     }
 
-    private void measure(List<ComparedGroup> round, long roundNs) throws IOException {
+    private boolean isSelected(ComparedGroup group) {
+        return only.isEmpty() ? !group.yields() : only.contains(group);
+    }
+
+    private void measureRound(List<ComparedGroup> round, long roundNs) throws IOException {
         long startNs = System.nanoTime();
         List<ForkedGroup> open = new ArrayList<>();
         try {
             for (ComparedGroup group : round) {
-                Path parent = group.isForced() ? options.disk() : options.memory();
+                Path parent = group.isForced() ? disk : memory;
                 openInto(open, group, parent);
             }
-            long repetitionNs = 0;
-            while (!open.isEmpty() && System.nanoTime() - startNs + repetitionNs < roundNs) {
+            long repetitionNs;
+            do {
                 long repetitionStartNs = System.nanoTime();
                 for (int inFlightCount : IN_FLIGHT_COUNTS) {
                     open.removeIf(forked -> !isMeasured(forked, inFlightCount));
                 }
                 repetitionNs = System.nanoTime() - repetitionStartNs;
-            }
+            } while (!open.isEmpty() && System.nanoTime() - startNs + repetitionNs < roundNs);
         } finally {
             for (ForkedGroup forked : open) {
                 forked.close();
@@ -120,12 +139,12 @@ public final class PeersMain {
     }
 
     /** Opens and warms up a group; one that fails is reported and left out. */
-    private static void openInto(List<ForkedGroup> open, ComparedGroup group, Path parent) throws IOException {
+    private void openInto(List<ForkedGroup> open, ComparedGroup group, Path parent) throws IOException {
         ForkedGroup forked = new ForkedGroup(group, parent);
-        System.out.println("# " + group.optionName() + ": " + forked.description());
+        println("# " + group.optionName() + ": " + forked.description());
         try {
             for (int inFlightCount : IN_FLIGHT_COUNTS) {
-                forked.window(inFlightCount, inFlightCount == 1 ? WARM_UP_MS / 5 : WARM_UP_MS);
+                forked.window(inFlightCount, inFlightCount == 1 ? warmUpMs / 5 : warmUpMs);
             }
             open.add(forked);
         } catch (IOException fault) {
@@ -136,10 +155,9 @@ public final class PeersMain {
     /** Measures one window; false if the group failed and is left out from now on. */
     private boolean isMeasured(ForkedGroup forked, int inFlightCount) {
         try {
-            WindowFigures figures = forked.window(inFlightCount, WINDOW_MS);
+            WindowFigures figures = forked.window(inFlightCount, windowMs);
             comparison.add(forked.kind(), figures);
-            System.out.printf(
-                    Locale.ROOT,
+            printf(
                     "%-16s %5d in flight %9.0f/s, p50 %7.0f us, p99 %7.0f us, foreign %.2f%n",
                     forked.kind().optionName(),
                     inFlightCount,
@@ -154,12 +172,12 @@ public final class PeersMain {
         }
     }
 
-    private static void giveUp(ForkedGroup forked, IOException fault) {
-        System.out.println("# " + forked.kind().optionName() + " is out: " + fault.getMessage());
+    private void giveUp(ForkedGroup forked, IOException fault) {
+        println("# " + forked.kind().optionName() + " is out: " + fault.getMessage());
         try {
             forked.close();
         } catch (IOException second) {
-            System.out.println("# and could not be closed: " + second.getMessage());
+            println("# and could not be closed: " + second.getMessage());
         }
     }
 }

@@ -1,35 +1,55 @@
 package dev.steppe.benchmarks.place;
 
 import dev.steppe.bench.place.InterleavedRuns;
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.Positional;
+import dev.steppe.console.Range;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
-import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * What every server spends on an allocation: the CPU time and the allocated bytes of applying a {@link RecordedLog},
  * and the heap that the state keeps. The figures include the allocation's share of its job and evaluation.
- *
- * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.place.ApplyMain [ROUNDS [NODES]]} with the
- * exports of {@code steppe.jvm.flags}. Default: 15 measured rounds after as many unmeasured ones, on 5,000 nodes.
- * Baseline: another build, through {@link dev.steppe.benchmarks.fixture.PairedMain}.
  */
-public final class ApplyMain {
+@Command(
+        description = {
+            "What every server spends on an allocation: the CPU time and the allocated bytes of apply,"
+                    + " and the heap that the state keeps.",
+            "Baseline: another build, through fixture.PairedMain."
+        },
+        footer = "Generated from a fixed seed: the nodes and batch jobs of steppe load, planned once and"
+                + " recorded as a log.")
+@Positional({"--rounds", "--nodes"})
+public final class ApplyMain extends BenchmarkProgram {
     private static final int COLLECTIONS = 3;
 
-    private ApplyMain() {}
+    @Option(names = "--rounds", paramLabel = "N", description = ROUNDS)
+    @Range(to = SIZE_MAX)
+    private int rounds = 15;
 
-    /** Takes the number of measured rounds and the number of nodes. */
+    @Option(names = "--nodes", paramLabel = "N", description = "Nodes of the fleet.")
+    @Range(from = 10, to = SIZE_MAX)
+    private int nodeCount = 5_000;
+
+    ApplyMain() {}
+
+    /** See {@code --help}. */
     public static void main(String[] arguments) {
-        int rounds = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 15;
-        int nodeCount = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5_000;
-        System.out.println("| jobs of | at once | apply, ns | allocated, B | kept, B |\n|--:|--:|--:|--:|--:|");
-        print(nodeCount, nodeCount * 60, 1_000, 4, rounds);
-        print(nodeCount, nodeCount * 6, 1, 256, rounds);
-        print(nodeCount, nodeCount * 6, 1, 1, rounds);
+        new ApplyMain().launch(arguments);
     }
 
-    private static void print(int nodeCount, int allocationCount, int jobSize, int batchSize, int rounds) {
-        RecordedLog log = RecordedLog.ofLoad(nodeCount, allocationCount / jobSize, jobSize, batchSize);
+    @Override
+    protected void measure() {
+        println("| jobs of | at once | apply, ns | allocated, B | kept, B |\n|--:|--:|--:|--:|--:|");
+        print(Math.max(1, nodeCount * 60 / 1_000), 1_000, 4);
+        print(nodeCount * 6, 1, 256);
+        print(nodeCount * 6, 1, 1);
+    }
+
+    private void print(int jobCount, int jobSize, int batchSize) {
+        RecordedLog log = RecordedLog.ofLoad(nodeCount, jobCount, jobSize, batchSize);
         InterleavedRuns runs = new InterleavedRuns()
                 .with("rewind", () -> {
                     log.rewind();
@@ -37,14 +57,9 @@ public final class ApplyMain {
                 })
                 .with("apply", log::applyJobs)
                 .run(rounds, rounds);
-        System.out.printf(
-                Locale.ROOT,
+        printf(
                 "| %,d | %d | %,.0f | %,.0f | %,.0f |%n",
-                jobSize,
-                batchSize,
-                runs.ns("apply"),
-                runs.bytes("apply"),
-                keptBytes(log));
+                jobSize, batchSize, runs.ns("apply"), runs.bytes("apply"), keptBytes(log));
     }
 
     private static double keptBytes(RecordedLog log) {

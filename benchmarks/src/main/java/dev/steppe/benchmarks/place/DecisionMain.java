@@ -10,6 +10,9 @@ import dev.steppe.bench.place.PlaceWorld;
 import dev.steppe.bench.place.Preference;
 import dev.steppe.benchmarks.baseline.GroupLoop;
 import dev.steppe.benchmarks.baseline.PageCopyLoop;
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.Positional;
+import dev.steppe.console.Range;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.model.job.Resources;
 import dev.steppe.planner.Planner;
@@ -18,51 +21,65 @@ import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * The CPU time of a placement, compared with plain loops over the same nodes, measured in interleaved runs and printed
  * as tables.
- *
- * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.place.DecisionMain [ROUNDS [NODES…]]} with
- * the exports of {@code steppe.jvm.flags}. Default: 20 measured rounds after as many unmeasured ones, on 1,000, 10,000
- * and 100,000 nodes. Expected: {@code benchmarks/RESULTS.md}.
  */
-public final class DecisionMain {
+@Command(
+        description = "The CPU time of a placement on a fleet with 75 %% of its memory allocated. Baseline: plain"
+                + " loops over the same nodes.",
+        footer = "Generated from a fixed seed: nodes of 32, 64 and 96 cores, and batch jobs with allocations"
+                + " of 40 sizes.")
+@Positional({"--rounds", "--nodes"})
+public final class DecisionMain extends BenchmarkProgram {
     private static final long SEED = 20_261_201;
     private static final int LOAD_PERCENT = 75;
     private static final int[] JOB_SIZES = {1, 64, 1_024};
     private static final int PREFERENCE_JOBS = 16;
     private static final int PREFERENCE_JOB_SIZE = 64;
 
-    private DecisionMain() {}
+    @Option(names = "--rounds", paramLabel = "N", description = ROUNDS)
+    @Range(to = SIZE_MAX)
+    private int rounds = 20;
 
-    /** Takes the number of measured rounds and the numbers of nodes. */
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            split = ",",
+            description = "Nodes of a fleet; three rows of each table for each.")
+    @Range(from = 50, to = SIZE_MAX)
+    private List<Integer> nodeCounts = List.of(1_000, 10_000, 100_000);
+
+    DecisionMain() {}
+
+    /** See {@code --help}. */
     public static void main(String[] arguments) {
-        int rounds = arguments.length == 0 ? 20 : Integer.parseInt(arguments[0]);
-        List<Integer> nodeCounts = arguments.length < 2
-                ? List.of(1_000, 10_000, 100_000)
-                : List.of(arguments).subList(1, arguments.length).stream()
-                        .map(Integer::valueOf)
-                        .toList();
-        System.out.println("| nodes | jobs of | planner, ns | B | loop, table | loop, formula | table : planner"
+        new DecisionMain().launch(arguments);
+    }
+
+    @Override
+    protected void measure() {
+        println("| nodes | jobs of | planner, ns | B | loop, table | loop, formula | table : planner"
                 + " | formula : planner | copy of 1 MB |\n|--:|--:|--:|--:|--:|--:|--:|--:|--:|");
         for (int nodeCount : nodeCounts) {
             for (int jobSize : JOB_SIZES) {
-                printPlain(nodeCount, jobSize, rounds);
+                printPlain(nodeCount, jobSize);
             }
         }
-        System.out.println(
-                "\n| nodes | jobs of 64 with | planner, ns | loop | loop : planner |\n|--:|---|--:|--:|--:|");
+        println("\n| nodes | jobs of 64 with | planner, ns | loop | loop : planner |\n|--:|---|--:|--:|--:|");
         for (int nodeCount : nodeCounts) {
             Churn churn =
                     new Churn(SEED, nodeCount, LOAD_PERCENT, 1, new MixedWork(SEED, Preference.NONE, Shape.of(64)));
             for (Preference preference : List.of(Preference.AFFINITY, Preference.SPREAD, Preference.DISTINCT_HOSTS)) {
-                printTaste(churn, preference, rounds);
+                printPreference(churn, preference);
             }
         }
     }
 
-    private static void printPlain(int nodeCount, int jobSize, int rounds) {
+    private void printPlain(int nodeCount, int jobSize) {
         PlaceWorld world = new PlaceWorld(nodeCount, jobSize);
         PageCopyLoop copy = new PageCopyLoop(100, 10_000);
         InterleavedRuns runs = InterleavedRuns.ofManyRounds()
@@ -77,8 +94,7 @@ public final class DecisionMain {
                 })
                 .with("copy", () -> copy.copy().length / 100);
         runs.run(rounds, rounds);
-        System.out.printf(
-                Locale.ROOT,
+        printf(
                 "| %,d | %,d | %,.0f | %,.0f | %,.0f | %,.0f | %.1f | %.1f | %,.0f |%n",
                 nodeCount,
                 jobSize,
@@ -91,7 +107,7 @@ public final class DecisionMain {
                 runs.ns("copy"));
     }
 
-    private static void printTaste(Churn churn, Preference preference, int rounds) {
+    private void printPreference(Churn churn, Preference preference) {
         List<Churn.Step> steps =
                 churn.steps(new MixedWork(SEED, preference, Shape.of(PREFERENCE_JOB_SIZE)), PREFERENCE_JOBS);
         List<GroupLoop> loops = steps.stream().map(DecisionMain::loop).toList();
@@ -118,8 +134,7 @@ public final class DecisionMain {
                     return placed;
                 });
         runs.run(rounds, rounds);
-        System.out.printf(
-                Locale.ROOT,
+        printf(
                 "| %,d | %s | %,.0f | %,.0f | %.1f |%n",
                 churn.region().view().nodes().nodeCount(),
                 preference.name().toLowerCase(Locale.ROOT),

@@ -1,29 +1,49 @@
 package dev.steppe.benchmarks.place;
 
 import dev.steppe.bench.place.InterleavedRuns;
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.Positional;
+import dev.steppe.console.Range;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * What every server spends on each step in the life of an allocation: the CPU time and the allocated bytes of applying
  * a {@link RecordedLog} of services with two ports and a deployment.
- *
- * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.place.LifeMain [ROUNDS [NODES]]} with the
- * exports of {@code steppe.jvm.flags}. Default: 10 measured rounds after as many unmeasured ones, on 2,000 nodes with
- * 20 allocations each. Baseline: another build, through {@link dev.steppe.benchmarks.fixture.PairedMain}.
  */
-public final class LifeMain {
+@Command(
+        description = {
+            "What every server spends on each step in the life of an allocation: the CPU time and the"
+                    + " allocated bytes of apply.",
+            "Baseline: another build, through fixture.PairedMain."
+        },
+        footer = "Generated from a fixed seed: the nodes of steppe load with 20 allocations each, of services"
+                + " with two ports and a deployment.")
+@Positional({"--rounds", "--nodes"})
+public final class LifeMain extends BenchmarkProgram {
     private static final int JOB_SIZE = 100;
     private static final int ALLOCATIONS_PER_NODE = 20;
 
-    private LifeMain() {}
+    @Option(names = "--rounds", paramLabel = "N", description = ROUNDS)
+    @Range(to = SIZE_MAX)
+    private int rounds = 10;
 
-    /** Takes the number of measured rounds and the number of nodes. */
+    @Option(names = "--nodes", paramLabel = "N", description = "Nodes of the fleet.")
+    @Range(from = 10, to = SIZE_MAX)
+    private int nodeCount = 2_000;
+
+    LifeMain() {}
+
+    /** See {@code --help}. */
     public static void main(String[] arguments) {
-        int rounds = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10;
-        int nodeCount = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 2_000;
+        new LifeMain().launch(arguments);
+    }
+
+    @Override
+    protected void measure() {
         RecordedLog log = RecordedLog.ofServices(nodeCount, nodeCount * ALLOCATIONS_PER_NODE / JOB_SIZE, JOB_SIZE);
         Map<String, Integer> endsOfSteps = new LinkedHashMap<>();
         endsOfSteps.put("placed", log.entryCount());
@@ -45,9 +65,9 @@ public final class LifeMain {
         });
         endsOfSteps.forEach((step, end) -> runs.with(step, () -> log.applyUntil(end)));
         runs.run(rounds, rounds);
-        System.out.println("| step | apply, ns | allocated, B |\n|---|--:|--:|");
+        println("| step | apply, ns | allocated, B |\n|---|--:|--:|");
         for (String step : endsOfSteps.keySet()) {
-            System.out.printf(Locale.ROOT, "| %s | %,.0f | %,.0f |%n", step, runs.ns(step), runs.bytes(step));
+            printf("| %s | %,.0f | %,.0f |%n", step, runs.ns(step), runs.bytes(step));
         }
     }
 }

@@ -1,43 +1,70 @@
 package dev.steppe.benchmarks.place;
 
 import dev.steppe.applier.PlanAnswer;
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.Positional;
 import dev.steppe.command.Command;
+import dev.steppe.console.Range;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobRules;
 import dev.steppe.model.node.Node;
 import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.workload.BatchJobGenerator;
 import dev.steppe.workload.FleetGenerator;
 import java.util.List;
-import java.util.Locale;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
 
 /**
  * What a server with a core for each agent would place, with 1 to 56 planners: the agents of a real server run on
  * {@link SimulatedCores}. The counters, visited and copied nodes and rejected plans, depend little on the machine. An
  * allocation is left if the fleet is full, or if its job has lost too many races and waits.
- *
- * <p>{@code java -Xmx6g -Xmn4g -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.place.ManyPlannersMain [NODES
- * [JOB_SIZE [ALLOCATIONS]]]} with the exports of {@code steppe.jvm.flags}; the large young generation keeps pauses out
- * of the duty cycles. Default: 10,000 nodes, and 256,000 allocations in jobs of 64. Baseline: one planner.
  */
-public final class ManyPlannersMain {
+@CommandLine.Command(
+        description = {
+            "What a server with a core for each agent would place with several planners, on simulated"
+                    + " cores. Baseline: one planner.",
+            "Give java -Xmx6g -Xmn4g: the large young generation keeps pauses out of the duty cycles."
+        },
+        footer = "Generated from a fixed seed: the nodes and batch jobs of steppe load.")
+@Positional({"--nodes", "--job-size", "--allocations"})
+public final class ManyPlannersMain extends BenchmarkProgram {
     private static final long SEED = 20_261_225;
-    /** With the other agents of a server, the last fills 64 cores. */
-    private static final int[] PLANNER_COUNTS = {1, 2, 4, 8, 16, 56};
+    /** The warm-up takes turns with this many numbers of planners; runs with more planners are slow. */
+    private static final int WARMED_MAX = 4;
 
-    private static final int WARM_UPS = 8;
     private static final int NODES_AT_ONCE = 250;
     private static final int UNANSWERED_MAX = 1_024;
 
-    private final List<Node> nodes;
-    private final int jobSize;
-    private final int jobCount;
+    @Option(names = "--nodes", paramLabel = "N", description = "Nodes of the fleet.")
+    @Range(to = SIZE_MAX)
+    private int nodeCount = 10_000;
 
-    private ManyPlannersMain(int nodeCount, int jobSize, int allocationCount) {
-        nodes = new FleetGenerator(SEED, FleetGenerator.DENSE).nodes(nodeCount);
-        this.jobSize = jobSize;
-        jobCount = allocationCount / jobSize;
-    }
+    @Option(names = "--job-size", paramLabel = "N", description = "Allocations of a job.")
+    @Range(to = JobRules.COUNT_MAX)
+    private int jobSize = 64;
+
+    @Option(
+            names = "--allocations",
+            paramLabel = "N",
+            description = "Measured allocations, after as many unmeasured ones.")
+    @Range
+    private int allocationCount = 256_000;
+
+    @Option(
+            names = "--planners",
+            paramLabel = "N",
+            split = ",",
+            description = "Planners of the server; a row for each. With its other agents, 56 fill 64 cores.")
+    @Range(to = 56)
+    private List<Integer> plannerCounts = List.of(1, 2, 4, 8, 16, 56);
+
+    @Option(names = "--warm-ups", paramLabel = "N", description = "Unmeasured runs of a whole server.")
+    @Range(from = 0)
+    private int warmUpCount = 8;
+
+    ManyPlannersMain() {}
 
     /** Counts what became of plans. */
     private static final class PlanCounts implements ServerWatch {
@@ -51,27 +78,39 @@ public final class ManyPlannersMain {
         }
     }
 
-    /** See the class. */
-    public static void main(String[] arguments) throws Exception {
-        ManyPlannersMain runs = new ManyPlannersMain(
-                number(arguments, 0, 10_000), number(arguments, 1, 64), number(arguments, 2, 256_000));
-        for (int i = 0; i < WARM_UPS; i++) {
-            runs.run(PLANNER_COUNTS[i % 4]);
-        }
-        System.out.println("| planners | placements/s | planner, ns each | visited nodes each | copied nodes each"
-                + " | rejected plans | left | busy: planners | applier | apply | leader |"
-                + "\n|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|");
-        for (int plannerCount : PLANNER_COUNTS) {
-            System.out.println(runs.run(plannerCount));
+    /** See {@code --help}. */
+    public static void main(String[] arguments) {
+        new ManyPlannersMain().launch(arguments);
+    }
+
+    @Override
+    protected void checkOptions() {
+        if (allocationCount < jobSize) {
+            throw usageError(
+                    "--allocations must be at least the --job-size of " + jobSize + ", not " + allocationCount);
         }
     }
 
-    private static int number(String[] arguments, int position, int defaultValue) {
-        return position < arguments.length ? Integer.parseInt(arguments[position]) : defaultValue;
+    @Override
+    protected void measure() throws Exception {
+        List<Node> nodes = new FleetGenerator(SEED, FleetGenerator.DENSE).nodes(nodeCount);
+        for (int i = 0; i < warmUpCount; i++) {
+            run(nodes, plannerCounts.get(i % Math.min(WARMED_MAX, plannerCounts.size())));
+        }
+        println("| planners | placements/s | planner, ns each | visited nodes each | copied nodes each"
+                + " | rejected plans | left | busy: planners | applier | apply | leader |"
+                + "\n|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|");
+        for (int plannerCount : plannerCounts) {
+            println(run(nodes, plannerCount));
+        }
+    }
+
+    private int jobCount() {
+        return allocationCount / jobSize;
     }
 
     /** Returns a row of the table. */
-    private String run(int plannerCount) throws Exception {
+    private String run(List<Node> nodes, int plannerCount) throws Exception {
         PlanCounts counts = new PlanCounts();
         try (SimulatedServer server = SimulatedServer.open(plannerCount, counts)) {
             for (int from = 0; from < nodes.size(); from += NODES_AT_ONCE) {
@@ -88,9 +127,11 @@ public final class ManyPlannersMain {
             long placedBefore = server.allocationCount();
             double tookNs = place(server, "measured");
             double placedCount = server.allocationCount() - placedBefore;
+            if (placedCount == 0) {
+                throw measuredNothing("the unmeasured jobs filled the fleet; raise --nodes, or lower --allocations");
+            }
             SimulatedCores cores = server.cores();
-            return String.format(
-                    Locale.ROOT,
+            return format(
                     "| %d | %,.0f | %,.0f | %.1f | %.1f | %.1f %% | %,.0f | %.0f %% | %.0f %% | %.0f %% | %.0f %% |",
                     plannerCount,
                     placedCount * 1e9 / tookNs,
@@ -98,7 +139,7 @@ public final class ManyPlannersMain {
                     (server.visitedNodeCount() - visitedCount) / placedCount,
                     (server.copiedNodeCount() - copiedCount) / placedCount,
                     100.0 * (counts.rejectedCount - rejectedCount) / (counts.planCount - planCount),
-                    (double) jobCount * jobSize - placedCount,
+                    (double) jobCount() * jobSize - placedCount,
                     100 * cores.busyNs("planner") / tookNs / plannerCount,
                     100 * cores.busyNs("applier") / tookNs,
                     100 * cores.busyNs("apply") / tookNs,
@@ -111,7 +152,7 @@ public final class ManyPlannersMain {
         BatchJobGenerator jobs = new BatchJobGenerator(name, SEED);
         int[] submittedCount = {0};
         return server.cores().runUntil(() -> {
-            while (submittedCount[0] < jobCount && server.unansweredCount() < UNANSWERED_MAX) {
+            while (submittedCount[0] < jobCount() && server.unansweredCount() < UNANSWERED_MAX) {
                 server.request(
                         new GatewayMessage.Submit(++submittedCount[0], jobs.next(jobSize), Command.ANY_INDEX, 0));
             }

@@ -8,6 +8,9 @@ import dev.steppe.bench.place.MixedWork;
 import dev.steppe.bench.place.MixedWork.Shape;
 import dev.steppe.bench.place.PlannedRegion;
 import dev.steppe.bench.place.Preference;
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.Positional;
+import dev.steppe.console.Range;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;
@@ -15,34 +18,49 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * The share of nodes in use and of rejected rows, when one or eight planners keep a fleet at constant load until all
  * initial allocations have ended; compared with an exact best fit of the same work.
- *
- * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.place.PackingMain [NODES]} with the exports
- * of {@code steppe.jvm.flags}; 10,000 nodes by default. Planners place 16 allocations each on the same view.
  */
-public final class PackingMain {
+@Command(
+        description = "The share of nodes in use and of rejected rows when one or eight planners keep a fleet at"
+                + " constant load. Baseline: an exact best fit.",
+        footer = "Generated from a fixed seed: nodes of 32, 64 and 96 cores, and batch jobs with allocations"
+                + " of 40 sizes. A job has 16 allocations.")
+@Positional("--nodes")
+public final class PackingMain extends BenchmarkProgram {
     private static final long SEED = 20_261_202;
     private static final int JOB_SIZE = 16;
+    /** Jobs in a row of which nothing fits, after which a fleet counts as full. */
+    private static final int UNPLACED_MAX = 100;
+
     private static final int[] LOADS_PERCENT = {75, 95};
 
-    private PackingMain() {}
+    @Option(names = "--nodes", paramLabel = "N", description = "Nodes of the fleet.")
+    @Range(from = 10, to = SIZE_MAX)
+    private int nodeCount = 10_000;
 
-    /** Takes the number of nodes. */
+    PackingMain() {}
+
+    /** See {@code --help}. */
     public static void main(String[] arguments) {
-        int nodeCount = arguments.length == 0 ? 10_000 : Integer.parseInt(arguments[0]);
-        System.out.println("| memory held | who | nodes in use | rows refused |\n|--:|---|--:|--:|");
+        new PackingMain().launch(arguments);
+    }
+
+    @Override
+    protected void measure() {
+        println("| memory held | who | nodes in use | rows refused |\n|--:|---|--:|--:|");
         for (int loadPercent : LOADS_PERCENT) {
-            print(loadPercent, "exact best fit", exactPercentInUse(nodeCount, loadPercent), 0);
+            print(loadPercent, "exact best fit", exactPercentInUse(loadPercent), 0);
             for (int plannerCount : new int[] {1, 8}) {
                 Churn churn = new Churn(SEED, nodeCount, loadPercent, plannerCount, work(SEED));
                 churn.takeConflicts();
                 MixedWork work = work(SEED + 1);
-                for (int i = churn.liveCount() / JOB_SIZE / plannerCount; i > 0; i--) {
+                for (int i = Math.max(1, churn.liveCount() / JOB_SIZE / plannerCount); i > 0; i--) {
                     churn.replaceSome(work);
                 }
                 double inUse = percentInUse(FleetColumns.of(churn.region().view()));
@@ -57,9 +75,8 @@ public final class PackingMain {
         return new MixedWork(seed, Preference.NONE, new Shape(JOB_SIZE, 1, false, false));
     }
 
-    private static void print(int loadPercent, String who, double inUsePercent, double refusedPercent) {
-        System.out.printf(
-                Locale.ROOT, "| %d %% | %s | %.2f %% | %.3f %% |%n", loadPercent, who, inUsePercent, refusedPercent);
+    private void print(int loadPercent, String who, double inUsePercent, double refusedPercent) {
+        printf("| %d %% | %s | %.2f %% | %.3f %% |%n", loadPercent, who, inUsePercent, refusedPercent);
     }
 
     private static double percentInUse(Columns columns) {
@@ -71,7 +88,7 @@ public final class PackingMain {
     }
 
     /** The same work, with each allocation on the fullest node that has capacity for it. */
-    private static double exactPercentInUse(int nodeCount, int loadPercent) {
+    private double exactPercentInUse(int loadPercent) {
         StateView view = new PlannedRegion(MixedWork.nodes(SEED, nodeCount)).view();
         Columns columns = FleetColumns.of(view);
         BestFitLoop loop = new BestFitLoop(columns);
@@ -80,8 +97,14 @@ public final class PackingMain {
         long leftMb = MixedWork.memoryMb(view) / 100 * loadPercent;
         MixedWork work = work(SEED);
         FeasibilityMemo memo = new FeasibilityMemo(64);
-        while (leftMb > 0) {
-            leftMb -= place(loop, columns, memo, view, work.next(), live);
+        for (int unplacedCount = 0; leftMb > 0; ) {
+            long placedMb = place(loop, columns, memo, view, work.next(), live);
+            unplacedCount = placedMb == 0 ? unplacedCount + 1 : 0;
+            if (unplacedCount == UNPLACED_MAX) {
+                throw measuredNothing(nodeCount + " nodes run out of CPU before " + loadPercent
+                        + " % of their memory is allocated; raise --nodes");
+            }
+            leftMb -= placedMb;
         }
         for (int i = live.size() / JOB_SIZE; i > 0; i--) {
             for (int j = 0; j < JOB_SIZE; j++) {
@@ -94,7 +117,7 @@ public final class PackingMain {
         return percentInUse(columns);
     }
 
-    /** Returns the allocated memory. */
+    /** Places the allocations that fit; returns their memory. */
     private static long place(
             BestFitLoop loop, Columns columns, FeasibilityMemo memo, StateView view, Job job, List<int[]> live) {
         boolean[] isClassUsable = FleetColumns.usableClasses(memo, job, view, columns);
@@ -102,6 +125,9 @@ public final class PackingMain {
         for (TaskGroup group : job.groups()) {
             Resources demand = group.resources();
             int node = loop.bestByTable(demand.cpuMhz(), demand.memoryMb(), demand.diskMb(), isClassUsable);
+            if (node < 0) {
+                continue;
+            }
             int[] placed = {node, demand.cpuMhz(), demand.memoryMb(), demand.diskMb()};
             change(columns, placed, -1);
             live.add(placed);

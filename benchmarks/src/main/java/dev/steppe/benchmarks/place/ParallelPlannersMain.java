@@ -4,6 +4,9 @@ import dev.steppe.bench.place.Churn;
 import dev.steppe.bench.place.MixedWork;
 import dev.steppe.bench.place.MixedWork.Shape;
 import dev.steppe.bench.place.Preference;
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.Positional;
+import dev.steppe.console.Range;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import java.lang.management.ManagementFactory;
@@ -11,19 +14,22 @@ import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * The CPU time of a placement and the placements per second of two planners, compared with one. Nothing is committed.
  * One and two planners take turns; prints medians.
- *
- * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.place.ParallelPlannersMain [ROUNDS
- * [NODES]]} with the exports of {@code steppe.jvm.flags}. Default: 20 measured rounds after as many unmeasured ones, on
- * 10,000 nodes. Needs two idle cores.
  */
-public final class ParallelPlannersMain {
+@Command(
+        description = "The CPU time of a placement and the placements per second of two planners on real threads."
+                + " Baseline: one planner. Needs two idle cores.",
+        footer = "Generated from a fixed seed: nodes of 32, 64 and 96 cores, and batch jobs with allocations"
+                + " of 40 sizes.")
+@Positional({"--rounds", "--nodes"})
+public final class ParallelPlannersMain extends BenchmarkProgram {
     private static final long SEED = 20_261_203;
     private static final int JOB_SIZE = 64;
     private static final int JOBS_EACH = 64;
@@ -31,15 +37,26 @@ public final class ParallelPlannersMain {
     private static final int TEAM = 2;
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-    private ParallelPlannersMain() {}
+    @Option(names = "--rounds", paramLabel = "N", description = ROUNDS)
+    @Range(to = SIZE_MAX)
+    private int rounds = 20;
+
+    @Option(names = "--nodes", paramLabel = "N", description = "Nodes of the fleet.")
+    @Range(from = 10, to = SIZE_MAX)
+    private int nodeCount = 10_000;
+
+    ParallelPlannersMain() {}
 
     /** The results of one round. */
     private record Round(double cpuNs, double perSecond) {}
 
-    /** Takes the number of measured rounds and of nodes. */
-    public static void main(String[] arguments) throws InterruptedException {
-        int rounds = arguments.length == 0 ? 20 : Integer.parseInt(arguments[0]);
-        int nodeCount = arguments.length < 2 ? 10_000 : Integer.parseInt(arguments[1]);
+    /** See {@code --help}. */
+    public static void main(String[] arguments) {
+        new ParallelPlannersMain().launch(arguments);
+    }
+
+    @Override
+    protected void measure() throws InterruptedException {
         MixedWork loading = new MixedWork(SEED, Preference.NONE, Shape.of(JOB_SIZE));
         Churn churn = new Churn(SEED, nodeCount, 75, TEAM, loading);
         List<Churn.Step> steps = churn.steps(new MixedWork(SEED + 1, Preference.NONE, Shape.of(JOB_SIZE)), JOBS_EACH);
@@ -57,7 +74,7 @@ public final class ParallelPlannersMain {
                 together.add(second);
             }
         }
-        System.out.println("| planners | processor ns a placement | placements/s |\n|--:|--:|--:|");
+        println("| planners | processor ns a placement | placements/s |\n|--:|--:|--:|");
         print(1, alone);
         print(TEAM, together);
     }
@@ -95,13 +112,12 @@ public final class ParallelPlannersMain {
         return placed;
     }
 
-    private static void print(int plannerCount, List<Round> rounds) {
-        System.out.printf(
-                Locale.ROOT,
+    private void print(int plannerCount, List<Round> results) {
+        printf(
                 "| %d | %,.0f | %,.0f |%n",
                 plannerCount,
-                median(rounds.stream().mapToDouble(Round::cpuNs).toArray()),
-                median(rounds.stream().mapToDouble(Round::perSecond).toArray()));
+                median(results.stream().mapToDouble(Round::cpuNs).toArray()),
+                median(results.stream().mapToDouble(Round::perSecond).toArray()));
     }
 
     private static double median(double[] figures) {

@@ -4,50 +4,63 @@ import dev.steppe.bench.place.Churn;
 import dev.steppe.bench.place.InterleavedRuns;
 import dev.steppe.bench.place.Preference;
 import dev.steppe.benchmarks.baseline.GroupLoop;
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.Positional;
+import dev.steppe.console.Range;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Plans 120 common shapes: an evaluation of 50 to 1,200 allocations, spread over racks or not, on 500 to 10,000 empty
  * nodes ({@link SuiteWorld}). Compares the CPU time with that of a plain loop with the same scores, measured in
  * interleaved runs; prints a line for each fleet, and the lowest ratio.
- *
- * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.place.SuiteMain [ROUNDS [NODES…]]} with the
- * exports of {@code steppe.jvm.flags}. Default: 10 measured rounds after as many unmeasured ones.
  */
-public final class SuiteMain {
+@Command(
+        description = "The CPU time of whole evaluations of 50 to 1,200 allocations, spread over racks or not."
+                + " Baseline: a plain loop with the same scores. A job that does not fit its fleet has a dash.",
+        footer = "Generated: equal, empty nodes in 25, 50 or 75 racks, and services that may use half of the"
+                + " racks. Five allocations fill a node.")
+@Positional({"--rounds", "--nodes"})
+public final class SuiteMain extends BenchmarkProgram {
     private static final int[] RACK_COUNTS = {25, 50, 75};
     private static final int[] COUNTS = {50, 300, 600, 900, 1_200};
     private static final int WARM_EVALUATIONS = 3_000;
 
-    private SuiteMain() {}
+    @Option(names = "--rounds", paramLabel = "N", description = ROUNDS)
+    @Range(to = SIZE_MAX)
+    private int rounds = 10;
 
-    /** Takes the number of measured rounds and the numbers of nodes. */
+    @Option(names = "--nodes", paramLabel = "N", split = ",", description = "Nodes of a fleet; six rows for each.")
+    @Range(from = 10, to = SIZE_MAX)
+    private List<Integer> nodeCounts = List.of(500, 1_000, 5_000, 10_000);
+
+    SuiteMain() {}
+
+    /** See {@code --help}. */
     public static void main(String[] arguments) {
-        int rounds = arguments.length == 0 ? 10 : Integer.parseInt(arguments[0]);
-        List<Integer> nodeCounts = arguments.length < 2
-                ? List.of(500, 1_000, 5_000, 10_000)
-                : List.of(arguments).subList(1, arguments.length).stream()
-                        .map(Integer::valueOf)
-                        .toList();
-        warmUp(Math.min(WARM_EVALUATIONS, rounds * WARM_EVALUATIONS / 10));
-        System.out.println("| nodes | racks | spread | us an evaluation of 50 | 300 | 600 | 900 | 1,200"
+        new SuiteMain().launch(arguments);
+    }
+
+    @Override
+    protected void measure() {
+        warmUp(Math.min(rounds, 10) * WARM_EVALUATIONS / 10);
+        println("| nodes | racks | spread | us an evaluation of 50 | 300 | 600 | 900 | 1,200"
                 + " | loop : planner, least to most |\n|--:|--:|---|--:|--:|--:|--:|--:|--:|");
         List<Double> all = new ArrayList<>();
         for (int nodeCount : nodeCounts) {
             for (int rackCount : RACK_COUNTS) {
                 SuiteWorld world = new SuiteWorld(nodeCount, rackCount);
-                all.addAll(print(world, nodeCount, rackCount, Preference.NONE, rounds));
-                all.addAll(print(world, nodeCount, rackCount, Preference.SPREAD, rounds));
+                all.addAll(print(world, nodeCount, rackCount, Preference.NONE));
+                all.addAll(print(world, nodeCount, rackCount, Preference.SPREAD));
             }
         }
-        System.out.printf(
-                Locale.ROOT, "%nloop : planner over %d shapes: at least %.1f%n", all.size(), Collections.min(all));
+        printf("%nloop : planner over %d shapes: at least %.1f%n", all.size(), Collections.min(all));
     }
 
     private static void warmUp(int evaluationCount) {
@@ -61,13 +74,16 @@ public final class SuiteMain {
         }
     }
 
-    private static List<Double> print(
-            SuiteWorld world, int nodeCount, int rackCount, Preference preference, int rounds) {
+    private List<Double> print(SuiteWorld world, int nodeCount, int rackCount, Preference preference) {
         Planner planner = new Planner(PlannerConfig.DEFAULT);
         GroupLoop loop = world.loop();
         StringBuilder times = new StringBuilder();
         List<Double> ratios = new ArrayList<>();
         for (int count : COUNTS) {
+            if (count > world.allocationsMax()) {
+                times.append(" - |");
+                continue;
+            }
             Churn.Step step = world.request(count, preference);
             InterleavedRuns runs = InterleavedRuns.ofManyRounds()
                     .with("planner", () -> {
@@ -82,11 +98,10 @@ public final class SuiteMain {
                         return 1;
                     });
             runs.run(rounds, rounds);
-            times.append(String.format(Locale.ROOT, " %,.0f |", runs.ns("planner") / 1_000));
+            times.append(format(" %,.0f |", runs.ns("planner") / 1_000));
             ratios.add(runs.ratio("loop", "planner"));
         }
-        System.out.printf(
-                Locale.ROOT,
+        printf(
                 "| %,d | %d | %s |%s %.1f to %.1f |%n",
                 nodeCount,
                 rackCount,

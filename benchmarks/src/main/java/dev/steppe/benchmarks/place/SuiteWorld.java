@@ -69,12 +69,20 @@ public final class SuiteWorld {
         return region.submit(List.of(job)).get(0);
     }
 
+    /** The most allocations of a job that fit. */
+    int allocationsMax() {
+        return usableNodes().length * (CAPACITY / REQUEST_COUNT);
+    }
+
     /** The plain loop over the same nodes. */
     public GroupLoop loop() {
         int[] rackOf = IntStream.range(0, nodeCount).map(i -> i % rackCount).toArray();
-        int[] usable = IntStream.range(0, nodeCount)
+        return new GroupLoop(FleetColumns.of(region.view()), usableNodes(), rackOf);
+    }
+
+    private int[] usableNodes() {
+        return IntStream.range(0, nodeCount)
                 .filter(i -> i % rackCount < rackCount / 2)
                 .toArray();
-        return new GroupLoop(FleetColumns.of(region.view()), usable, rackOf);
     }
 }

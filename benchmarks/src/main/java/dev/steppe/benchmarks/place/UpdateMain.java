@@ -5,6 +5,9 @@ import dev.steppe.applier.PlanAnswer;
 import dev.steppe.bench.place.CommandWriter;
 import dev.steppe.bench.place.MixedWork;
 import dev.steppe.bench.place.PlannedRegion;
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.Positional;
+import dev.steppe.console.Range;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -24,19 +27,25 @@ import dev.steppe.state.StateView;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * What it costs to update a service of 1,000 running allocations, for each allocation: the CPU time and the allocated
  * bytes of the planner, and of the applier and apply together. The reports of clients are not counted.
- *
- * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.place.UpdateMain [ROUNDS [NODES]]} with the
- * exports of {@code steppe.jvm.flags}. Default: 40 measured rounds after as many unmeasured ones, on 5,000 nodes.
- * Baseline: another build, through {@link dev.steppe.benchmarks.fixture.PairedMain}.
  */
-public final class UpdateMain {
+@Command(
+        description = {
+            "What it costs to update a service of 1,000 allocations, for each allocation: the CPU time"
+                    + " and the allocated bytes of the planner, and of the applier and apply.",
+            "Baseline: another build, through fixture.PairedMain."
+        },
+        footer = "Generated from a fixed seed: nodes of 32, 64 and 96 cores, and two new services of 1,000"
+                + " allocations for each round, which all keep running.")
+@Positional({"--rounds", "--nodes"})
+public final class UpdateMain extends BenchmarkProgram {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final long SEED = 20_261_226;
     private static final int JOB_SIZE = 1_000;
@@ -52,9 +61,13 @@ public final class UpdateMain {
             false,
             false);
 
-    private final CommandWriter writer = new CommandWriter(new UnloggedRegion());
-    private final PlannedRegion region;
-    private final Planner planner = new Planner(PlannerConfig.DEFAULT);
+    @Option(names = "--rounds", paramLabel = "N", description = ROUNDS)
+    @Range(to = SIZE_MAX)
+    private int rounds = 40;
+
+    @Option(names = "--nodes", paramLabel = "N", description = "Nodes of the fleet.")
+    @Range(to = SIZE_MAX)
+    private int nodeCount = 5_000;
 
     private enum Kind {
         UNCHANGED("nothing changed", Update.NONE),
@@ -108,37 +121,38 @@ public final class UpdateMain {
         }
     }
 
-    private UpdateMain(int nodeCount) {
-        region = new PlannedRegion(MixedWork.nodes(SEED, nodeCount), writer.log());
+    UpdateMain() {}
+
+    /** See {@code --help}. */
+    public static void main(String[] arguments) {
+        new UpdateMain().launch(arguments);
     }
 
-    /** Takes the number of measured rounds and the number of nodes. */
-    public static void main(String[] arguments) {
-        int rounds = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 40;
-        int nodeCount = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5_000;
-        System.out.println("| update | all, ns | planner, ns | B | applier and apply, ns | B |");
-        System.out.println("|---|--:|--:|--:|--:|--:|");
+    @Override
+    protected void measure() {
+        println("| update | all, ns | planner, ns | B | applier and apply, ns | B |");
+        println("|---|--:|--:|--:|--:|--:|");
         for (Kind kind : Kind.values()) {
-            new UpdateMain(nodeCount).print(kind, rounds);
+            print(kind);
         }
     }
 
-    private void print(Kind kind, int rounds) {
+    private void print(Kind kind) {
+        Deployer deployer = new Deployer(nodeCount);
         List<Cost> planning = new ArrayList<>();
         List<Cost> committing = new ArrayList<>();
         for (int round = -rounds; round < rounds; round++) {
             String id = "service" + round;
-            deploy(kind.first(id), new Cost(), new Cost());
+            deployer.deploy(kind.first(id), new Cost(), new Cost());
             Cost planned = new Cost();
             Cost committed = new Cost();
-            deploy(kind.second(id), planned, committed);
+            deployer.deploy(kind.second(id), planned, committed);
             if (round >= 0) {
                 planning.add(planned);
                 committing.add(committed);
             }
         }
-        System.out.printf(
-                Locale.ROOT,
+        printf(
                 "| %s | %,.0f | %,.0f | %,.0f | %,.0f | %,.0f |%n",
                 kind.text,
                 medianNs(planning) + medianNs(committing),
@@ -148,29 +162,42 @@ public final class UpdateMain {
                 leastBytes(committing));
     }
 
-    /** Submits the job, and plans it until all its allocations run this version and are healthy. */
-    private void deploy(Job job, Cost planning, Cost committing) {
-        Evaluation evaluation = region.submit(List.of(job)).get(0).evaluation();
-        Supplier<PlanAttempt> attempt = () -> planner.attempt(evaluation, region.view());
-        for (Plan plan = planning.add(attempt).plan();
-                plan != null;
-                plan = planning.add(attempt).plan()) {
-            List<Plan> plans = List.of(plan);
-            PlanAnswer response = committing.add(() -> region.commit(plans)).get(0);
-            if (!(response instanceof PlanAnswer.Committed)) {
-                throw new IllegalStateException("a plan was not committed: " + response);
-            }
-            List<Allocation> rows = region.view().allocationsOfJob(job.key());
-            writer.report(
-                    rows.stream().filter(Allocation::isShuttingDown).toList(), ClientStatus.COMPLETE, Health.UNKNOWN);
-            writer.report(
-                    rows.stream()
-                            .filter(row -> !row.isTerminal() && !row.isReported())
-                            .toList(),
-                    ClientStatus.RUNNING,
-                    Health.HEALTHY);
+    /** A region in which jobs are deployed. */
+    private static final class Deployer {
+        private final CommandWriter writer = new CommandWriter(new UnloggedRegion());
+        private final PlannedRegion region;
+        private final Planner planner = new Planner(PlannerConfig.DEFAULT);
+
+        Deployer(int nodeCount) {
+            region = new PlannedRegion(MixedWork.nodes(SEED, nodeCount), writer.log());
         }
-        checkUpdated(job, region.view());
+
+        /** Submits the job, and plans it until all its allocations run this version and are healthy. */
+        void deploy(Job job, Cost planning, Cost committing) {
+            Evaluation evaluation = region.submit(List.of(job)).get(0).evaluation();
+            Supplier<PlanAttempt> attempt = () -> planner.attempt(evaluation, region.view());
+            for (Plan plan = planning.add(attempt).plan();
+                    plan != null;
+                    plan = planning.add(attempt).plan()) {
+                List<Plan> plans = List.of(plan);
+                PlanAnswer response = committing.add(() -> region.commit(plans)).get(0);
+                if (!(response instanceof PlanAnswer.Committed)) {
+                    throw new IllegalStateException("a plan was not committed: " + response);
+                }
+                List<Allocation> rows = region.view().allocationsOfJob(job.key());
+                writer.report(
+                        rows.stream().filter(Allocation::isShuttingDown).toList(),
+                        ClientStatus.COMPLETE,
+                        Health.UNKNOWN);
+                writer.report(
+                        rows.stream()
+                                .filter(row -> !row.isTerminal() && !row.isReported())
+                                .toList(),
+                        ClientStatus.RUNNING,
+                        Health.HEALTHY);
+            }
+            checkUpdated(job, region.view());
+        }
     }
 
     private static void checkUpdated(Job job, StateView view) {
@@ -179,7 +206,8 @@ public final class UpdateMain {
                 .filter(row -> !row.isTerminal() && row.origin().jobVersion() == version)
                 .count();
         if (updatedCount != JOB_SIZE) {
-            throw new IllegalStateException("only " + updatedCount + " allocations run the new version");
+            throw new IllegalStateException("only " + updatedCount + " of " + JOB_SIZE
+                    + " allocations run the new version: if the fleet is full, raise --nodes, or lower --rounds");
         }
     }
 

@@ -1,6 +1,9 @@
 package dev.steppe.benchmarks.replay;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.Positional;
+import dev.steppe.console.Range;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.replay.GpuReplay;
 import dev.steppe.replay.GpuTrace;
@@ -12,47 +15,81 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Replays every GPU trace in a directory with policy {@code fgd} and prints, as a table, the share of GPUs left
  * unallocated, the published results for the same traces ({@code published_allocation.csv}), and the speed.
- *
- * <p>{@code java -cp benchmarks/target/benchmarks.jar dev.steppe.benchmarks.replay.PublishedMain DIRECTORY [SEEDS]}
- * with the exports of {@code steppe.jvm.flags}; seeds 1 to 10 by default. Traces without published results have only
- * their own columns.
  */
-public final class PublishedMain {
+@Command(
+        description = "Replays every GPU trace in a directory with the policy fgd. Prints the share of GPUs that"
+                + " remain unallocated, beside the published results, and the speed.",
+        footer = {
+            "Alibaba's GPU trace of 2023 and the expected_results of the paper on FGD (ATC 2023), which Steppe does not"
+                    + " contain. Both are published at",
+            PublishedMain.SOURCE
+        })
+@Positional({"--directory", "--seeds"})
+public final class PublishedMain extends BenchmarkProgram {
+    static final String SOURCE = "https://github.com/hkust-adsl/kubernetes-scheduler-simulator";
+    private static final String NODES = "openb_node_list_gpu_node.csv";
     private static final String PODS = "openb_pod_list_";
     private static final String CSV = ".csv";
     private static final int ARRIVED_PCT = 130;
-    private static final int WARM_SEEDS = 5;
 
-    private PublishedMain() {}
+    @Option(
+            names = "--directory",
+            paramLabel = "DIR",
+            required = true,
+            description = "Has openb_node_list_gpu_node.csv and the traces openb_pod_list_NAME.csv. An optional"
+                    + " published_allocation.csv has rows of NAME, policy (FGD), seeds and percent arrived (100,"
+                    + " 130), and ends each row with the mean percent unallocated.")
+    private Path directory;
+
+    @Option(names = "--seeds", paramLabel = "N", description = "Seeds, from 1, for the order of the pods.")
+    @Range(to = SIZE_MAX)
+    private int seedCount = 10;
+
+    @Option(names = "--warm-ups", paramLabel = "N", description = "Unmeasured replays of each trace.")
+    @Range(from = 0, to = SIZE_MAX)
+    private int warmUpCount = 5;
+
+    PublishedMain() {}
 
     /** Mean percent of all GPUs left unallocated when 100 and 130 % are requested. */
     private record Unused(double at100Pct, double at130Pct) {}
 
-    /** Takes the directory and the number of seeds. */
-    public static void main(String[] arguments) throws IOException, OperatingFault {
-        Path directory = Path.of(arguments[0]);
-        int seedCount = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 10;
+    /** See {@code --help}. */
+    public static void main(String[] arguments) {
+        new PublishedMain().launch(arguments);
+    }
+
+    @Override
+    protected void checkOptions() throws IOException {
+        if (!Files.isReadable(directory.resolve(NODES)) || podTables().isEmpty()) {
+            throw usageError(
+                    directory + " lacks " + NODES + " or a trace " + PODS + "NAME" + CSV + ": get them from " + SOURCE);
+        }
+    }
+
+    @Override
+    protected void measure() throws IOException, OperatingFault {
         SortedMap<String, Unused> published = published(directory.resolve("published_allocation.csv"));
-        System.out.println(
-                "| trace | published 100 % | here | published 130 % | here | decisions/CPU s | planner alone |");
-        System.out.println("|---|--:|--:|--:|--:|--:|--:|");
+        println("| trace | published 100 % | here | published 130 % | here | decisions/CPU s | planner alone |");
+        println("|---|--:|--:|--:|--:|--:|--:|");
         List<Unused> theirs = new ArrayList<>();
         List<Unused> ours = new ArrayList<>();
-        for (Path pods : podTables(directory)) { // so that all traces are measured with compiled code
-            replay(trace(directory, pods), new long[WARM_SEEDS], new long[WARM_SEEDS]);
+        for (Path pods : podTables()) { // so that all traces are measured with compiled code
+            replay(trace(pods), new long[warmUpCount], new long[warmUpCount]);
         }
-        for (Path pods : podTables(directory)) {
+        for (Path pods : podTables()) {
             String name = pods.getFileName().toString();
             String workload = name.substring(PODS.length(), name.length() - CSV.length());
-            GpuTrace trace = trace(directory, pods);
+            GpuTrace trace = trace(pods);
             long[] speeds = new long[seedCount];
             long[] plannerSpeeds = new long[seedCount];
             Unused here = replay(trace, speeds, plannerSpeeds);
@@ -61,22 +98,18 @@ public final class PublishedMain {
                 theirs.add(there);
                 ours.add(here);
             }
-            print(
-                    workload,
-                    there,
-                    here,
-                    String.format(Locale.ROOT, "%,d | %,d", median(speeds), median(plannerSpeeds)));
+            print(workload, there, here, format("%,d | %,d", median(speeds), median(plannerSpeeds)));
         }
         if (!ours.isEmpty()) {
             print("mean", mean(theirs), mean(ours), "|");
         }
     }
 
-    private static GpuTrace trace(Path directory, Path pods) throws IOException, OperatingFault {
-        return GpuTrace.read(directory.resolve("openb_node_list_gpu_node.csv"), pods);
+    private GpuTrace trace(Path pods) throws IOException, OperatingFault {
+        return GpuTrace.read(directory.resolve(NODES), pods);
     }
 
-    private static List<Path> podTables(Path directory) throws IOException {
+    private List<Path> podTables() throws IOException {
         List<Path> tables = new ArrayList<>();
         try (var files = Files.newDirectoryStream(directory, PODS + "*" + CSV)) {
             files.forEach(tables::add);
@@ -104,23 +137,32 @@ public final class PublishedMain {
         return mean(outcomes);
     }
 
-    private static SortedMap<String, Unused> published(Path table) throws IOException {
-        SortedMap<String, Unused> outcomes = new TreeMap<>();
-        if (!Files.exists(table)) {
-            return outcomes;
-        }
-        for (String line : Files.readAllLines(table)) {
-            String[] values = line.split(",", -1); // workload, policy, seeds, arrived, …, mean unused
-            if (values[1].equals("FGD")) {
-                double unusedPct = Double.parseDouble(values[values.length - 1]);
-                Unused known = outcomes.getOrDefault(values[0], new Unused(0, 0));
-                if (values[3].equals("100")) {
-                    outcomes.put(values[0], new Unused(unusedPct, known.at130Pct()));
-                } else if (values[3].equals("130")) {
-                    outcomes.put(values[0], new Unused(known.at100Pct(), unusedPct));
+    /** The results of FGD for the traces that have both figures. */
+    private static SortedMap<String, Unused> published(Path table) throws IOException, OperatingFault {
+        SortedMap<String, Double> at100Pct = new TreeMap<>();
+        SortedMap<String, Double> at130Pct = new TreeMap<>();
+        List<String> lines = Files.exists(table) ? Files.readAllLines(table) : List.of();
+        for (int i = 0; i < lines.size(); i++) {
+            String[] values = lines.get(i).split(",", -1); // workload, policy, seeds, arrived, …, mean unused
+            if (values.length > 4
+                    && values[1].equals("FGD")
+                    && List.of("100", "130").contains(values[3])) {
+                try {
+                    (values[3].equals("100") ? at100Pct : at130Pct)
+                            .put(values[0], Double.valueOf(values[values.length - 1]));
+                } catch (NumberFormatException text) {
+                    throw new OperatingFault(table + ", line " + (i + 1) + ": end the row with the percent of GPUs"
+                            + " left unallocated, not with \"" + values[values.length - 1] + "\"");
                 }
             }
         }
+        SortedMap<String, Unused> outcomes = new TreeMap<>();
+        at100Pct.forEach((workload, unusedPct) -> {
+            Double laterPct = at130Pct.get(workload);
+            if (laterPct != null) {
+                outcomes.put(workload, new Unused(unusedPct, laterPct));
+            }
+        });
         return outcomes;
     }
 
@@ -136,14 +178,13 @@ public final class PublishedMain {
         return sorted[sorted.length / 2];
     }
 
-    private static void print(String name, @Nullable Unused published, Unused here, String speeds) {
-        System.out.printf(
-                Locale.ROOT,
+    private void print(String name, @Nullable Unused published, Unused here, String speeds) {
+        printf(
                 "| %s | %s | %.2f | %s | %.2f | %s |%n",
                 name,
-                published == null ? "" : String.format(Locale.ROOT, "%.2f", published.at100Pct()),
+                published == null ? "" : format("%.2f", published.at100Pct()),
                 here.at100Pct(),
-                published == null ? "" : String.format(Locale.ROOT, "%.2f", published.at130Pct()),
+                published == null ? "" : format("%.2f", published.at130Pct()),
                 here.at130Pct(),
                 speeds);
     }

@@ -32,6 +32,8 @@ final class CrowdedFleet {
     private static final long TERM = 1;
     private static final int JOB_ROWS = 1_000;
     private static final int NODES_AT_ONCE = 1_000;
+    private static final int NODE_MHZ = 64_000;
+    private static final int TASK_MHZ = 20;
     private static final int SCORE = 500_000;
 
     private final CommandCodec codec = new CommandCodec();
@@ -51,7 +53,7 @@ final class CrowdedFleet {
         for (int from = 0; from < nodeCount; from += NODES_AT_ONCE) {
             List<Node> nodes = new ArrayList<>();
             for (int i = from; i < Math.min(nodeCount, from + NODES_AT_ONCE); i++) {
-                nodes.add(Node.of("node-" + i, "dc1", new Resources(64_000, 256_000, 1_000_000)));
+                nodes.add(Node.of("node-" + i, "dc1", new Resources(NODE_MHZ, 256_000, 1_000_000)));
             }
             apply(new Command.RegisterNodes(nodes));
         }
@@ -61,6 +63,12 @@ final class CrowdedFleet {
             publish();
         }
         latest = JobKey.of("none");
+    }
+
+    /** The most running allocations that leave capacity for a plan of {@code rowCount}. CPU runs out first. */
+    static long allocationsMax(int nodeCount, int rowCount) {
+        int plannedOnNode = (rowCount + nodeCount - 1) / nodeCount;
+        return (long) nodeCount * (NODE_MHZ / TASK_MHZ - plannedOnNode);
     }
 
     StateView view() {
@@ -96,7 +104,7 @@ final class CrowdedFleet {
 
     private void prepare(int rowCount, int firstNode, int step) {
         latest = JobKey.of("job-" + ++planCount);
-        Task task = Task.of("run", "exec", 20, 40);
+        Task task = Task.of("run", "exec", TASK_MHZ, 40);
         apply(new Command.SubmitJob(
                 Job.of(latest.id(), TaskGroup.of("work", rowCount, task)).withType(JobType.BATCH),
                 Command.ANY_INDEX,

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 @Tag("campaign")
 final class ServicesMainTest {
     @Test
-    void takesUpdatesToTheirEndAndPrintsTheirCost() throws Exception {
-        String text = Printed.by(() -> ServicesMain.main(new String[] {"2", "3"}));
+    void takesUpdatesToTheirEndAndPrintsTheirCost() {
+        String text = Printed.by(new ServicesMain(), "2", "3");
 
         assertLinesMatch(
                 List.of(">> 2 >>", "\\| 3 \\| [1-9][0-9,]* \\| [1-9][0-9,]* \\|"),

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 @Tag("campaign")
 final class AgeMainTest {
     @Test
-    void comparesAnOldLogWithANewOne() throws Exception {
-        String line = Printed.by(() -> AgeMain.main(new String[] {"300000"}));
+    void comparesAnOldLogWithANewOne() {
+        String line = Printed.by(new AgeMain(), "300000");
         assertTrue(line.contains("after 300,000 entries"), line);
     }
 }

@@ -15,36 +15,36 @@ import org.junit.jupiter.api.Test;
 @Tag("campaign")
 final class PlacementTablesTest {
     @Test
-    void comparesDecisionsWithLoops() throws Exception {
-        List<String> lines = rows(Printed.by(() -> DecisionMain.main(new String[] {"1", "300"})));
+    void comparesDecisionsWithLoops() {
+        List<String> lines = rows(Printed.by(new DecisionMain(), "1", "300"));
         assertEquals(2 + 3 + 2 + 3, lines.size(), lines::toString);
     }
 
     @Test
-    void measuresApplyForLargeJobsAndJobsOfOne() throws Exception {
-        List<String> lines = rows(Printed.by(() -> ApplyMain.main(new String[] {"1", "100"})));
+    void measuresApplyForLargeJobsAndJobsOfOne() {
+        List<String> lines = rows(Printed.by(new ApplyMain(), "1", "100"));
 
         assertEquals(2 + 3, lines.size(), lines::toString);
     }
 
     @Test
-    void measuresEachStepInTheLifeOfAnAllocation() throws Exception {
-        List<String> lines = rows(Printed.by(() -> LifeMain.main(new String[] {"1", "20"})));
+    void measuresEachStepInTheLifeOfAnAllocation() {
+        List<String> lines = rows(Printed.by(new LifeMain(), "1", "20"));
 
         assertEquals(2 + 5, lines.size(), lines::toString);
     }
 
     @Test
-    void updatesEveryAllocationInEachWay() throws Exception {
-        List<String> lines = rows(Printed.by(() -> UpdateMain.main(new String[] {"1", "100"})));
+    void updatesEveryAllocationInEachWay() {
+        List<String> lines = rows(Printed.by(new UpdateMain(), "1", "100"));
 
         assertEquals(2 + 5, lines.size(), lines::toString);
     }
 
     /** The figures are those of the last release. A change that is meant to place differently must pack as well. */
     @Test
-    void makesThePlansOfTheRelease() throws Exception {
-        List<String> lines = rows(Printed.by(() -> PlansMain.main(new String[] {"4", "40"})));
+    void makesThePlansOfTheRelease() {
+        List<String> lines = rows(Printed.by(new PlansMain(), "4", "40"));
 
         assertEquals(
                 List.of(
@@ -56,14 +56,14 @@ final class PlacementTablesTest {
     }
 
     @Test
-    void comparesDecisionsWithFenzo() throws Exception {
-        List<String> lines = rows(Printed.by(() -> FenzoMain.main(new String[] {"1", "300", "4"})));
+    void comparesDecisionsWithFenzo() {
+        List<String> lines = rows(Printed.by(new FenzoMain(), "1", "300", "4"));
         assertEquals(2 + 1, lines.size(), lines::toString);
     }
 
     @Test
-    void placesWholeGroupsOrNothing() throws Exception {
-        String text = Printed.by(() -> AllAtOnceMain.main(new String[] {"5", "300", "100"}));
+    void placesWholeGroupsOrNothing() {
+        String text = Printed.by(new AllAtOnceMain(), "5", "300", "100");
         assertEquals(3, rows(text).size(), text);
         Matcher counts = Pattern.compile(
                         "of 100 that ask for \\d+ cores each, (\\d+) find a node; all at once, 0 are placed")
@@ -74,23 +74,21 @@ final class PlacementTablesTest {
     }
 
     @Test
-    void comparesWholeEvaluationsOfTheSuite() throws Exception {
-        String text = Printed.by(() -> SuiteMain.main(new String[] {"1", "500"}));
+    void comparesWholeEvaluationsOfTheSuite() {
+        String text = Printed.by(new SuiteMain(), "1", "500");
         assertEquals(2 + 6, rows(text).size(), text);
         assertTrue(text.contains("over 30 shapes"), text);
     }
 
     @Test
-    void comparesTwoPlannersWithOne() throws Exception {
+    void comparesTwoPlannersWithOne() {
         assertEquals(
-                4,
-                rows(Printed.by(() -> ParallelPlannersMain.main(new String[] {"1", "2000"})))
-                        .size());
+                4, rows(Printed.by(new ParallelPlannersMain(), "1", "2000")).size());
     }
 
     @Test
-    void packsAlmostAsWellAsAnExactBestFit() throws Exception {
-        String text = Printed.by(() -> PackingMain.main(new String[] {"1000"}));
+    void packsAlmostAsWellAsAnExactBestFit() {
+        String text = Printed.by(new PackingMain(), "1000");
         List<double[]> figures = rows(text).stream()
                 .skip(2)
                 .map(row -> Stream.of(row.split("[|%]", -1))

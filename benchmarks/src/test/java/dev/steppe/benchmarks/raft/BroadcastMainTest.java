@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Timeout;
 final class BroadcastMainTest {
     @Test
     @Timeout(120)
-    void measuresWithAndWithoutSnapshot() throws Exception {
-        String text = Printed.by(() -> BroadcastMain.main(new String[] {"1", "8"}));
+    void measuresWithAndWithoutSnapshot() {
+        String text = Printed.by(new BroadcastMain(), "1", "8");
         assertTrue(text.contains("snapshots of 8 MiB: "), text);
         assertTrue(text.contains("a tenth of the election time-out: 100000 us"), text);
     }

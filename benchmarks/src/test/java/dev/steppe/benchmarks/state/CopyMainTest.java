@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 
 final class CopyMainTest {
     @Test
-    void comparesSmallAndLargeStates() throws Exception {
-        String text = Printed.by(() -> CopyMain.main(new String[] {"2", "1024", "1000", "20000"}));
+    void comparesSmallAndLargeStates() {
+        String text = Printed.by(new CopyMain(), "2", "1024", "1000", "20000");
         List<String> rows = text.lines().filter(line -> line.startsWith("|")).toList();
         assertEquals(2 + 4, rows.size(), text);
     }

@@ -1,0 +1,214 @@
+package dev.steppe.benchmarks.place;
+
+import dev.steppe.applier.PlanAnswer;
+import dev.steppe.bench.place.CommandWriter;
+import dev.steppe.bench.place.MixedWork;
+import dev.steppe.bench.place.PlannedRegion;
+import dev.steppe.command.Command;
+import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.GroupNeeds;
+import dev.steppe.model.job.need.NetworkAsk;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.planner.EvaluationRun;
+import dev.steppe.planner.EvaluationRun.PlanOutcome;
+import dev.steppe.planner.Planner;
+import dev.steppe.planner.PlannerConfig;
+import dev.steppe.replay.UnloggedRegion;
+import dev.steppe.workload.FleetGenerator;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32;
+
+/**
+ * Plans random work and keeps a checksum of all plans and conclusions: new and changed jobs with preferences, distinct
+ * constraints, ports, canaries and preemption, while allocations end and nodes go down. Up to three planners have
+ * several plans in flight, and the fleet is large enough for their index. Owned by one thread.
+ */
+final class RandomPlanning {
+    private static final String PLATFORM = "${attr." + FleetGenerator.PLATFORM + "}";
+    private static final Pattern ALLOCATION_ID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+    private static final int JOBS_AT_ONCE = 4;
+    private static final int[] COUNTS = {0, 1, 1, 3, 20, 70, 400};
+    private static final GroupNeeds PORT = new GroupNeeds(
+            new NetworkAsk("", List.of(new NetworkAsk.Port("http", 0, 0, "", false))), List.of(), false, false);
+
+    private final SplittableRandom random;
+    private final CommandWriter writer = new CommandWriter(new UnloggedRegion());
+    private final PlannedRegion region;
+    private final List<Planner> planners = new ArrayList<>();
+    private final List<Job> jobs = new ArrayList<>();
+    /** The checksum has a label for each ID, since IDs depend on whether a refused plan takes a sequence number. */
+    private final Map<String, String> labels = new HashMap<>();
+
+    private final CRC32 checksum = new CRC32();
+    private long placeCount;
+    private long stopCount;
+    private long evictionCount;
+
+    RandomPlanning(int seed) {
+        random = new SplittableRandom(seed);
+        region = new PlannedRegion(MixedWork.nodes(seed, random.nextInt(260, 500)), writer.log());
+        int plannerCount = 1 + seed % 3;
+        for (int i = 0; i < plannerCount; i++) {
+            planners.add(new Planner(PlannerConfig.DEFAULT.at(i, plannerCount)));
+        }
+        writer.write(List.of(new Command.SetSchedulerConfig(new SchedulerConfig(
+                seed % 4 == 3 ? SchedulerConfig.Algorithm.SPREAD : SchedulerConfig.Algorithm.BINPACK,
+                new SchedulerConfig.Preemption(true, false, false, true),
+                false,
+                false,
+                false))));
+    }
+
+    /** Plans some jobs; then allocations start or end, and sometimes a node goes down. */
+    void runRound() {
+        planRound();
+        disturb();
+    }
+
+    /** Sums over all plans so far. */
+    record Totals(long placeCount, long stopCount, long evictionCount, long checksum) {}
+
+    Totals totals() {
+        return new Totals(placeCount, stopCount, evictionCount, checksum.getValue());
+    }
+
+    /** Each job is planned on a newer view than the job before, whose plan is still in flight. */
+    private void planRound() {
+        List<EvaluationRun> runs = new ArrayList<>();
+        List<EvaluationRun.Step> steps = new ArrayList<>();
+        int first = random.nextInt(Math.max(1, jobs.size()));
+        int knownCount = jobs.size();
+        for (int i = 0; i < JOBS_AT_ONCE; i++) {
+            Job job = first + i < knownCount && random.nextBoolean() ? changed(first + i) : added();
+            Planner planner = planners.get(random.nextInt(planners.size()));
+            runs.add(EvaluationRun.pipelined(
+                    planner, region.submit(List.of(job)).get(0).evaluation(), 0));
+            steps.add(runs.get(i).plan(region.view()));
+        }
+        for (int i = 0; i < JOBS_AT_ONCE; i++) {
+            steps.set(i, commit(runs.get(i), steps.get(i)));
+        }
+        for (int i = 0; i < JOBS_AT_ONCE; i++) {
+            EvaluationRun.Step step = steps.get(i);
+            while (step instanceof EvaluationRun.Step.Await) {
+                step = commit(runs.get(i), runs.get(i).plan(region.view()));
+            }
+            EvaluationRun.Step.Conclude end = (EvaluationRun.Step.Conclude) step;
+            note(List.of(
+                    end.status(),
+                    end.snapshotIndex(),
+                    end.failures().stream().map(GroupFailure::unplacedCount).toList()));
+        }
+    }
+
+    /** Commits the step's plan, if it has one; returns the next step. */
+    private EvaluationRun.Step commit(EvaluationRun run, EvaluationRun.Step step) {
+        if (!(step instanceof EvaluationRun.Step.Submit submit)) {
+            return step;
+        }
+        note(ALLOCATION_ID.matcher(submit.plan().toString()).replaceAll(id -> labels.get(id.group())));
+        placeCount += submit.plan().places().size();
+        stopCount += submit.plan().stops().size();
+        evictionCount += submit.plan().evictions().size();
+        long index = region.view().index();
+        PlanAnswer response = region.commit(List.of(submit.plan())).get(0);
+        if (region.view().index() == index) {
+            // Some builds refuse a plan without an entry. Indexes are part of the checksum, so they must stay equal.
+            writer.write(List.of(new Command.RegisterNodes(List.of())));
+        }
+        for (Allocation allocation :
+                region.view().allocationsOfJob(submit.plan().job())) {
+            labels.putIfAbsent(allocation.id().toString(), "allocation " + labels.size());
+        }
+        PlanOutcome outcome = response instanceof PlanAnswer.Committed
+                ? PlanOutcome.FULL
+                : response instanceof PlanAnswer.Partial ? PlanOutcome.PARTIAL : PlanOutcome.REFUSED;
+        return run.answered(outcome, region.view().index());
+    }
+
+    private void note(Object result) {
+        checksum.update(result.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Job added() {
+        TaskGroup[] groups = random.nextInt(4) == 0
+                ? new TaskGroup[] {group("first"), group("second")}
+                : new TaskGroup[] {group("first")};
+        Job job = Job.of("job-" + jobs.size(), groups)
+                .withType(random.nextBoolean() ? JobType.BATCH : JobType.SERVICE)
+                .withPriority(random.nextInt(4) == 0 ? 80 : 40);
+        jobs.add(random.nextInt(10) == 0 ? MixedWork.allAtOnce(job) : job);
+        return jobs.get(jobs.size() - 1);
+    }
+
+    private Job changed(int number) {
+        Job job = jobs.get(number);
+        List<TaskGroup> groups = new ArrayList<>(job.groups());
+        TaskGroup group = groups.get(0);
+        groups.set(
+                0,
+                switch (random.nextInt(3)) {
+                    case 0 -> group.withCount(group.count() + random.nextInt(1, 30));
+                    case 1 -> group.withTasks(List.of(task()));
+                    default -> group("first");
+                });
+        jobs.set(number, job.withGroups(groups).withPriority(job.priority() + 1));
+        return jobs.get(number);
+    }
+
+    private Task task() {
+        return Task.of("run", "exec", 250 << random.nextInt(7), 512 << random.nextInt(7));
+    }
+
+    private TaskGroup group(String name) {
+        Update rolling =
+                Update.DEFAULT.toBuilder().maxParallel(random.nextInt(1, 50)).build();
+        TaskGroup group = TaskGroup.of(name, COUNTS[random.nextInt(COUNTS.length)], task())
+                .withUpdate(List.of(Update.NONE, rolling, rolling.withCanary(2, true))
+                        .get(random.nextInt(3)));
+        Constraint onPlatform = new Constraint(PLATFORM, Constraint.Operator.EQUAL, FleetGenerator.platform(1));
+        return switch (random.nextInt(10)) {
+            case 0 -> group.withSpread(PLATFORM);
+            case 1 -> group.withAffinity(onPlatform, 50);
+            case 2 -> group.withConstraints(List.of(onPlatform));
+            case 3 -> group.withConstraints(List.of(new Constraint("", Constraint.Operator.DISTINCT_HOSTS, "true")));
+            case 4 ->
+                group.withConstraints(List.of(new Constraint(PLATFORM, Constraint.Operator.DISTINCT_PROPERTY, "15")));
+            case 5 -> group.toBuilder().needs(PORT).build();
+            default -> group;
+        };
+    }
+
+    /** Allocations of one job start, end or fail, and sometimes a node goes down. */
+    private void disturb() {
+        Job job = jobs.get(random.nextInt(jobs.size()));
+        ClientStatus client = List.of(ClientStatus.RUNNING, ClientStatus.COMPLETE, ClientStatus.FAILED)
+                .get(random.nextInt(3));
+        List<Allocation> reported = new ArrayList<>(region.view().allocationsOfJob(job.key()));
+        reported.removeIf(allocation -> allocation.isTerminal() || random.nextInt(4) == 0);
+        writer.report(reported, client, client == ClientStatus.RUNNING ? Health.HEALTHY : Health.UNKNOWN);
+        if (random.nextInt(4) == 0) {
+            String nodeId = region.view()
+                    .nodeAt(random.nextInt(region.view().nodeCount()))
+                    .node()
+                    .id();
+            writer.write(List.of(new Command.SetNodeStatus(List.of(nodeId), NodeStatus.DOWN)));
+        }
+    }
+}
