@@ -46,7 +46,9 @@ import picocli.CommandLine.Option;
         footer = "Generated: equal nodes, each with one job of 100 allocations. The archive is in" + " java.io.tmpdir.")
 @Positional({"--measure", "--live", "--finished", "--seconds", "--gets"})
 public final class HistoryMain extends BenchmarkProgram {
-    private static final int COLLECTIONS = 3;
+    /** The serial collector leaves dead objects in place, except in every fourth full collection. */
+    private static final int COLLECTIONS = 4;
+
     private static final int HISTOGRAM_LINES = 25;
     /**
      * Interval between finished jobs while pauses are measured: 10,000 allocations a second, with and without a

@@ -4,6 +4,7 @@ import dev.steppe.bench.raft.WindowFigures;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.console.Range;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,6 +94,20 @@ public final class PeersMain extends BenchmarkProgram {
     }
 
     @Override
+    protected void checkOptions() {
+        for (ComparedGroup group : ComparedGroup.values()) {
+            if (isSelected(group) && !Files.isDirectory(parentOf(group))) {
+                throw usageError(parentOf(group) + " is no directory: name one with "
+                        + (group.isForced() ? "--disk" : "--memory"));
+            }
+        }
+    }
+
+    private Path parentOf(ComparedGroup group) {
+        return group.isForced() ? disk : memory;
+    }
+
+    @Override
     protected void measure() throws IOException {
         List<List<ComparedGroup>> rounds = COMPARED.stream()
                 .map(round -> round.stream().filter(this::isSelected).toList())
@@ -120,8 +135,7 @@ public final class PeersMain extends BenchmarkProgram {
         List<ForkedGroup> open = new ArrayList<>();
         try {
             for (ComparedGroup group : round) {
-                Path parent = group.isForced() ? disk : memory;
-                openInto(open, group, parent);
+                openInto(open, group, parentOf(group));
             }
             long repetitionNs;
             do {

@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
                 + " recorded as a log.")
 @Positional({"--rounds", "--nodes"})
 public final class ApplyMain extends BenchmarkProgram {
-    private static final int COLLECTIONS = 3;
+    /** The serial collector leaves dead objects in place, except in every fourth full collection. */
+    private static final int COLLECTIONS = 4;
 
     @Option(names = "--rounds", paramLabel = "N", description = ROUNDS)
     @Range(to = SIZE_MAX)

@@ -41,7 +41,7 @@ public final class PackingMain extends BenchmarkProgram {
     private static final int[] LOADS_PERCENT = {75, 95};
 
     @Option(names = "--nodes", paramLabel = "N", description = "Nodes of the fleet.")
-    @Range(from = 10, to = SIZE_MAX)
+    @Range(from = 100, to = SIZE_MAX)
     private int nodeCount = 10_000;
 
     PackingMain() {}

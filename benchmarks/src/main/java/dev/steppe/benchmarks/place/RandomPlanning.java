@@ -3,7 +3,6 @@ package dev.steppe.benchmarks.place;
 import dev.steppe.applier.PlanAnswer;
 import dev.steppe.bench.place.CommandWriter;
 import dev.steppe.bench.place.MixedWork;
-import dev.steppe.bench.place.PlannedRegion;
 import dev.steppe.command.Command;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.SchedulerConfig;
@@ -97,8 +96,7 @@ final class RandomPlanning {
         for (int i = 0; i < JOBS_AT_ONCE; i++) {
             Job job = first + i < knownCount && random.nextBoolean() ? changed(first + i) : added();
             Planner planner = planners.get(random.nextInt(planners.size()));
-            runs.add(EvaluationRun.pipelined(
-                    planner, region.submit(List.of(job)).get(0).evaluation(), 0));
+            runs.add(EvaluationRun.pipelined(planner, writer.submit(job), 0));
             steps.add(runs.get(i).plan(region.view()));
         }
         for (int i = 0; i < JOBS_AT_ONCE; i++) {

@@ -4,7 +4,6 @@ import com.sun.management.ThreadMXBean;
 import dev.steppe.applier.PlanAnswer;
 import dev.steppe.bench.place.CommandWriter;
 import dev.steppe.bench.place.MixedWork;
-import dev.steppe.bench.place.PlannedRegion;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.benchmarks.fixture.Positional;
 import dev.steppe.console.Range;
@@ -174,7 +173,7 @@ public final class UpdateMain extends BenchmarkProgram {
 
         /** Submits the job, and plans it until all its allocations run this version and are healthy. */
         void deploy(Job job, Cost planning, Cost committing) {
-            Evaluation evaluation = region.submit(List.of(job)).get(0).evaluation();
+            Evaluation evaluation = writer.submit(job);
             Supplier<PlanAttempt> attempt = () -> planner.attempt(evaluation, region.view());
             for (Plan plan = planning.add(attempt).plan();
                     plan != null;
