@@ -159,12 +159,32 @@ final class AllocationTable {
     /** Starts allocations for which nobody else holds anything that they need. */
     private void startFree() {
         for (AllocationRunner runner : List.copyOf(runners.values())) {
-            if (!runner.isStarted()
-                    && runners.values().stream().noneMatch(other -> isBefore(other, runner))
-                    && disks.isReady(runner)) {
+            if (!runner.isStarted() && !isBlocked(runner) && disks.isReady(runner)) {
                 runner.start();
             }
         }
+    }
+
+    private boolean isBlocked(AllocationRunner runner) {
+        return runners.values().stream().anyMatch(other -> isBefore(other, runner));
+    }
+
+    /** Every allocation, ordered by id and without measurements. */
+    List<ClientUsage.Allocation> list() {
+        return new TreeMap<>(runners)
+                .values().stream()
+                        .map(runner -> new ClientUsage.Allocation(
+                                runner.allocation(), runner.report(), obstacleOf(runner), Collections.emptySortedMap()))
+                        .toList();
+    }
+
+    private ClientUsage.Obstacle obstacleOf(AllocationRunner runner) {
+        if (runner.isStarted() || runner.isDead()) {
+            return ClientUsage.Obstacle.NONE;
+        } else if (isBlocked(runner)) {
+            return ClientUsage.Obstacle.BLOCKED;
+        }
+        return disks.isMigrating(runner.allocation().id()) ? ClientUsage.Obstacle.MIGRATING : ClientUsage.Obstacle.NONE;
     }
 
     private static boolean isBefore(AllocationRunner left, AllocationRunner right) {

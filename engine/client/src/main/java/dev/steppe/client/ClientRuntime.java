@@ -345,6 +345,13 @@ public final class ClientRuntime implements AutoCloseable {
                 .thenCompose(Function.identity());
     }
 
+    /** All allocations, and what they and this machine have used lately; may take a few seconds. */
+    @Internal
+    public CompletionStage<ClientUsage> measureAll() {
+        return call(() -> usage.all(node(), allocations.list(), allocations.running()))
+                .thenCompose(Function.identity());
+    }
+
     /** What this machine has used lately; may take half a second. */
     @Internal
     public CompletionStage<Measurement<MachineCounters>> measureMachine() {

@@ -54,6 +54,12 @@ final class DiskPreparations {
         return preparation.done.isDone();
     }
 
+    /** Whether the allocation waits for the data of its predecessor, or for room for them. */
+    boolean isMigrating(AllocationId id) {
+        Preparation preparation = open.get(id);
+        return preparation != null && preparation.handover != null && !preparation.done.isDone();
+    }
+
     /** False for one that an earlier client has begun or stopped. */
     private static boolean isNew(AllocationRunner runner) {
         AllocationProgress progress = runner.progress();

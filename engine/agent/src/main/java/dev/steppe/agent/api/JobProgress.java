@@ -1,5 +1,6 @@
 package dev.steppe.agent.api;
 
+import dev.steppe.agent.object.ApiJob;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
@@ -34,6 +35,11 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
         int healthy;
         int unhealthy;
         int placed;
+
+        /** As the summary of a job shows them. */
+        public ApiJob.GroupCounts summary() {
+            return new ApiJob.GroupCounts(queued, complete, failed, running, starting, lost, unknown);
+        }
     }
 
     /** The progress of the job {@code key}, of which {@code row} is the current version. */

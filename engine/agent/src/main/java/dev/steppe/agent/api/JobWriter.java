@@ -148,7 +148,7 @@ public final class JobWriter {
 
     private static ApiJob.Summary summary(JobVersion row, Children children, JobProgress progress) {
         Map<String, ApiJob.GroupCounts> groups = new LinkedHashMap<>();
-        progress.groups().forEach((group, counts) -> groups.put(group, counts(counts)));
+        progress.groups().forEach((group, counts) -> groups.put(group, counts.summary()));
         Children.Counts counts = children.of(row.key());
         return new ApiJob.Summary(
                 row.key().id(),
@@ -157,10 +157,6 @@ public final class JobWriter {
                 new ApiJob.ChildCounts(counts.pending(), counts.running(), counts.dead()),
                 row.indexes().createIndex(),
                 progress.modifyIndex());
-    }
-
-    private static ApiJob.GroupCounts counts(JobProgress.Counts of) {
-        return new ApiJob.GroupCounts(of.queued, of.complete, of.failed, of.running, of.starting, of.lost, of.unknown);
     }
 
     /** What scaling needs to know about the groups of a job. */

@@ -55,8 +55,7 @@ public record AllocationStats(
         for (Map.Entry<String, Measurement<TaskStats>> entry : tasks.entrySet()) {
             Measurement<TaskStats> task = entry.getValue();
             TaskStats now = task.now();
-            // The time of a process that leaves the task is gone from its sum.
-            double cores = (double) Math.max(0, now.cpuTimeNs() - task.before().cpuTimeNs()) / task.elapsedNs();
+            double cores = cores(task);
             Usage usage = Usage.of(cores, coreMhz, now.memoryBytes(), now.residentBytes());
             byName.put(entry.getKey(), new Task(usage, task.timeMs() * Times.NANOS_PER_MILLI));
             coresSum += cores;
@@ -67,6 +66,12 @@ public record AllocationStats(
         Long timestamp =
                 byName.values().stream().map(Task::timestamp).max(Long::compare).orElse(null);
         return new AllocationStats(byName, Usage.of(coresSum, coreMhz, memorySum, residentSum), timestamp);
+    }
+
+    /** How many processors the task has kept busy. */
+    public static double cores(Measurement<TaskStats> task) {
+        // The time of a process that leaves the task is gone from its sum.
+        return (double) Math.max(0, task.now().cpuTimeNs() - task.before().cpuTimeNs()) / task.elapsedNs();
     }
 
     /** A simulated allocation uses exactly what it reserves. */

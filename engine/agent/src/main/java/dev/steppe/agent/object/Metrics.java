@@ -3,7 +3,7 @@ package dev.steppe.agent.object;
 import java.util.List;
 import java.util.Map;
 
-/** Numbers about a region. Steppe has only gauges; the other lists are empty. */
+/** The metrics of an agent. Every number is listed as a gauge; the other lists are empty. */
 @Schema("Metrics")
 public record Metrics(
         String timestamp, List<Gauge> gauges, List<Object> points, List<Object> counters, List<Object> samples) {

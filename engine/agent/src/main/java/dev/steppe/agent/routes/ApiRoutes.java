@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 /** All routes of the API. */
 final class ApiRoutes {
     private static final Set<String> OF_AGENT =
-            Set.of("/v1/agent/health", "/v1/agent/self", "/v1/metrics", "/v1/openapi.json", ApiPaths.MONITOR);
+            Set.of("/v1/agent/health", "/v1/agent/self", MetricsRoute.PATH, "/v1/openapi.json", ApiPaths.MONITOR);
 
     private ApiRoutes() {}
 

@@ -46,7 +46,12 @@ final class ClientTokens implements TokenResolver {
 
     @Override
     public @Nullable CompletionStage<Void> lookUp(Route route, Request request, Rights known) {
-        return route.rule() != Rule.ANYONE || request.lacksCertificate() ? lookUp(request.secret()) : null;
+        if (route.rule() != Rule.ANYONE || request.lacksCertificate()) {
+            return lookUp(request.secret());
+        }
+        // The rights decide which metrics are shown. The open ones are wanted most when no server responds.
+        CompletionStage<Void> lookUp = route.path().equals(MetricsRoute.PATH) ? lookUp(request.secret()) : null;
+        return lookUp == null ? null : lookUp.exceptionally(unanswered -> null);
     }
 
     /**

@@ -7,6 +7,8 @@ import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.metrics.HttpMetrics;
 import dev.steppe.agent.metrics.JvmMetrics;
+import dev.steppe.agent.metrics.NomadClientMetrics;
+import dev.steppe.agent.metrics.NomadServerMetrics;
 import dev.steppe.agent.metrics.PrometheusText;
 import dev.steppe.agent.metrics.Scrape;
 import dev.steppe.agent.object.Metrics;
@@ -14,19 +16,36 @@ import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Rule;
+import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.Region;
+import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.api.Gauge;
+import dev.steppe.client.ClientUsage;
 import dev.steppe.metrics.ServerMeter;
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.state.StateView;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /** The metrics of this agent. {@code scope=stages} is for benchmarks: it reads no rows, and has the finest buckets. */
 final class MetricsRoute {
+    static final String PATH = "/v1/metrics";
+
+    /** Longer than a client waits for a driver, and well within the 10 s for which Prometheus waits by default. */
+    private static final long CLIENT_WAIT_MS = 4_000;
+
     private final LongSupplier wallClock;
     private final CertificateWatch certificates;
     private final HttpMetrics http;
@@ -40,18 +59,27 @@ final class MetricsRoute {
     Route route() {
         return new Route(
                         "GET",
-                        "/v1/metrics",
+                        PATH,
                         "shows numbers about a region; as text with format=prometheus",
                         List.of("format", "scope"),
                         Metrics.class,
-                        new Route.Whole(this::response))
+                        new Route.Later(this::response))
                 .needs(Rule.ANYONE);
     }
 
-    private HttpServer.Response response(Call call) {
+    private CompletionStage<HttpServer.Response> response(Call call) {
         boolean isText = call.query().choice("format", "json", "prometheus").equals("prometheus");
         boolean isOfStages = call.query().choice("scope", "all", "stages").equals("stages");
-        Region region = call.region();
+        Scrape scrape = ofProcess(call.region(), isOfStages ? Scrape.Resolution.FINE : Scrape.Resolution.COARSE);
+        if (isOfStages) {
+            return CompletableFuture.completedFuture(written(scrape, isText, call));
+        }
+        addRows(scrape, call);
+        return addClients(scrape, call).thenApply(unused -> written(scrape, isText, call));
+    }
+
+    /** The metrics whose cost does not depend on the size of the region. */
+    private Scrape ofProcess(Region region, Scrape.Resolution resolution) {
         Scrape scrape = new Scrape(region.name());
         JvmMetrics.addTo(scrape);
         http.addTo(scrape);
@@ -62,15 +90,71 @@ final class MetricsRoute {
         ServerMeter meter = region.access().meter();
         if (meter != null) {
             scrape.gauges().addServer(region.access().status(), meter);
-            scrape.addStages(meter, isOfStages ? Scrape.Resolution.FINE : Scrape.Resolution.COARSE);
+            scrape.addStages(meter, resolution);
         }
-        if (region.access().isServer() && !isOfStages) {
-            StateView view = region.feed().state().view();
-            scrape.gauges()
-                    .addRows(view, allocation -> ReportedTasks.status(view, allocation))
-                    .addReplication(region.access().authority(), view)
-                    .addQueue(region.access().queue(), wallClock.getAsLong());
+        return scrape;
+    }
+
+    private void addRows(Scrape scrape, Call call) {
+        RegionAccess access = call.region().access();
+        ServerMeter meter = access.meter();
+        if (meter == null) {
+            return;
         }
+        StateView view = call.region().feed().state().view();
+        QueueStatus queue = access.queue();
+        scrape.gauges()
+                .addRows(view, allocation -> ReportedTasks.status(view, allocation))
+                .addReplication(access.authority(), view)
+                .addQueue(queue, wallClock.getAsLong());
+        RaftStatus status = access.status();
+        NomadServerMetrics nomad = new NomadServerMetrics(scrape);
+        nomad.addLog(status);
+        if (status.role() == RaftStatus.Role.LEADER) { // Dashboards for Nomad add these up over all servers.
+            nomad.addQueues(meter, queue);
+            nomad.addJobs(view, readableNamespaces(call));
+        }
+    }
+
+    /** Completes on a worker. A client whose thread does not respond is left out. */
+    private static CompletionStage<Void> addClients(Scrape scrape, Call call) {
+        boolean maySeeNodes = call.rights().allows(Capability.NODE_READ);
+        List<NodeClient> clients = call.region().access().clients();
+        if (clients.isEmpty() || !(maySeeNodes || call.rights().allowsAnywhere(Capability.READ_JOB))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        List<CompletableFuture<Optional<ClientUsage>>> usages = clients.stream()
+                .map(client -> client.runtime()
+                        .measureAll()
+                        .thenApply(Optional::of)
+                        .toCompletableFuture()
+                        .completeOnTimeout(Optional.empty(), CLIENT_WAIT_MS, TimeUnit.MILLISECONDS))
+                .toList();
+        Runnable adding = () -> {
+            int omittedCount = 0;
+            for (ClientUsage usage :
+                    usages.stream().flatMap(done -> done.join().stream()).toList()) {
+                NomadClientMetrics nomad =
+                        new NomadClientMetrics(scrape, call.region().ids(), usage);
+                if (maySeeNodes) {
+                    nomad.addNode();
+                }
+                omittedCount += nomad.addTasks(readableNamespaces(call));
+            }
+            scrape.gauges().add("steppe_metrics_omitted", Map.of("kind", "tasks"), omittedCount);
+        };
+        return CompletableFuture.allOf(usages.toArray(CompletableFuture<?>[]::new))
+                .thenRunAsync(adding, call.region().workers());
+    }
+
+    /** The route is open, so series that name a job are filtered. For one thread. */
+    private static Predicate<String> readableNamespaces(Call call) {
+        Map<String, Boolean> decided = new HashMap<>(); // look-up only
+        return namespace ->
+                decided.computeIfAbsent(namespace, name -> call.rights().allows(Capability.READ_JOB, name));
+    }
+
+    private HttpServer.Response written(Scrape scrape, boolean isText, Call call) {
         return isText
                 ? new HttpServer.Response(
                         OK, PrometheusText.CONTENT_TYPE, Map.of(), Content.of(PrometheusText.of(scrape)))
