@@ -315,6 +315,9 @@
                     <copy todir="${steppe.dist.root}/licenses">
                       <fileset dir="src/dist/licenses"/>
                     </copy>
+                    <copy todir="${steppe.dist.root}/monitoring">
+                      <fileset dir="src/dist/monitoring"/>
+                    </copy>
                     <copy todir="${steppe.dist.root}/bin">
                       <fileset dir="src/dist/bin"/>
                       <filterchain>
