@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -199,6 +200,18 @@ final class MetricsTest {
             assertEquals(secret.equals(ofJobs), text.contains("alloc_id="));
             assertEquals(secret.equals(ofOthers), text.contains("node_id="));
             assertEquals(2, values(text, "steppe_http_connections").size());
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void aClientWithoutServersShowsTheOpenMetricsAndNoOthers(@TempDir Path other) throws Exception {
+        try (AclRegion alone = new AclRegion(other)) {
+            alone.restartClientAlone();
+            String text = scrape(alone.client(), AclRegion.ROOT);
+
+            assertEquals(1, values(text, "steppe_http_connections").size());
+            assertFalse(text.contains("nomad_"));
         }
     }
 

@@ -323,6 +323,14 @@ final class TaskLifecycleTest {
             fixture.await(other, ClientStatus.RUNNING);
             AllocationUpdate waiting = fixture.await(second, ClientStatus.PENDING);
             assertEquals(List.of("Received"), events(waiting, "main"));
+            ClientUsage usage =
+                    fixture.client().measureAll().toCompletableFuture().get();
+            assertEquals(
+                    List.of(second),
+                    usage.allocations().stream()
+                            .filter(allocation -> allocation.obstacle() == ClientUsage.Obstacle.BLOCKED)
+                            .map(allocation -> allocation.assigned().id())
+                            .toList());
             fixture.awaitOutput(first, "main", "run\nasked\n");
             fixture.advanceMs(5_000);
             fixture.await(first, ClientStatus.COMPLETE);
