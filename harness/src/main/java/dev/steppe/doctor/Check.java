@@ -1,5 +1,8 @@
 package dev.steppe.doctor;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -23,6 +26,17 @@ public record Check(String name, String value, Verdict verdict, String advice) {
         /** The word in results. */
         public String text() {
             return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Adds an object for each check to a JSON array. */
+    public static void write(List<Check> checks, ArrayNode rows) {
+        for (Check check : checks) {
+            ObjectNode row = rows.addObject();
+            row.put("name", check.name());
+            row.put("value", check.value());
+            row.put("verdict", check.verdict().text());
+            row.put("advice", check.advice());
         }
     }
 

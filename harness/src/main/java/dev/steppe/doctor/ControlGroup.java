@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The limits that a container, or a service manager, sets for this process: the tightest of its control group and those
+ * The limits that a container, or a service manager, sets for a process: the tightest of its control group and those
  * above it.
  *
  * @param cores 0 if there is no limit
@@ -17,13 +17,14 @@ record ControlGroup(double cores, long memoryMb, long throttledCount, boolean is
     /** Version 1 writes a number near 2^63 for no limit. */
     private static final long UNLIMITED_MB = 1L << 40;
 
-    static ControlGroup of(MachineFiles files) {
+    /** {@code process} is its directory below {@code /proc}. */
+    static ControlGroup of(MachineFiles files, String process) {
         boolean isVersion2 = !files.text(MOUNT + "cgroup.controllers").isEmpty();
         double cores = 0;
         long memoryMb = 0;
         long throttledCount = 0;
         boolean isKnown = isVersion2;
-        for (String group : isVersion2 ? groups(files, "0::") : List.of("")) {
+        for (String group : isVersion2 ? groups(files, process, "0::") : List.of("")) {
             String cpu = MOUNT + (isVersion2 ? group : "cpu/");
             String memory = MOUNT + (isVersion2 ? group + "memory.max" : "memory/memory.limit_in_bytes");
             cores = tighter(cores, isVersion2 ? coresOf(files.text(cpu + "cpu.max")) : coresOfVersion1(files, cpu));
@@ -37,9 +38,9 @@ record ControlGroup(double cores, long memoryMb, long throttledCount, boolean is
         return new ControlGroup(cores, memoryMb, throttledCount, isKnown);
     }
 
-    /** The group of this process and those above it, each with a slash at its end; the topmost is empty. */
-    private static List<String> groups(MachineFiles files, String hierarchy) {
-        String path = files.text("proc/self/cgroup")
+    /** The group of the process and those above it, each with a slash at its end; the topmost is empty. */
+    private static List<String> groups(MachineFiles files, String process, String hierarchy) {
+        String path = files.text("proc/" + process + "/cgroup")
                 .lines()
                 .filter(line -> line.startsWith(hierarchy))
                 .map(line -> line.substring(hierarchy.length()))

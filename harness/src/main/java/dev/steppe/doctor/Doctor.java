@@ -26,9 +26,11 @@ public final class Doctor {
 
     private final MachineFiles files;
     private final NanoClock clock;
+    private final AgentJvm jvm;
 
-    /** Reads facts of the machine from {@code files}. */
-    public Doctor(MachineFiles files, NanoClock clock) {
+    /** Reads facts of the machine from {@code files}, and judges {@code jvm}. */
+    public Doctor(MachineFiles files, NanoClock clock, AgentJvm jvm) {
+        this.jvm = jvm;
         this.files = files;
         this.clock = clock;
     }
@@ -38,16 +40,16 @@ public final class Doctor {
      * measured, and which the caller removes.
      */
     public List<Check> examine(Path directory) throws OperatingFault {
-        StealTime before = StealTime.of(files);
+        ProcessorTimes before = ProcessorTimes.of(files);
         ForceTimes positional = ForceTimes.measure(directory.resolve("positional"), WriteStrategy.POSITIONAL, clock);
         ForceTimes mapped = ForceTimes.measure(directory.resolve("mapped"), WriteStrategy.MAPPED, clock);
         List<Check> checks = new ArrayList<>(machine(Runtime.getRuntime().availableProcessors()));
-        checks.add(steal(before, StealTime.of(files)));
+        checks.add(steal(before, ProcessorTimes.of(files)));
         checks.add(force("forcePositional", positional, ""));
         checks.add(force("forceMapped", mapped, comparison(positional, mapped)));
-        checks.add(JvmChecks.jdk(String.valueOf(Runtime.version()), System.getProperty("java.vm.name", "")));
-        checks.add(JvmChecks.flags(Machine.flags()));
-        checks.add(JvmChecks.collector(Machine.collector(), Runtime.getRuntime().availableProcessors()));
+        checks.add(JvmChecks.jdk(jvm.version(), jvm.name()));
+        checks.add(JvmChecks.flags(jvm.flags()));
+        checks.add(JvmChecks.collector(jvm.collector(), Runtime.getRuntime().availableProcessors()));
         return checks;
     }
 
@@ -58,7 +60,7 @@ public final class Doctor {
 
     /** The checks that only read files, for a JVM that sees {@code coreCount} processors. */
     List<Check> machine(int coreCount) {
-        ControlGroup limits = ControlGroup.of(files);
+        ControlGroup limits = ControlGroup.of(files, jvm.process());
         return List.of(
                 cores(coreCount),
                 load(coreCount),
@@ -66,7 +68,7 @@ public final class Doctor {
                 clockSource(),
                 hugePages(),
                 containerCores(limits, coreCount),
-                containerMemory(limits, Runtime.getRuntime().maxMemory() >> 20));
+                containerMemory(limits, jvm.heapMaxMb()));
     }
 
     private static Check cores(int count) {
@@ -186,7 +188,7 @@ public final class Doctor {
         if (limits.memoryMb() == 0) {
             return Check.ok("containerMemory", "no limit");
         }
-        String value = limits.memoryMb() + " MiB, heap up to " + heapMaxMb + " MiB";
+        String value = limits.memoryMb() + " MiB, " + (heapMaxMb == 0 ? "no -Xmx" : "heap up to " + heapMaxMb + " MiB");
         return heapMaxMb <= limits.memoryMb() * 3 / 4
                 ? Check.ok("containerMemory", value)
                 : new Check(
@@ -198,7 +200,7 @@ public final class Doctor {
                                 + " the process");
     }
 
-    private static Check steal(StealTime before, StealTime after) {
+    private static Check steal(ProcessorTimes before, ProcessorTimes after) {
         if (!after.isKnown()) {
             return Check.unknown("stealTime", "/proc/stat");
         }

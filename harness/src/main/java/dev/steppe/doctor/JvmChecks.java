@@ -6,19 +6,29 @@ import java.util.Map;
 
 /** Judges the Java runtime and its flags. */
 final class JvmChecks {
+    private static final String LEVEL = "-XX:TieredStopAtLevel=";
+
     /** Flags with which compiled code is slow or missing, and what is wrong with each. */
     private static final Map<String, String> SLOW_FLAGS = Map.of(
-            "-Xint", "nothing is compiled",
-            "-XX:TieredStopAtLevel=", "code is compiled by the quick compiler only",
-            "-XX:-TieredCompilation", "code stays interpreted for long after the start",
-            "-Xcheck:jni", "each native call is checked",
-            "-XX:+UseSerialGC", "one thread collects garbage while all others wait");
+            "-Xint",
+            "nothing is compiled",
+            LEVEL,
+            "code is compiled by the quick compiler only",
+            "-XX:-TieredCompilation",
+            "code stays interpreted for long after the start",
+            "-Xcheck:jni",
+            "each native call is checked",
+            "-XX:+UseSerialGC",
+            "one thread collects garbage while all others wait");
 
     private static final int FIRST_LTS_BEYOND = 21;
 
     private JvmChecks() {}
 
     static Check jdk(String version, String machine) {
+        if (version.isEmpty()) {
+            return Check.unknown("jdk", "release file beside the agent's java");
+        }
         String value = machine + " " + version;
         if (version.contains("debug") || machine.contains("debug")) {
             return new Check(
@@ -40,8 +50,7 @@ final class JvmChecks {
         String value = flags.isEmpty() ? "none" : String.join(" ", flags);
         for (String flag : flags) {
             for (Map.Entry<String, String> slow : SLOW_FLAGS.entrySet()) {
-                boolean isDefault = flag.equals("-XX:TieredStopAtLevel=4");
-                if (flag.startsWith(slow.getKey()) && !isDefault) {
+                if (flag.startsWith(slow.getKey()) && !isUndone(flag, flags)) {
                     return new Check(
                             "flags",
                             value,
@@ -53,15 +62,32 @@ final class JvmChecks {
         return Check.ok("flags", value);
     }
 
+    /** The last level wins, and 4 is the default. */
+    private static boolean isUndone(String flag, List<String> flags) {
+        return flag.startsWith(LEVEL)
+                && flags.stream()
+                        .filter(other -> other.startsWith(LEVEL))
+                        .reduce((earlier, later) -> later)
+                        .filter(last -> last.equals(LEVEL + 4) || !last.equals(flag))
+                        .isPresent();
+    }
+
     /** The JVM chooses the serial collector by itself on small machines. */
     static Check collector(String names, int coreCount) {
-        return !names.contains("MarkSweepCompact") || coreCount == 1
+        if (names.isEmpty()) {
+            return new Check(
+                    "collector",
+                    "unknown",
+                    Verdict.UNKNOWN,
+                    "set -XX:+UseG1GC: no flag names a collector, and small machines get the serial one");
+        }
+        return !(names.contains("MarkSweepCompact") || names.equals("Serial")) || coreCount == 1
                 ? Check.ok("collector", names)
                 : new Check(
                         "collector",
                         names,
                         Verdict.ADVICE,
-                        "set -XX:+UseG1GC: the JVM chose the serial collector, which stops all threads while one of "
-                                + coreCount + " cores collects");
+                        "set -XX:+UseG1GC: the serial collector stops all threads while one of " + coreCount
+                                + " cores collects");
     }
 }

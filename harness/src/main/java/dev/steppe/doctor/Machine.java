@@ -1,8 +1,11 @@
 package dev.steppe.doctor;
 
+import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -21,7 +24,23 @@ public final class Machine {
      * where it is equal, figures can be compared.
      */
     public static SortedMap<String, String> environment(MachineFiles files) {
+        return environment(files, new Disk("", ""));
+    }
+
+    /** The same with the disk and the file system of {@code directory}, or of its nearest parent that exists. */
+    public static SortedMap<String, String> environment(MachineFiles files, Path directory) {
+        try {
+            return environment(files, Disk.of(files, directory.toRealPath()));
+        } catch (IOException absent) {
+            Path parent = directory.toAbsolutePath().getParent();
+            return parent == null ? environment(files) : environment(files, parent);
+        }
+    }
+
+    private static SortedMap<String, String> environment(MachineFiles files, Disk disk) {
         SortedMap<String, String> facts = new TreeMap<>();
+        facts.put("disk", disk.device());
+        facts.put("fileSystem", disk.fileSystem());
         facts.put("java", System.getProperty("java.vm.name") + " " + Runtime.version());
         facts.put("os", System.getProperty("os.name") + " " + System.getProperty("os.version"));
         facts.put("arch", System.getProperty("os.arch"));
@@ -35,7 +54,7 @@ public final class Machine {
         facts.put("governor", governor(files));
         facts.put("clockSource", clockSource(files));
         facts.put("hugePages", hugePages(files));
-        ControlGroup limits = ControlGroup.of(files);
+        ControlGroup limits = ControlGroup.of(files, "self");
         facts.put("coresMax", limits.cores() == 0 ? "" : String.valueOf(limits.cores()));
         facts.put("memoryMaxMb", limits.memoryMb() == 0 ? "" : String.valueOf(limits.memoryMb()));
         facts.values().removeIf(String::isEmpty);
@@ -45,14 +64,27 @@ public final class Machine {
         return facts;
     }
 
-    /**
-     * Flags of this JVM that begin with {@code -X}. Others are left out: system properties may hold passwords, and
-     * results are passed on.
-     */
+    /** The {@link #flags(List)} of this JVM. */
     static List<String> flags() {
-        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(flag -> flag.startsWith("-X") && !flag.startsWith("-Xbootclasspath"))
-                .toList();
+        return flags(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    }
+
+    /**
+     * The options that begin with {@code -X}, each in its last position. Others are left out: system properties may
+     * hold passwords, and results are passed on. So is the path of a class archive, which differs between
+     * installations.
+     */
+    static List<String> flags(List<String> options) {
+        List<String> flags = new ArrayList<>();
+        for (String option : options) {
+            if (option.startsWith("-X") && !option.startsWith("-Xbootclasspath")) {
+                boolean isArchive = option.startsWith("-XX:SharedArchiveFile=") || option.startsWith("-XX:AOTCache=");
+                String flag = isArchive ? option.substring(0, option.indexOf('=')) : option;
+                flags.remove(flag);
+                flags.add(flag);
+            }
+        }
+        return List.copyOf(flags);
     }
 
     /** Names of the garbage collectors, such as {@code G1 Young Generation, G1 Old Generation}. */

@@ -1,6 +1,7 @@
 package dev.steppe.doctor;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ public record MachineFiles(Path root) {
     /** Content without surrounding blanks; empty if it cannot be read. */
     String text(String path) {
         try {
-            return Files.readString(root.resolve(path)).strip();
+            return new String(Files.readAllBytes(root.resolve(path)), StandardCharsets.UTF_8).strip();
         } catch (IOException | RuntimeException absent) {
             return "";
         }
@@ -37,6 +38,29 @@ public record MachineFiles(Path root) {
                 .map(line -> line.substring(line.indexOf(':') + 1).strip())
                 .findFirst()
                 .orElse("");
+    }
+
+    /** What follows {@code name} and an equals sign in the first such line; empty if there is none. */
+    String value(String path, String name) {
+        return text(path)
+                .lines()
+                .filter(line -> line.startsWith(name + "="))
+                .map(line -> line.substring(name.length() + 1))
+                .findFirst()
+                .orElse("");
+    }
+
+    /** The same of a file whose {@code path} starts in the directory of the file that {@code link} points to. */
+    String valueBeside(String link, String path, String name) {
+        try {
+            return value(root.resolve(link).toRealPath().resolveSibling(path).toString(), name);
+        } catch (IOException absent) {
+            return "";
+        }
+    }
+
+    boolean isReadable(String path) {
+        return Files.isReadable(root.resolve(path));
     }
 
     /** Names in a directory that begin with {@code prefix}, sorted. */

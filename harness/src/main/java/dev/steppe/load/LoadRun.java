@@ -90,7 +90,7 @@ final class LoadRun {
                             maxPauseMs,
                             meter.heapUsedMb()),
                     course,
-                    Machine.environment(MachineFiles.REAL),
+                    Machine.environment(MachineFiles.REAL, options.directory()),
                     null,
                     operations);
         }

@@ -131,10 +131,10 @@ final class LauncherTest {
     }
 
     @Test
-    void givesALoadTestTheFlagsOfAnAgent() throws Exception {
+    void givesMeasurementsAndTheDoctorTheFlagsOfAnAgent() throws Exception {
         writeProgram(java, "echo \"$@\"");
         String flags = print("agent").replace(" agent\n", "");
-        for (String command : List.of("agent --dev", "load", "load --profile steady", "load --ramp 100:900")) {
+        for (String command : List.of("agent --dev", "load", "load --ramp 100:900", "bench --quick", "doctor")) {
             assertEquals(flags + " " + command + "\n", print(command.split(" ")));
         }
     }

@@ -2,8 +2,10 @@ package dev.steppe.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.base.OperatingFault;
 import dev.steppe.doctor.Check.Verdict;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +32,7 @@ final class DoctorTest {
     }
 
     private Map<String, Check> examined(int coreCount) {
-        return new Doctor(new MachineFiles(root), System::nanoTime)
+        return new Doctor(new MachineFiles(root), System::nanoTime, AgentJvm.own())
                 .machine(coreCount).stream().collect(Collectors.toMap(Check::name, Function.identity()));
     }
 
@@ -107,14 +109,70 @@ final class DoctorTest {
     @Test
     void stealTimeCountsFromTheFirstReading() throws Exception {
         write("proc/stat", "cpu  100 0 100 800 0 0 0 0 0 0\ncpu0 1 2\n");
-        StealTime before = StealTime.of(new MachineFiles(root));
-        assertEquals(0, before.stolenPctSince(new StealTime(0, 0)));
+        ProcessorTimes before = ProcessorTimes.of(new MachineFiles(root));
+        assertEquals(0, before.stolenPctSince(new ProcessorTimes(0, 0, 0, 0)));
         write("proc/stat", "cpu  150 0 130 900 0 0 0 20 0 0\n");
-        assertEquals(10, StealTime.of(new MachineFiles(root)).stolenPctSince(before));
+        assertEquals(10, ProcessorTimes.of(new MachineFiles(root)).stolenPctSince(before));
+    }
+
+    @Test
+    void loadOfOthersExcludesThisProcessAndItsChildren() throws Exception {
+        MachineFiles files = new MachineFiles(root);
+        assertTrue(ProcessorTimes.of(files)
+                .othersPctSince(ProcessorTimes.of(files))
+                .isEmpty());
+        write("proc/stat", "cpu  100 0 100 800 0 0 0 0 0 0\n");
+        write("proc/self/stat", "7 (a) b) S 1 7 7 0 -1 4 9 9 9 9 10 10 0 0 20 0\n");
+        ProcessorTimes before = ProcessorTimes.of(files);
+        write("proc/stat", "cpu  200 0 130 840 10 0 0 20 0 0\n");
+        write("proc/self/stat", "7 (a) b) S 1 7 7 0 -1 4 99 99 99 99 15 15 70 20 20 0\n");
+        assertEquals(25, ProcessorTimes.of(files).othersPctSince(before).orElseThrow());
+    }
+
+    @Test
+    void namesTheDiskBelowTheNearestMount() throws Exception {
+        write("proc/self/mountinfo", """
+                32 2 254:0 / / rw,relatime - ext4 /dev/vda rw,discard
+                40 32 259:1 / /srv/my\\040data rw,noatime shared:1 - xfs /dev/nvme0n1p1 rw,nobarrier,logdev=/dev/x
+                41 32 0:30 / /srv/my rw - tmpfs tmpfs rw
+                """);
+        write("sys/nvme0n1/p1/partition", "1\n");
+        write("sys/nvme0n1/uevent", "MAJOR=259\nDEVNAME=nvme0n1\n");
+        write("sys/nvme0n1/device/model", "Fast 9  \n");
+        write("sys/nvme0n1/size", "4194304\n");
+        write("sys/nvme0n1/queue/write_cache", "write back\n");
+        Path devices = Files.createDirectories(root.resolve("sys/dev/block"));
+        Files.createSymbolicLink(devices.resolve("259:1"), root.resolve("sys/nvme0n1/p1"));
+        MachineFiles files = new MachineFiles(root);
+        assertEquals(
+                new Disk("xfs with nobarrier", "nvme0n1, Fast 9, 2 GiB, write back cache"),
+                Disk.of(files, Path.of("/srv/my data/steppe")));
+        assertEquals(new Disk("ext4 with discard", ""), Disk.of(files, Path.of("/srv/mystery")));
+    }
+
+    @Test
+    void readsTheJvmOfARunningAgent() throws Exception {
+        write("proc/7/cmdline", "java\0-Xmx3g\0-Dpassword=x\0-jar\0steppe.jar\0agent\0-Xnot\0");
+        write("proc/7/environ", "JDK_JAVA_OPTIONS=-Xmx1g -XX:+UseSerialGC\0SECRET=-Xint\0");
+        write("jdk/bin/java", "");
+        write("jdk/release", "JAVA_VERSION=\"21.0.4\"\n");
+        Files.createSymbolicLink(root.resolve("proc/7/exe"), root.resolve("jdk/bin/java"));
+        write("proc/8/cmdline", "java\0-jar\0steppe.jar\0load\0");
+        MachineFiles files = new MachineFiles(root);
+        assertEquals(
+                new AgentJvm("7", "Java", "21.0.4", List.of("-Xmx1g", "-XX:+UseSerialGC", "-Xmx3g"), "Serial", 3_072),
+                AgentJvm.of(files, 7));
+        assertAdvice(Verdict.ADVICE, "UseG1GC", JvmChecks.collector("Serial", 2));
+        assertThrows(OperatingFault.class, () -> AgentJvm.of(files, 8));
+        assertThrows(OperatingFault.class, () -> AgentJvm.of(files, 9));
     }
 
     @Test
     void judgesTheFlagsOfTheJvm() {
+        assertEquals(
+                Verdict.OK,
+                JvmChecks.flags(List.of("-XX:TieredStopAtLevel=1", "-XX:TieredStopAtLevel=4"))
+                        .verdict());
         assertEquals(Verdict.OK, JvmChecks.flags(List.of("-Xmx4g")).verdict());
         assertAdvice(Verdict.UNFIT, "-Xint", JvmChecks.flags(List.of("-Xmx4g", "-Xint")));
         assertAdvice(Verdict.UNFIT, "TieredStopAtLevel=1", JvmChecks.flags(List.of("-XX:TieredStopAtLevel=1")));

@@ -1,6 +1,5 @@
 package dev.steppe.cli.tools;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.base.OperatingFault;
@@ -8,6 +7,8 @@ import dev.steppe.cli.options.DataDirectory;
 import dev.steppe.cli.options.DirectoryOption;
 import dev.steppe.console.Console;
 import dev.steppe.console.OutputOptions;
+import dev.steppe.console.Range;
+import dev.steppe.doctor.AgentJvm;
 import dev.steppe.doctor.Check;
 import dev.steppe.doctor.Doctor;
 import dev.steppe.doctor.MachineFiles;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,13 +43,24 @@ public final class DoctorCommand implements Callable<Integer> {
     @Option(names = "--strict", description = "Exit with code 5 if the machine is unfit.")
     private boolean strict;
 
+    @Option(
+            names = "--pid",
+            paramLabel = "PID",
+            description = {
+                "Judge the JVM and the limits of this running agent;",
+                "default: those that an agent started from here would have."
+            })
+    @Range
+    private @Nullable Long pid;
+
     DoctorCommand() {}
 
     @Override
     public Integer call() throws OperatingFault, IOException {
+        AgentJvm jvm = pid == null ? AgentJvm.own() : AgentJvm.of(MachineFiles.REAL, pid);
         List<Check> checks;
         try (DataDirectory data = directory.openBelow()) {
-            checks = new Doctor(MachineFiles.REAL, SystemClocks.nano()).examine(data.path());
+            checks = new Doctor(MachineFiles.REAL, SystemClocks.nano(), jvm).examine(data.path());
         }
         output.print(() -> document(checks), out -> print(out, checks));
         return strict && !Doctor.isFit(checks) ? UNFIT_EXIT_CODE : 0;
@@ -57,14 +70,7 @@ public final class DoctorCommand implements Callable<Integer> {
         ObjectNode root = JsonNodeFactory.instance.objectNode();
         root.put("schema", "steppe/doctor/v1");
         root.put("fit", Doctor.isFit(checks));
-        ArrayNode rows = root.putArray("checks");
-        for (Check check : checks) {
-            ObjectNode row = rows.addObject();
-            row.put("name", check.name());
-            row.put("value", check.value());
-            row.put("verdict", check.verdict().text());
-            row.put("advice", check.advice());
-        }
+        Check.write(checks, root.putArray("checks"));
         return root.toPrettyString();
     }
 

@@ -3,6 +3,7 @@ package dev.steppe.cli.tools;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.doctor.Build;
 import dev.steppe.load.LoadOptions;
 import dev.steppe.load.LoadProfile;
 import dev.steppe.load.LoadReport;
@@ -47,6 +48,8 @@ final class LoadDocument {
         root.put("prefillPct", report.options().prefillPct());
         root.put("warmUpJobs", report.options().warmUpJobs());
         root.put("via", report.options().via().name().toLowerCase(Locale.ROOT));
+        root.put("clients", report.options().clients().name().toLowerCase(Locale.ROOT));
+        root.put("count", report.options().count());
         operations(root);
         outcome(root, report.outcome());
         use(root);
@@ -54,6 +57,7 @@ final class LoadDocument {
         slo(root, verdict);
         ObjectNode environment = root.putObject("environment");
         report.environment().forEach(environment::put);
+        environment.put("build", Build.describe());
         return root;
     }
 
