@@ -106,7 +106,7 @@ final class LoadCommandTest {
         }
         Run refused = load("--compare", report, Path.of(report, "report.md").toString());
         assertEquals(1, refused.exitCode());
-        assertTrue(refused.err().contains("report.md is no result of the load command"), refused.err());
+        assertTrue(refused.err().contains("report.md is no JSON document"), refused.err());
     }
 
     @Test

@@ -229,7 +229,7 @@ public final class LoadCommand implements Callable<Integer> {
         for (Path path : compared) {
             runs.add(LoadFiles.read(path));
         }
-        Report comparison = new Report(runs);
+        Report comparison = Report.comparing(runs.get(0), runs.get(1));
         files.writeComparison(comparison);
         output.print(comparison::document, out -> out.print(comparison.text()));
         return 0;

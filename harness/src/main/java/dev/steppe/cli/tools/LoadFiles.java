@@ -116,7 +116,7 @@ final class LoadFiles {
         }
     }
 
-    /** An earlier run: the directory of its report, or a JSON document of the load command. */
+    /** An earlier run: the directory of its report, or a JSON document of load or bench. */
     static Run read(Path place) throws OperatingFault, IOException {
         Path file = place;
         if (Files.isDirectory(place)) {
@@ -132,9 +132,9 @@ final class LoadFiles {
         } catch (JsonProcessingException damaged) {
             throw new OperatingFault(file + " is no JSON document: name the directory of a --report", damaged);
         }
-        if (!document.path("schema").asText().startsWith("steppe/load/")) {
-            throw new OperatingFault(file + " is no result of the load command: name the directory of a --report, or"
-                    + " what load --json printed");
+        if (!Run.isResult(document)) {
+            throw new OperatingFault(file + " is no result of the load command or of bench: name the directory of a"
+                    + " --report, or what --json printed");
         }
         return new Run(place.toString(), document);
     }

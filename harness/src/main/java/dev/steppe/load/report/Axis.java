@@ -10,6 +10,7 @@ import java.util.List;
  */
 record Axis(String label, Kind kind) {
     private static final int DECADES_MIN = 1;
+    private static final double LEAST_US = 0.1;
     private static final int TICKS_MAX = 8;
     private static final double HIGHEST_PCT = 99.9999999;
 
@@ -19,11 +20,13 @@ record Axis(String label, Kind kind) {
         LINEAR,
         /** Microseconds, in powers of ten. */
         TIME,
+        /** A number of things, in powers of ten. */
+        COUNT,
         /** Percent, where 90, 99 and 99.9 are equally far apart. */
         PERCENTILE
     }
 
-    /** The scale that shows all {@code values} between the pixels {@code from} and {@code to}. */
+    /** The scale that shows all {@code values} between the positions {@code from} and {@code to}. */
     Scale scale(List<Double> values, double from, double to) {
         double most = values.stream()
                 .mapToDouble(kind == Kind.PERCENTILE ? Axis::nines : Double::doubleValue)
@@ -32,13 +35,13 @@ record Axis(String label, Kind kind) {
         return switch (kind) {
             case LINEAR -> linear(Math.max(most, 1e-9), from, to);
             case PERCENTILE -> percentiles(Math.max(most, 1), from, to);
-            case TIME -> {
+            case TIME, COUNT -> {
                 double least = values.stream()
                         .filter(value -> value > 0)
                         .mapToDouble(Double::doubleValue)
                         .min()
                         .orElse(1);
-                yield times(Math.max(1, least), Math.max(1, most), from, to);
+                yield decades(Math.max(LEAST_US, least), Math.max(1, most), from, to);
             }
         };
     }
@@ -53,18 +56,18 @@ record Axis(String label, Kind kind) {
         List<Scale.Tick> ticks = new ArrayList<>();
         int count = (int) Math.ceil(most / step - 1e-9);
         for (int i = 0; i <= count; i++) {
-            ticks.add(new Scale.Tick(i * step, Quantity.number(i * step)));
+            ticks.add(new Scale.Tick(i * step, Quantity.brief(i * step)));
         }
         return new Scale(value -> value / (count * step), ticks, from, to);
     }
 
-    private static Scale times(double least, double most, double from, double to) {
+    private Scale decades(double least, double most, double from, double to) {
         int first = (int) Math.floor(Math.log10(least) + 1e-9);
         int last = Math.max(first + DECADES_MIN, (int) Math.ceil(Math.log10(most) - 1e-9));
         List<Scale.Tick> ticks = new ArrayList<>();
         for (int decade = first; decade <= last; decade++) {
-            double us = Math.pow(10, decade);
-            ticks.add(new Scale.Tick(us, Quantity.time(us)));
+            double value = Math.pow(10, decade);
+            ticks.add(new Scale.Tick(value, kind == Kind.TIME ? Quantity.time(value) : Quantity.brief(value)));
         }
         return new Scale(
                 value -> (Math.log10(Math.max(value, Math.pow(10, first))) - first) / (last - first), ticks, from, to);

@@ -1,6 +1,7 @@
 package dev.steppe.load.report;
 
-import dev.steppe.load.report.ReportTables.Part;
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.load.report.LoadTables.Part;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.function.DoubleFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A number that each part of a run has.
@@ -22,9 +24,20 @@ record Figure(String name, String member, ToDoubleFunction<Part> value, DoubleFu
     static final List<String> PERCENTILES = List.of("meanUs", "p50Us", "p90Us", "p99Us", "p999Us", "maxUs");
     static final List<String> PERCENTILE_NAMES = List.of("mean", "p50", "p90", "p99", "p99.9", "longest");
 
+    /** Rates are better when higher; times and costs when lower. */
+    boolean isHigherBetter() {
+        return member.endsWith("PerSecond");
+    }
+
     /** Throughput, latency and processor time of {@code parts}. */
     static List<Figure> of(List<Part> parts) {
-        List<Figure> figures = operations(parts);
+        List<Figure> figures = new ArrayList<>();
+        if (parts.stream().anyMatch(part -> part.node().has("ramp"))) {
+            figures.add(new Figure("knee, placements per second", "kneePerSecond", Figure::knee, Quantity::number));
+        }
+        figures.addAll(faults(parts));
+        figures.addAll(operations(parts));
+        figures.addAll(submissions(parts));
         figures.add(new Figure(
                 "placements per second",
                 "placementsPerSecond",
@@ -39,12 +52,7 @@ record Figure(String name, String member, ToDoubleFunction<Part> value, DoubleFu
                     Quantity::time));
         }
         figures.add(new Figure(
-                "processor time per placement",
-                "cpuUsPerPlacement",
-                part -> processorTime(part).values().stream()
-                        .reduce(Double::sum)
-                        .orElse(Double.NaN),
-                Quantity::time));
+                "processor time per placement", "cpuUsPerPlacement", Figure::processorTimeSum, Quantity::time));
         Set<String> roles = new LinkedHashSet<>();
         parts.forEach(part -> roles.addAll(processorTime(part).keySet()));
         for (String role : roles) {
@@ -57,6 +65,52 @@ record Figure(String name, String member, ToDoubleFunction<Part> value, DoubleFu
         return figures;
     }
 
+    /** 0 if no rate met the objective. */
+    private static double knee(Part part) {
+        JsonNode ramp = part.node().path("ramp");
+        return ramp.path("kneePerSecond").isNull() ? 0 : Run.number(ramp, "kneePerSecond");
+    }
+
+    /** The counts that are 0 in a good run, if a part has any. */
+    private static List<Figure> faults(List<Part> parts) {
+        return Stream.of(
+                        new Figure(
+                                "allocations without a node",
+                                "unplaced",
+                                part -> Run.number(part.node(), "unplaced"),
+                                Quantity::number),
+                        new Figure(
+                                "violated invariants",
+                                "violations",
+                                part -> Run.number(part.node(), "violations"),
+                                Quantity::number))
+                .filter(figure -> parts.stream().mapToDouble(figure.value()).anyMatch(count -> count > 0))
+                .toList();
+    }
+
+    /** Only runs in a running region have these figures. */
+    private static List<Figure> submissions(List<Part> parts) {
+        if (parts.stream().noneMatch(part -> part.node().has("jobsPerSecond"))) {
+            return List.of();
+        }
+        return List.of(
+                new Figure(
+                        "jobs accepted per second",
+                        "jobsPerSecond",
+                        part -> Run.number(part.node(), "jobsPerSecond"),
+                        Quantity::number),
+                submission("p50"),
+                submission("p99"));
+    }
+
+    private static Figure submission(String percentile) {
+        return new Figure(
+                "time to accept, " + percentile,
+                "submit." + percentile + "Us",
+                part -> Run.number(part.run().stage(part.phase(), "submit"), percentile + "Us"),
+                Quantity::time);
+    }
+
     /** What one operation of the profile costs; only whole runs have these figures. */
     private static List<Figure> operations(List<Part> parts) {
         String each = parts.stream()
@@ -65,6 +119,7 @@ record Figure(String name, String member, ToDoubleFunction<Part> value, DoubleFu
                 .distinct()
                 .collect(Collectors.joining(" or ", " per ", ""));
         List<Figure> figures = new ArrayList<>(List.of(
+                operation("elapsed time" + each, "elapsedUs", Quantity::time),
                 operation("log entries" + each, "logEntries", Quantity::number),
                 operation("leader's processor time" + each, "leaderCpuUs", Quantity::time),
                 operation("leader's allocated bytes" + each, "leaderBytes", Quantity::number),
@@ -82,14 +137,18 @@ record Figure(String name, String member, ToDoubleFunction<Part> value, DoubleFu
     /** The mean time in each stage of {@code parts}. */
     static List<Figure> stages(List<Part> parts) {
         Set<String> stages = new LinkedHashSet<>();
-        parts.forEach(part -> stages.addAll(ReportTables.stageMeans(part).keySet()));
+        parts.forEach(part -> stages.addAll(LoadTables.stageMeans(part).keySet()));
         return stages.stream()
                 .map(stage -> new Figure(
                         "mean time in " + stage,
                         stage + ".meanUs",
-                        part -> ReportTables.stageMeans(part).getOrDefault(stage, Double.NaN),
+                        part -> LoadTables.stageMeans(part).getOrDefault(stage, Double.NaN),
                         Quantity::time))
                 .toList();
+    }
+
+    static double processorTimeSum(Part part) {
+        return processorTime(part).values().stream().reduce(Double::sum).orElse(Double.NaN);
     }
 
     /** Microseconds of processor time for each placement, by role. */

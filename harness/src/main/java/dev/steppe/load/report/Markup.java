@@ -24,6 +24,18 @@ final class Markup {
         return html.toString();
     }
 
+    /** For a line of a terminal: control characters become blanks. */
+    static String line(String text) {
+        StringBuilder line = new StringBuilder(text.length());
+        text.chars().forEach(c -> line.append(Character.isISOControl(c) ? ' ' : (char) c));
+        return line.toString();
+    }
+
+    /** For a line of an indented code block, which no character can end. */
+    static String markdownCode(String text) {
+        return "    " + line(text);
+    }
+
     /** For a line or a cell of Markdown. */
     static String markdown(String text) {
         StringBuilder escaped = new StringBuilder(text.length() + 16);

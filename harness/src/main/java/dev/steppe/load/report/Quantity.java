@@ -13,15 +13,38 @@ final class Quantity {
 
     private Quantity() {}
 
-    /** Microseconds as µs, ms or s; a dash for no number. */
+    /** Microseconds as ns, µs, ms or s; a dash for no number. */
     static String time(double us) {
         if (Double.isNaN(us)) {
             return number(us);
+        }
+        if (us > 0 && us < 1) {
+            return number(us * 1_000) + " ns";
         }
         if (us < US_PER_MS) {
             return number(us) + " µs";
         }
         return us < US_PER_SECOND ? number(us / US_PER_MS) + " ms" : number(us / US_PER_SECOND) + " s";
+    }
+
+    /** Whole percent; a dash for no number. */
+    static String percent(double pct) {
+        return Double.isNaN(pct) ? number(pct) : number(Math.rint(pct)) + " %";
+    }
+
+    /** For an axis, where space is short: {@code 50k}, {@code 1.5M}. */
+    static String brief(double value) {
+        if (value < 1_000) {
+            return number(value);
+        }
+        return value < 1_000_000 ? number(value / 1_000) + "k" : number(value / 1_000_000) + "M";
+    }
+
+    /** With all its digits, such as {@code 99.99}; a dash for no number. */
+    static String exact(double value) {
+        return Double.isFinite(value)
+                ? BigDecimal.valueOf(value).stripTrailingZeros().toPlainString()
+                : number(value);
     }
 
     /** With separators between thousands; a dash for no number. */

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The document of one run.
@@ -14,8 +16,80 @@ public record Run(String name, JsonNode document) {
     /** The parts of a run, in the order in which they are shown; {@code whole} is the document itself. */
     static final List<String> PHASES = List.of("cold", "warm", "whole");
 
+    /** Stands for a setting or a fact that a document lacks. */
+    static final String ABSENT = "–";
+
+    /** The names of two compared runs in columns and legends, where their paths would not fit. */
+    static final List<String> COMPARED_LABELS = List.of("before", "after");
+
     /** A point of a curve. */
     record Point(double x, double y) {}
+
+    /** Whether the document is a result of {@code load} or of {@code bench}. */
+    public static boolean isResult(JsonNode document) {
+        return document.path("schema").asText().startsWith("steppe/load/") || new Run("", document).isSuite();
+    }
+
+    boolean isSuite() {
+        return document.path("schema").asText().startsWith("steppe/bench/");
+    }
+
+    boolean isRamp() {
+        return document.path("ramp").isObject();
+    }
+
+    /** Whether jobs were only submitted to a running region, which had no nodes for them. */
+    boolean isSubmitOnly() {
+        return document.has("jobsPerSecond") && !document.has("placed");
+    }
+
+    /** The stage that spans all that a submitter waits for. */
+    String totalStage() {
+        return isSubmitOnly() ? "submit" : "total";
+    }
+
+    /** Whether operations ran one at a time, with jobs submitted between their rounds. */
+    boolean hasRounds() {
+        return document.has("waiting") || document.has("deployments");
+    }
+
+    /** Whether jobs were submitted as fast as they were accepted. */
+    boolean isSaturated() {
+        return !hasRounds() && document.path("arrivals").path("shape").asText().equals("accepted");
+    }
+
+    /** The name, with the build if the document tells it. */
+    String origin() {
+        return fact("build").equals(ABSENT) ? name : name + ", " + fact("build");
+    }
+
+    /** A field of the document as text; {@code path} may name a nested field as {@code ramp.objective}. */
+    String setting(String path) {
+        return text(document.at("/" + path.replace('.', '/')));
+    }
+
+    /** A fact of the machine or the JVM. */
+    String fact(String factName) {
+        return text(document.path("environment").path(factName));
+    }
+
+    static Set<String> factNames(List<Run> runs) {
+        Set<String> names = new TreeSet<>();
+        runs.forEach(run -> run.document().path("environment").fieldNames().forEachRemaining(names::add));
+        return names;
+    }
+
+    /** An object as its fields, such as {@code shape steady, ratePerSecond 1000}. */
+    private static String text(JsonNode value) {
+        if (!value.isObject()) {
+            return value.isMissingNode() || value.isNull() ? ABSENT : value.asText();
+        }
+        List<String> fields = new ArrayList<>();
+        value.properties()
+                .forEach(field ->
+                        fields.add(field.getKey() + " " + field.getValue().asText()));
+        return String.join(", ", fields);
+    }
 
     /** The sums of a phase; missing if the run has no such phase. */
     JsonNode phase(String phase) {

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.function.DoubleUnaryOperator;
 
 /**
- * Maps values to pixels.
+ * Maps values to positions in a chart.
  *
  * @param share from 0 for the first value that is shown to 1 for the last
  * @param ticks values that have a line and a label
- * @param from pixel of the first value
- * @param to pixel of the last one
+ * @param from position of the first value
+ * @param to position of the last one
  */
 record Scale(DoubleUnaryOperator share, List<Tick> ticks, double from, double to) {
     /** A labelled value. */

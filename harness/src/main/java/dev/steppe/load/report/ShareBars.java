@@ -5,91 +5,63 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeSet;
 
-/** Bars of equal length that show what a total is made of. Parts too narrow for their name are in the legend only. */
-final class ShareBars {
-    private static final int WIDTH = 760;
-    private static final int ROW_HEIGHT = 46;
-    private static final int BAR_HEIGHT = 24;
-    private static final double CHARACTER_WIDTH = 7.5;
+/** Bars of equal length that show what a time is made of. The style hides the label of a share that is too narrow. */
+final class ShareBars implements Block {
+    private static final int COLOR_COUNT = 9;
 
     private final String title;
-    private final List<String> names;
+    private final List<String> names = new ArrayList<>();
     private final List<Bar> bars = new ArrayList<>();
 
-    private record Bar(String label, Map<String, Double> parts) {}
+    private record Bar(String label, Map<String, Double> sharesUs) {}
 
-    /** {@code names} are the parts, in their order. */
-    ShareBars(String title, List<String> names) {
+    ShareBars(String title) {
         this.title = title;
-        this.names = List.copyOf(names);
     }
 
-    /** Adds a bar, unless it has no parts; {@code label} tells the total. */
-    void add(String label, Map<String, Double> parts) {
-        Map<String, Double> known = new LinkedHashMap<>(parts);
+    /** Adds a bar, unless it has no shares. */
+    ShareBars add(String label, Map<String, Double> sharesUs) {
+        Map<String, Double> known = new LinkedHashMap<>(sharesUs);
         known.values().removeIf(value -> value.isNaN() || value <= 0);
         if (!known.isEmpty()) {
             bars.add(new Bar(label, known));
+            known.keySet().stream().filter(name -> !names.contains(name)).forEach(names::add);
         }
+        return this;
     }
 
-    boolean isEmpty() {
-        return bars.isEmpty();
-    }
-
-    String html() {
-        TreeSet<Integer> used = new TreeSet<>();
-        bars.forEach(bar -> bar.parts().keySet().forEach(name -> used.add(names.indexOf(name))));
+    /** Empty without bars. */
+    @Override
+    public String html() {
+        if (bars.isEmpty()) {
+            return "";
+        }
         StringBuilder html = new StringBuilder("<figure><figcaption>" + Markup.html(title) + "</figcaption>");
         html.append("<ul class=\"legend\">");
-        used.forEach(i -> html.append("<li><svg class=\"key\" viewBox=\"0 0 30 10\" aria-hidden=\"true\">")
-                .append("<rect class=\"part p" + i + "\" width=\"30\" height=\"10\"/></svg>")
-                .append(Markup.html(names.get(i)))
-                .append("</li>"));
-        int height = ROW_HEIGHT * bars.size();
-        html.append("</ul>")
-                .append(String.format(
-                        Locale.ROOT,
-                        "<svg class=\"chart\" viewBox=\"0 0 %d %d\" role=\"img\" aria-label=\"%s\">",
-                        WIDTH,
-                        height,
-                        Markup.html(title)));
-        for (int i = 0; i < bars.size(); i++) {
-            draw(html, bars.get(i), i * ROW_HEIGHT);
-        }
-        return html.append("</svg></figure>\n").toString();
+        names.forEach(name -> html.append("<li><i class=\"p" + color(name) + "\"></i>" + Markup.html(name) + "</li>"));
+        html.append("</ul>");
+        bars.forEach(bar -> draw(html, bar));
+        return html.append("</figure>\n").toString();
     }
 
-    private void draw(StringBuilder svg, Bar bar, int top) {
-        svg.append(String.format(
-                Locale.ROOT, "<text class=\"bar\" x=\"0\" y=\"%d\">%s</text>", top + 13, Markup.html(bar.label())));
-        double sum =
-                bar.parts().values().stream().mapToDouble(Double::doubleValue).sum();
-        double left = 0;
-        for (Map.Entry<String, Double> part : bar.parts().entrySet()) {
-            double width = part.getValue() / sum * WIDTH;
-            String share = part.getKey() + " " + Quantity.number(Math.rint(100 * part.getValue() / sum)) + " %";
-            svg.append(String.format(
-                    Locale.ROOT,
-                    "<rect class=\"part p%d\" x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\">"
-                            + "<title>%s</title></rect>",
-                    names.indexOf(part.getKey()),
-                    left,
-                    top + 18,
-                    width,
-                    BAR_HEIGHT,
-                    Markup.html(share)));
-            if (share.length() * CHARACTER_WIDTH < width) {
-                svg.append(String.format(
+    private int color(String name) {
+        return names.indexOf(name) % COLOR_COUNT;
+    }
+
+    private void draw(StringBuilder html, Bar bar) {
+        double sumUs = bar.sharesUs().values().stream().reduce(0.0, Double::sum);
+        html.append("<p class=\"total\">" + Markup.html(bar.label()) + ": <b>" + Quantity.time(sumUs) + "</b></p>")
+                .append("<div class=\"shares\">");
+        bar.sharesUs()
+                .forEach((name, us) -> html.append(String.format(
                         Locale.ROOT,
-                        "<text class=\"inside\" x=\"%.1f\" y=\"%d\">%s</text>",
-                        left + width / 2,
-                        top + 34,
-                        Markup.html(share)));
-            }
-            left += width;
-        }
+                        "<div class=\"p%d\" style=\"width:%.2f%%\" title=\"%s %s\">"
+                                + "<span>%3$s </span><b>%2$.0f %%</b></div>",
+                        color(name),
+                        100 * us / sumUs,
+                        Markup.html(name),
+                        Quantity.time(us))));
+        html.append("</div>");
     }
 }

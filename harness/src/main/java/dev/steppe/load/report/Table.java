@@ -9,12 +9,45 @@ import java.util.stream.Collectors;
  *
  * @param title empty for none
  */
-record Table(String title, List<String> header, List<List<String>> rows) {
-    private static final int LINE_MAX = 30;
+record Table(String title, List<String> header, List<List<String>> rows, Cells cells) implements Block {
+    /** Words that the page colours. */
+    private static final List<String> MARKS = List.of("better", "worse", "differs", "missed");
+
+    /** What the columns after the first contain. */
+    enum Cells {
+        NUMBERS,
+        TEXT
+    }
 
     Table {
         header = List.copyOf(header);
         rows = List.copyOf(rows);
+    }
+
+    /** A table of numbers. */
+    Table(String title, List<String> header, List<List<String>> rows) {
+        this(title, header, rows, Cells.NUMBERS);
+    }
+
+    /** These settings of the runs, then machine and JVM; of two runs, what differs is marked. */
+    static Table ofFacts(List<Run> runs, List<String> settings) {
+        List<List<String>> rows = new ArrayList<>();
+        settings.forEach(name ->
+                rows.add(facts(name, runs.stream().map(run -> run.setting(name)).toList())));
+        Run.factNames(runs)
+                .forEach(name -> rows.add(
+                        facts(name, runs.stream().map(run -> run.fact(name)).toList())));
+        rows.removeIf(row -> row.subList(1, 1 + runs.size()).stream().allMatch(Run.ABSENT::equals));
+        return new Table(
+                "", runs.size() == 1 ? List.of("", "value") : List.of("", "before", "after", ""), rows, Cells.TEXT);
+    }
+
+    private static List<String> facts(String name, List<String> values) {
+        List<String> cells = new ArrayList<>(values);
+        if (values.size() > 1) {
+            cells.add(values.get(0).equals(values.get(1)) ? "" : "differs");
+        }
+        return row(name, cells);
     }
 
     static List<String> row(String name, List<String> values) {
@@ -23,8 +56,10 @@ record Table(String title, List<String> header, List<List<String>> rows) {
         return List.copyOf(row);
     }
 
-    String html() {
-        StringBuilder html = new StringBuilder("<div class=\"wide\"><table>");
+    @Override
+    public String html() {
+        StringBuilder html = new StringBuilder("<div class=\"wide\">");
+        html.append(cells == Cells.TEXT ? "<table class=\"facts\">" : "<table>");
         if (!title.isEmpty()) {
             html.append("<caption>").append(Markup.html(title)).append("</caption>");
         }
@@ -39,17 +74,17 @@ record Table(String title, List<String> header, List<List<String>> rows) {
         return html.append("</tbody></table></div>\n").toString();
     }
 
-    /** Only long texts may be broken into lines. */
     private static String cell(String tag, String text) {
-        String width = text.length() > LINE_MAX ? " class=\"long\">" : ">";
-        return "<" + tag + width + Markup.html(text) + "</" + tag.substring(0, 2) + ">";
+        String style = MARKS.contains(text) ? " class=\"" + text + "\">" : ">";
+        return "<" + tag + style + Markup.html(text) + "</" + tag.substring(0, 2) + ">";
     }
 
-    String markdown() {
-        StringBuilder text = new StringBuilder();
+    @Override
+    public String markdown() {
+        StringBuilder text = new StringBuilder(title.isEmpty() ? "" : "### " + Markup.markdown(title) + "\n\n");
         text.append(markdown(header))
                 .append("|---|")
-                .append("--:|".repeat(header.size() - 1))
+                .append((cells == Cells.TEXT ? "---|" : "--:|").repeat(header.size() - 1))
                 .append('\n');
         rows.forEach(row -> text.append(markdown(row)));
         return text.append('\n').toString();
@@ -59,9 +94,10 @@ record Table(String title, List<String> header, List<List<String>> rows) {
         return row.stream().map(Markup::markdown).collect(Collectors.joining(" | ", "| ", " |\n"));
     }
 
-    /** With columns of equal width. */
+    /** With aligned columns; the title stands above the first. */
     String text() {
-        List<List<String>> all = new ArrayList<>(List.of(header));
+        List<List<String>> all = new ArrayList<>(
+                List.of(row(title.isEmpty() ? header.get(0) : title, header.subList(1, header.size()))));
         all.addAll(rows);
         StringBuilder text = new StringBuilder();
         for (List<String> row : all) {
@@ -75,7 +111,7 @@ record Table(String title, List<String> header, List<List<String>> rows) {
                 String padding = " ".repeat(width - row.get(column).length());
                 line.append(column == 0 ? row.get(0) + padding : "  " + padding + row.get(column));
             }
-            text.append(line.toString().stripTrailing()).append('\n');
+            text.append(Markup.line(line.toString()).stripTrailing()).append('\n');
         }
         return text.toString();
     }

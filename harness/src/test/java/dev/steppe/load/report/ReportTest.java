@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.stream.StreamSupport;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.xml.sax.InputSource;
 
 /** Reports of documents that are written by hand. */
@@ -65,7 +67,7 @@ final class ReportTest {
             assertFalse(figure.contains("NaN") || figure.contains("Infinity"), figure);
             chartCount++;
         }
-        assertTrue(chartCount >= 7, () -> "latency, stages, processors, and for each run its ramp and two over time");
+        assertTrue(chartCount >= 9, () -> "changes, knee, latency, stages, processors, and for each run two over time");
     }
 
     @Test
@@ -89,7 +91,96 @@ final class ReportTest {
                 .findFirst()
                 .orElseThrow();
         assertEquals(2, whole.get("ratio").asDouble());
-        assertTrue(comparison().text().contains("warm\n"), comparison().text());
+        assertTrue(comparison().text().contains("\nwarm "), comparison().text());
+    }
+
+    private static ObjectNode steady(double perSecond, double p99Us) throws Exception {
+        ObjectNode document = document(perSecond);
+        document.remove("ramp");
+        ((ObjectNode) document.get("stages").get(3)).put("p99Us", p99Us);
+        return document;
+    }
+
+    private static Report compare(ObjectNode before, ObjectNode after) throws Exception {
+        return Report.comparing(new Run("a", before), new Run("b", after));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1090, 3100, same, No difference: of 4 main figures",
+        "2000, 2900, better, Better:",
+        "1000, 2000, better, Better:",
+        "500, 2900, worse, Worse:",
+        "1000, 9000, worse, Worse:",
+        "2000, 9000, mixed, Mixed:"
+    })
+    void comparisonBeginsWithItsVerdict(double perSecond, double p99Us, String verdict, String start) throws Exception {
+        Report report = compare(steady(1_000, 2_900), steady(perSecond, p99Us));
+        assertTrue(report.text().startsWith(start), report.text());
+        JsonNode document = new ObjectMapper().readTree(report.document());
+        assertEquals(verdict, document.get("verdict").asText());
+        assertTrue(document.get("comparable").asBoolean());
+    }
+
+    @Test
+    void marksWhatIsBetterAndWorse() throws Exception {
+        Report report = compare(steady(1_000, 2_900), steady(2_000, 5_800));
+        assertTrue(report.markdown().contains("| placements per second | 1,000 | 2,000 | 2.00 | better |"));
+        assertTrue(report.markdown().contains("| time to place, p99 | 2.9 ms | 5.8 ms | 2.00 | worse |"));
+        assertTrue(report.html().contains("<td class=\"worse\">worse</td>"));
+    }
+
+    @Test
+    void saysFirstThatSettingsAndMachineDiffer() throws Exception {
+        ObjectNode before = steady(1_000, 2_900).put("nodes", 100).put("seed", 1);
+        ObjectNode after = steady(2_000, 2_900).put("nodes", 50).put("seed", 2);
+        after.withObjectProperty("environment")
+                .put("flags", "-Xlog:x=<b> -Xmx1g")
+                .put("build", "new");
+        Report report = compare(before, after);
+        assertEquals(
+                List.of(
+                        "Not like for like: the runs differ in settings and machine.",
+                        "  nodes: 100 → 50",
+                        "  flags: – → -Xmx1g"),
+                report.text()
+                        .lines()
+                        .takeWhile(line -> !line.startsWith("Better"))
+                        .toList());
+        for (String form : List.of(report.html(), report.markdown())) {
+            assertTrue(form.indexOf("Not like for like") < form.indexOf("Better"), form);
+        }
+    }
+
+    @Test
+    void aLostKneeAndUnplacedAllocationsAreWorse() throws Exception {
+        ObjectNode lost = document(5_000).put("submitted", 7);
+        lost.withObjectProperty("ramp").putNull("kneePerSecond");
+        assertTrue(compare(document(1_000), lost).text().startsWith("Worse: of 1 main figure,"));
+        Report unplaced = compare(steady(1, 1).put("unplaced", 0), steady(1, 1).put("unplaced", 1));
+        assertTrue(unplaced.text().startsWith("Worse"), unplaced.text());
+    }
+
+    private static ObjectNode submissions(double perSecond) throws Exception {
+        return (ObjectNode) new ObjectMapper().readTree("""
+                { "schema": "steppe/load/v1", "address": "http://a:1", "replicas": 1, "jobs": 50, "jobsPerSecond": %s,
+                  "stages": [ { "name": "submit", "p50Us": 700, "p99Us": 900 } ] }
+                """.formatted(perSecond));
+    }
+
+    @Test
+    void judgesSubmissionsAloneByTheirOwnFigures() throws Exception {
+        String markdown = new Report(List.of(new Run("", submissions(20)))).markdown();
+        assertTrue(markdown.contains("50 jobs accepted, 20 a second; half of the jobs within 700 µs"), markdown);
+        assertFalse(markdown.contains("placements"), markdown);
+        assertTrue(compare(submissions(20), submissions(90)).text().startsWith("Better: of 3 main figures"));
+    }
+
+    @Test
+    void resultAndBestChartComeBeforeTheTables() throws Exception {
+        String page = new Report(List.of(new Run("", document(1_000)))).html();
+        String head = page.substring(page.indexOf("<main>"), page.indexOf("<table"));
+        assertTrue(head.contains("<b>1,000</b>") && head.contains(">knee 1,000</text>"), head);
     }
 
     @Test
@@ -114,6 +205,6 @@ final class ReportTest {
                 percentiles.ticks().stream().map(Scale.Tick::label).toList());
         assertEquals(200, percentiles.at(99), 1e-6);
         Scale linear = new Axis("", Axis.Kind.LINEAR).scale(List.of(0.0, 61_000.0), 0, 70);
-        assertEquals("70,000", linear.ticks().get(linear.ticks().size() - 1).label());
+        assertEquals("70k", linear.ticks().get(linear.ticks().size() - 1).label());
     }
 }

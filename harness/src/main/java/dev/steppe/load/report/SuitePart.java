@@ -1,0 +1,113 @@
+package dev.steppe.load.report;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A part in a document of {@code bench}. Its figures describe themselves, so other versions' parts can be read. */
+record SuitePart(JsonNode node) {
+    /**
+     * A figure of the part.
+     *
+     * @param value the median of the runs; not a number if it is missing, and so are {@code min} and {@code max}
+     */
+    record Measured(JsonNode node, double value, double min, double max) {
+        static Measured of(JsonNode node) {
+            return new Measured(node, Run.number(node, "value"), Run.number(node, "min"), Run.number(node, "max"));
+        }
+
+        String name() {
+            return node.path("name").asText();
+        }
+
+        String label() {
+            return node.path("label").asText();
+        }
+
+        /** Main figures decide a comparison, and the first sums up its part. */
+        boolean isMain() {
+            return node.path("main").asBoolean();
+        }
+
+        boolean hasRange() {
+            return node.path("values").size() > 1;
+        }
+
+        String format(double number) {
+            return name().endsWith("Us") ? Quantity.time(number) : Quantity.number(number);
+        }
+    }
+
+    static List<SuitePart> allOf(Run run) {
+        List<SuitePart> parts = new ArrayList<>();
+        run.document().path("parts").forEach(part -> parts.add(new SuitePart(part)));
+        return parts;
+    }
+
+    /** An empty part if the run has none of this name. */
+    static SuitePart named(Run run, String name) {
+        return allOf(run).stream()
+                .filter(part -> part.name().equals(name))
+                .findFirst()
+                .orElse(new SuitePart(MissingNode.getInstance()));
+    }
+
+    String name() {
+        return node.path("name").asText();
+    }
+
+    String title() {
+        return node.path("title").asText();
+    }
+
+    boolean isFailed() {
+        return node.path("error").isTextual();
+    }
+
+    String error() {
+        return node.path("error").asText();
+    }
+
+    /** The highest share of the processors that others used during a run; not a number if it is unknown. */
+    double othersPct() {
+        return Run.number(node, "othersPct");
+    }
+
+    /** The document of the run whose first main figure is the median. */
+    Run details() {
+        return new Run("", node.path("details"));
+    }
+
+    List<String> commands() {
+        List<String> commands = new ArrayList<>();
+        node.path("commands").forEach(command -> commands.add(command.asText()));
+        return commands;
+    }
+
+    List<Measured> figures() {
+        List<Measured> figures = new ArrayList<>();
+        node.path("figures").forEach(figure -> figures.add(Measured.of(figure)));
+        return figures;
+    }
+
+    /** A figure without values if the part has none of this name. */
+    Measured figure(String name) {
+        return figures().stream()
+                .filter(figure -> figure.name().equals(name))
+                .findFirst()
+                .orElse(Measured.of(MissingNode.getInstance()));
+    }
+
+    Table table(String title) {
+        boolean hasRanges = figures().stream().anyMatch(Measured::hasRange);
+        List<List<String>> rows = new ArrayList<>();
+        for (Measured figure : figures()) {
+            List<Double> values =
+                    hasRanges ? List.of(figure.value(), figure.min(), figure.max()) : List.of(figure.value());
+            rows.add(Table.row(
+                    figure.label(), values.stream().map(figure::format).toList()));
+        }
+        return new Table(title, hasRanges ? List.of("", "median", "lowest", "highest") : List.of("", "result"), rows);
+    }
+}
