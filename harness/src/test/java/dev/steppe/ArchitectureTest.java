@@ -30,10 +30,11 @@ final class ArchitectureTest extends ArchitectureContract {
             place        | IO | place.world
             replay       | IO | text.table
             bench.place  | IO | replay workload
+            bench        | IO | bench.place bench.raft doctor
             cli.agent    | IO | agent.dev cli.options
             cli.operator | IO | agent.remote cli.agent cli.options
             load         | IO | cluster doctor text.table workload
-            cli.tools    | IO | cli.options demo doctor load load.report place place.world replay text.table
+            cli.tools    | IO | bench cli.options demo doctor load load.report place place.world replay text.table
             cli          | IO | cli.agent cli.operator cli.tools
             """);
     }

@@ -7,6 +7,7 @@ import dev.steppe.cli.agent.TlsCommand;
 import dev.steppe.cli.operator.AclCommands;
 import dev.steppe.cli.operator.CommandGroup;
 import dev.steppe.cli.operator.StatusCommand;
+import dev.steppe.cli.tools.BenchCommand;
 import dev.steppe.cli.tools.DemoCommand;
 import dev.steppe.cli.tools.DoctorCommand;
 import dev.steppe.cli.tools.LoadCommand;
@@ -58,6 +59,7 @@ public final class SteppeMain implements Runnable {
             RehearseCommand.class,
             PlaceCommand.class,
             LoadCommand.class,
+            BenchCommand.class,
             ReplayCommand.class,
             SimCommand.class,
             GateCommand.class,

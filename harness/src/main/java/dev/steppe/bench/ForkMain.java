@@ -1,0 +1,39 @@
+package dev.steppe.bench;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.doctor.Machine;
+import dev.steppe.doctor.MachineFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The program of the forks that are no load tests. Only the suite starts it. */
+final class ForkMain {
+    private ForkMain() {}
+
+    /** Takes {@code DIRECTORY log WINDOWS WINDOW_MS} or {@code DIRECTORY decisions ROUNDS NODES…}. */
+    public static void main(String[] arguments) {
+        int exitCode = 1;
+        try {
+            run(arguments);
+            exitCode = 0;
+        } catch (OperatingFault | IOException | RuntimeException | OutOfMemoryError fault) {
+            System.err.println(fault); // The suite reports the last line.
+        } finally {
+            System.exit(exitCode); // Threads of a group that failed would keep the JVM alive.
+        }
+    }
+
+    private static void run(String[] arguments) throws OperatingFault, IOException {
+        Path directory = Path.of(arguments[0]);
+        List<Integer> sizes = Stream.of(arguments).skip(2).map(Integer::valueOf).toList();
+        ObjectNode document = arguments[1].equals(Part.LOG.text())
+                ? LogMeasurement.measure(directory.resolve(Fork.DATA), sizes.get(0), sizes.get(1))
+                : DecisionMeasurement.measure(sizes.get(0), sizes.subList(1, sizes.size()));
+        Machine.environment(MachineFiles.REAL, directory).forEach(document.putObject("environment")::put);
+        Files.writeString(directory.resolve(Fork.DOCUMENT), document.toString());
+    }
+}

@@ -1,0 +1,93 @@
+package dev.steppe.bench;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.console.TemporaryDirectories;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Runs forks on the runtime and the class path of this JVM, one at a time. A fork ends with this JVM. */
+final class ForkRunner {
+    private static final long LIMIT_MINUTES = 15;
+    /** The exit code of a load test that missed its objective, which is a result. */
+    private static final int MISSED_EXIT_CODE = 3;
+
+    private static final int UNPLACED_EXIT_CODE = 2;
+
+    private final Path directory;
+
+    /** Forks write to a subdirectory of {@code directory}, which is removed after each. */
+    ForkRunner(Path directory) {
+        this.directory = directory.toAbsolutePath().resolve("fork");
+    }
+
+    /** The document of the fork; a fault says why there is none. */
+    JsonNode run(Fork fork) throws OperatingFault, IOException, InterruptedException {
+        Files.createDirectory(directory);
+        try {
+            Path output = directory.resolve("output");
+            int exitCode = execute(fork, output);
+            if (fork.isLoad() && exitCode == UNPLACED_EXIT_CODE) {
+                throw new OperatingFault("some allocations found no node");
+            }
+            Path document = directory.resolve(Fork.DOCUMENT);
+            boolean isWritten = Files.exists(document) && Files.size(document) > 0;
+            if (!isWritten || (exitCode != 0 && exitCode != MISSED_EXIT_CODE)) {
+                throw new OperatingFault("its JVM ended with code " + exitCode + lastLine(output));
+            }
+            return new JsonMapper().readTree(document.toFile());
+        } finally {
+            TemporaryDirectories.delete(directory);
+        }
+    }
+
+    private int execute(Fork fork, Path output) throws OperatingFault, IOException, InterruptedException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(ForkFlags.of(ManagementFactory.getRuntimeMXBean().getInputArguments()));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+        command.addAll(fork.program(directory));
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        // Their options are among those of this JVM.
+        builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
+        Process process = builder.start();
+        Thread killer = new Thread(process::destroyForcibly, "steppe-bench-killer");
+        try {
+            Runtime.getRuntime().addShutdownHook(killer);
+            if (!process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)) {
+                throw new OperatingFault("its JVM had not ended after " + LIMIT_MINUTES + " minutes");
+            }
+            return process.exitValue();
+        } finally {
+            process.destroyForcibly().waitFor();
+            forget(killer);
+        }
+    }
+
+    /** If this JVM is ending, the fork has not failed, and nothing may be reported or started any more. */
+    private static void forget(Thread killer) throws InterruptedException {
+        try {
+            Runtime.getRuntime().removeShutdownHook(killer);
+        } catch (IllegalStateException ending) {
+            Thread.currentThread().join();
+        }
+    }
+
+    /** The last line that is no frame of a stack trace, after a colon; empty if there is none. */
+    private static String lastLine(Path output) throws IOException {
+        return new String(Files.readAllBytes(output), StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> !line.isBlank() && !line.startsWith("\t"))
+                .reduce((earlier, later) -> later)
+                .map(line -> ": " + line.strip())
+                .orElse("");
+    }
+}

@@ -1,0 +1,28 @@
+package dev.steppe.bench;
+
+import java.util.Locale;
+
+/** The parts of the suite, in the order in which they run. */
+public enum Part {
+    LOG("Replicated log"),
+    DECISIONS("Decisions"),
+    C1M("A million allocations"),
+    SMALL_JOBS("Small jobs"),
+    BACKLOG("Backlog"),
+    KNEE("Knee");
+
+    private final String title;
+
+    Part(String title) {
+        this.title = title;
+    }
+
+    /** The name on the command line and in documents. */
+    String text() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    String title() {
+        return title;
+    }
+}

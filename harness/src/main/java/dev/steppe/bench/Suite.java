@@ -1,0 +1,164 @@
+package dev.steppe.bench;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.doctor.AgentJvm;
+import dev.steppe.doctor.Build;
+import dev.steppe.doctor.Check;
+import dev.steppe.doctor.Doctor;
+import dev.steppe.doctor.Machine;
+import dev.steppe.doctor.MachineFiles;
+import dev.steppe.doctor.ProcessorTimes;
+import dev.steppe.runtime.SystemClocks;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Runs the parts, and writes their document; see {@code engine/docs/measure/bench.md}. The parts take turns, so that a
+ * disturbance spoils one run of several parts instead of all runs of one. A part that fails does not stop the others.
+ */
+public final class Suite {
+    /** Of all processors. The kernel's own threads take a few percent while the disk is busy. */
+    private static final double BUSY_PCT = 10;
+
+    private final Options options;
+    private final List<PartResult> results;
+    private final Path directory;
+    private final Consumer<String> progress;
+
+    /**
+     * What to run.
+     *
+     * @param parts at least one
+     * @param runCount of each part
+     * @param label names the build further, such as by its commit; may be empty
+     */
+    public record Options(Set<Part> parts, boolean isQuick, int runCount, long seed, String label) {
+        /** The command that runs the same. */
+        String command() {
+            String only = EnumSet.copyOf(parts).stream().map(Part::text).collect(Collectors.joining(","));
+            return "steppe bench" + (isQuick ? " --quick" : "")
+                    + (parts.size() == Part.values().length ? "" : " --only " + only) + " --runs " + runCount
+                    + " --seed " + seed;
+        }
+    }
+
+    /** Writes below {@code directory}, which the caller removes; {@code progress} takes lines for people. */
+    public Suite(Options options, Path directory, Consumer<String> progress) {
+        this(
+                options,
+                EnumSet.copyOf(options.parts()).stream()
+                        .map(part -> PartPlan.of(part, options.isQuick(), options.seed()))
+                        .toList(),
+                directory,
+                progress);
+    }
+
+    Suite(Options options, List<PartPlan> plans, Path directory, Consumer<String> progress) {
+        this.options = options;
+        this.results = plans.stream().map(PartResult::new).toList();
+        this.directory = directory;
+        this.progress = progress;
+    }
+
+    /** Runs everything, once for each suite; returns the document, also if parts have failed. */
+    public ObjectNode run() throws OperatingFault, IOException, InterruptedException {
+        Instant startedAt = Instant.ofEpochMilli(SystemClocks.epoch().time());
+        long startNs = SystemClocks.nano().nanoTime();
+        List<Check> checks = new Doctor(MachineFiles.REAL, SystemClocks.nano(), AgentJvm.own()).examine(directory);
+        int stepCount = options.runCount() * results.size();
+        for (int step = 0; step < stepCount; step++) {
+            PartResult result = results.get(step % results.size());
+            if (result.error() == null) {
+                run(
+                        result,
+                        "[" + (step + 1) + "/" + stepCount + "] "
+                                + result.plan().part().text());
+            }
+        }
+        ObjectNode root = JsonNodeFactory.instance.objectNode();
+        root.put("schema", "steppe/bench/v1");
+        root.put("suite", options.isQuick() ? "quick" : "full");
+        root.put("runs", options.runCount());
+        root.put("seed", options.seed());
+        root.put("command", options.command());
+        root.put("startedAt", startedAt.truncatedTo(ChronoUnit.SECONDS).toString());
+        root.put("elapsedMs", TimeUnit.NANOSECONDS.toMillis(SystemClocks.nano().nanoTime() - startNs));
+        warnings(checks).forEach(root.putArray("warnings")::add);
+        environment(root.putObject("environment"));
+        Check.write(checks, root.putArray("checks"));
+        ArrayNode parts = root.putArray("parts");
+        results.forEach(result -> result.write(parts.addObject()));
+        return root;
+    }
+
+    /** Why parts have failed. */
+    public List<String> errors() {
+        return results.stream().map(PartResult::error).filter(Objects::nonNull).toList();
+    }
+
+    private void run(PartResult result, String step) throws IOException, InterruptedException {
+        progress.accept(step + " ...");
+        long startNs = SystemClocks.nano().nanoTime();
+        ProcessorTimes before = ProcessorTimes.of(MachineFiles.REAL);
+        try {
+            List<JsonNode> documents = new ArrayList<>();
+            for (Fork fork : result.plan().forks()) {
+                documents.add(new ForkRunner(directory).run(fork));
+            }
+            result.add(documents);
+            long seconds = TimeUnit.NANOSECONDS.toSeconds(SystemClocks.nano().nanoTime() - startNs);
+            progress.accept(step + ": " + result.lastFigure() + " (" + seconds + " s)");
+        } catch (OperatingFault fault) {
+            result.fail(String.valueOf(fault.getMessage()));
+            progress.accept(step + ": failed");
+        }
+        result.observe(ProcessorTimes.of(MachineFiles.REAL).othersPctSince(before));
+    }
+
+    private List<String> warnings(List<Check> checks) {
+        List<String> warnings = new ArrayList<>(errors());
+        double othersPct = results.stream()
+                .flatMapToDouble(result -> result.othersPct().stream())
+                .max()
+                .orElse(0);
+        if (othersPct > BUSY_PCT) {
+            warnings.add(String.format(
+                    Locale.ROOT,
+                    "Other processes used up to %.0f %% of the processors: repeat this on an idle machine.",
+                    othersPct));
+        }
+        if (results.stream().anyMatch(PartResult::isWithoutValue)) {
+            warnings.add("There is no knee: even the lowest rate missed the objective.");
+        }
+        checks.stream()
+                .filter(check -> check.verdict() == Check.Verdict.UNFIT)
+                .forEach(check -> warnings.add("The doctor finds " + check.name() + " unfit: " + check.value() + "."));
+        return warnings;
+    }
+
+    /** As a fork saw it, since this JVM may have other flags. */
+    private void environment(ObjectNode node) {
+        results.stream()
+                .flatMap(result -> result.environment().stream())
+                .findFirst()
+                .ifPresentOrElse(
+                        facts -> facts.properties().forEach(fact -> node.set(fact.getKey(), fact.getValue())),
+                        () -> Machine.environment(MachineFiles.REAL, directory).forEach(node::put));
+        node.put("build", Build.describe() + (options.label().isEmpty() ? "" : ", " + options.label()));
+    }
+}

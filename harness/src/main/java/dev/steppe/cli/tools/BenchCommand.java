@@ -1,0 +1,180 @@
+package dev.steppe.cli.tools;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.bench.Part;
+import dev.steppe.bench.Suite;
+import dev.steppe.cli.options.DataDirectory;
+import dev.steppe.cli.options.DirectoryOption;
+import dev.steppe.console.Console;
+import dev.steppe.console.OutputOptions;
+import dev.steppe.console.Range;
+import dev.steppe.load.report.Report;
+import dev.steppe.load.report.Run;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code steppe bench}: runs the benchmark suite, or compares two of its reports. */
+@Command(
+        name = "bench",
+        description = {
+            "Runs the benchmark suite on this machine, and writes one report.",
+            "Writes its data to a new directory below --dir, and removes it."
+        },
+        mixinStandardHelpOptions = true,
+        exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
+public final class BenchCommand implements Callable<Integer> {
+    private static final String PARTS = "log, decisions, c1m, small_jobs, backlog or knee";
+    private static final String PAGE = "report.html";
+    private static final String MARKDOWN = "report.md";
+    private static final String DOCUMENT = "report.json";
+    private static final Path REPORT = Path.of("bench-report");
+    private static final int RUN_COUNT = 3;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private OutputOptions output = new OutputOptions();
+
+    @Mixin
+    private DirectoryOption directory = new DirectoryOption();
+
+    @Mixin
+    private SeedOption seed = new SeedOption(3L);
+
+    @Option(names = "--quick", description = "Smaller sizes and one run: about two minutes instead of eight.")
+    private boolean isQuick;
+
+    @Option(
+            names = "--only",
+            paramLabel = "PART",
+            split = ",",
+            converter = PartName.class,
+            description = "Run only these parts: " + PARTS + ".")
+    private List<Part> parts = List.of();
+
+    @Option(names = "--runs", paramLabel = "N", description = "Runs of each part; default: 3, or 1 with --quick.")
+    @Range(to = 100)
+    private @Nullable Integer runCount;
+
+    @Option(names = "--label", paramLabel = "TEXT", description = "A name for the build, such as its commit.")
+    private String label = "";
+
+    @Option(
+            names = "--report",
+            paramLabel = "DIR",
+            description = "A directory for report.html, report.md and report.json; default: bench-report.")
+    private @Nullable Path reportDirectory;
+
+    @Option(
+            names = "--compare",
+            arity = "2",
+            paramLabel = "RUN",
+            description = {
+                "Run nothing, and compare two earlier runs: directories of --report, or JSON documents.",
+                "With --report, also writes the comparison there."
+            })
+    private List<Path> compared = List.of();
+
+    BenchCommand() {}
+
+    /** Converts the name of a part, with a dash or an underscore. */
+    static final class PartName implements ITypeConverter<Part> {
+        PartName() {}
+
+        @Override
+        public Part convert(String text) {
+            return Stream.of(Part.values())
+                    .filter(part -> part.name().equalsIgnoreCase(text.strip().replace('-', '_')))
+                    .findFirst()
+                    .orElseThrow(() -> new TypeConversionException("a part is " + PARTS + ", not " + text));
+        }
+    }
+
+    @Override
+    public Integer call() throws OperatingFault, IOException, InterruptedException {
+        return compared.isEmpty() ? run() : compare();
+    }
+
+    private int run() throws OperatingFault, IOException, InterruptedException {
+        Suite.Options options = new Suite.Options(
+                parts.isEmpty() ? EnumSet.allOf(Part.class) : EnumSet.copyOf(parts),
+                isQuick,
+                Objects.requireNonNullElse(runCount, isQuick ? 1 : RUN_COUNT),
+                seed.choose(),
+                label);
+        Path target = Objects.requireNonNullElse(reportDirectory, REPORT);
+        try (DataDirectory data = directory.openBelow()) {
+            if (DataDirectory.isInMemory(data.path())) {
+                throw new OperatingFault(data.path().getParent()
+                        + " is in memory, where nothing is forced: name a directory on a disk with --dir");
+            }
+            checkWritable(target);
+            Suite suite = new Suite(options, data.path(), output::inform);
+            ObjectNode document = suite.run();
+            Report report = new Report(List.of(new Run("", document)));
+            write(target.resolve(DOCUMENT), document.toPrettyString() + "\n");
+            write(target, report);
+            output.print(document::toPrettyString, out -> out.print(report.text()));
+            output.inform("The report is " + target.resolve(PAGE));
+            suite.errors().forEach(output::warn);
+            return suite.errors().isEmpty() ? 0 : Console.ERROR_EXIT_CODE;
+        }
+    }
+
+    private int compare() throws OperatingFault, IOException {
+        for (String option : List.of("--quick", "--only", "--runs", "--label", "--seed", "--dir")) {
+            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw new ParameterException(spec.commandLine(), "--compare runs nothing: leave out " + option);
+            }
+        }
+        if (compared.size() != 2) {
+            throw new ParameterException(spec.commandLine(), "--compare takes two runs: give it once");
+        }
+        Report comparison = Report.comparing(LoadFiles.read(compared.get(0)), LoadFiles.read(compared.get(1)));
+        if (reportDirectory != null) {
+            write(Files.createDirectories(reportDirectory), comparison);
+        }
+        output.print(comparison::document, out -> out.print(comparison.text()));
+        return 0;
+    }
+
+    /** Fails before the run, which is long. An earlier report is kept until the run ends. */
+    private static void checkWritable(Path target) throws IOException {
+        Files.createDirectories(target);
+        for (String name : List.of(PAGE, MARKDOWN, DOCUMENT)) {
+            Files.newOutputStream(target.resolve(name), StandardOpenOption.CREATE, StandardOpenOption.APPEND)
+                    .close();
+        }
+    }
+
+    private void write(Path target, Report report) throws IOException {
+        write(target.resolve(PAGE), report.html());
+        write(target.resolve(MARKDOWN), report.markdown());
+    }
+
+    private void write(Path file, String text) throws IOException {
+        try (OutputStream out = Console.outputs(spec).toFile(file)) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+}

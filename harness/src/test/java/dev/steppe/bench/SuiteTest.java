@@ -1,0 +1,167 @@
+package dev.steppe.bench;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.cli.SteppeMain;
+import dev.steppe.load.report.Report;
+import dev.steppe.load.report.Run;
+import dev.steppe.processes.StartsProcesses;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@StartsProcesses
+final class SuiteTest {
+    private static final JsonMapper JSON = new JsonMapper();
+    private static final Metric RATE = Metric.main("placementsPerSecond", "placements/s", "/rate");
+
+    @TempDir
+    private Path directory;
+
+    private static PartResult result(double... rates) throws Exception {
+        PartResult result =
+                new PartResult(new PartPlan(Part.C1M, "", List.of(new Fork(true, List.of(), List.of(RATE)))));
+        for (double rate : rates) {
+            result.add(List.of(JSON.createObjectNode().put("rate", rate)));
+        }
+        return result;
+    }
+
+    private static ObjectNode document(PartResult result) {
+        ObjectNode document = JSON.createObjectNode().put("schema", "steppe/bench/v1");
+        result.write(document.putArray("parts").addObject());
+        return document;
+    }
+
+    private static String compare(ObjectNode before, ObjectNode after) throws Exception {
+        return Report.comparing(new Run("a", before), new Run("b", after)).text();
+    }
+
+    @Test
+    void aPartThatFailsIsReportedAndTheOthersRun() throws Exception {
+        PartPlan broken = new PartPlan(Part.C1M, "", List.of(new Fork(true, List.of("--nodes", "<b>"), List.of(RATE))));
+        List<String> progress = new ArrayList<>();
+        Suite suite = new Suite(
+                new Suite.Options(Set.of(Part.C1M, Part.DECISIONS), true, 1, 3, "<i>"),
+                List.of(broken, PartPlan.decisions(1, List.of(400))),
+                directory,
+                progress::add);
+        ObjectNode document = suite.run();
+
+        assertEquals(1, suite.errors().size(), suite.errors()::toString);
+        assertTrue(suite.errors().get(0).startsWith("The part c1m failed: its JVM ended with code 64: --nodes must"));
+        assertEquals(List.of("[1/2] c1m ...", "[1/2] c1m: failed"), progress.subList(0, 2));
+        assertTrue(document.at("/parts/0/figures").isEmpty());
+        assertEquals(4, document.at("/parts/1/figures").size());
+        assertTrue(document.at("/environment/flags").asText().contains("-XX:MaxInlineLevel=6"), "those of a fork");
+        assertFalse(Files.exists(directory.resolve("fork")));
+
+        Report report = new Report(List.of(new Run("", document)));
+        assertTrue(report.markdown().contains("| A million allocations | **failed** |"), report.markdown());
+        assertTrue(report.html().contains("as the fleet grows"));
+        assertTrue(report.html().contains("not &lt;b&gt;") && report.html().contains(", &lt;i&gt;"));
+    }
+
+    @Test
+    void theLogYieldsEachOfItsFigures() throws Exception {
+        JsonNode document = LogMeasurement.measure(directory, 1, 50);
+        for (Metric metric : PartPlan.log(1, 50).forks().get(0).metrics()) {
+            assertTrue(metric.source().apply(document).isNumber(), metric.name());
+        }
+    }
+
+    @Test
+    void rejectsARunThatMeasuredNothing() {
+        OperatingFault fault = assertThrows(OperatingFault.class, () -> result(0));
+        assertEquals("it measured nothing for \"placements/s\"", fault.getMessage());
+        assertThrows(OperatingFault.class, () -> result().add(List.of(JSON.createObjectNode())));
+    }
+
+    @Test
+    void reportsTheMedianRunAndTheRange() throws Exception {
+        ObjectNode document = document(result(300, 100, 250));
+        assertEquals(250, document.at("/parts/0/details/rate").asDouble());
+        String markdown = new Report(List.of(new Run("", document))).markdown();
+        assertTrue(markdown.contains("| placements/s | 250 | 100 | 300 |"), markdown);
+    }
+
+    @Test
+    void overlappingRangesAreNoDifference() throws Exception {
+        ObjectNode before = document(result(100, 200, 300));
+        assertTrue(compare(before, document(result(290, 400, 500))).startsWith("No difference"));
+        assertTrue(compare(before, document(result(310, 400, 500))).startsWith("Better"));
+        assertTrue(compare(before, document(result(70, 80, 90))).startsWith("Worse"));
+    }
+
+    @Test
+    void aPartThatFailsNowIsWorse() throws Exception {
+        PartResult failed = result(500);
+        failed.fail("no reason");
+        assertTrue(compare(document(result(100)), document(failed)).startsWith("Worse"));
+    }
+
+    @Test
+    void comparisonSaysFirstThatSuiteOrLoadDiffer() throws Exception {
+        ObjectNode quiet = document(result(100)).put("suite", "full");
+        ObjectNode busy = document(result(100)).put("suite", "quick");
+        quiet.withObject("/parts/0").put("othersPct", 2);
+        busy.withObject("/parts/0").put("othersPct", 50);
+        assertEquals(
+                List.of(
+                        "Not like for like: the runs differ in settings and machine.",
+                        "  suite: full → quick",
+                        "  other processes during c1m: 2 % → 50 %"),
+                compare(quiet, busy).lines().limit(3).toList());
+        assertThrows(
+                OperatingFault.class,
+                () -> compare(quiet, JSON.createObjectNode().put("schema", "steppe/load/v1")));
+    }
+
+    @Test
+    void loadUnderstandsTheOptionsOfEveryPart() {
+        for (Part part : Part.values()) {
+            for (Fork fork : PartPlan.of(part, false, 3).forks()) {
+                if (fork.isLoad()) {
+                    List<String> words = fork.program(directory);
+                    assertEquals(SteppeMain.class.getName(), words.get(0));
+                    SteppeMain.commandLine().parseArgs(words.stream().skip(1).toArray(String[]::new));
+                }
+            }
+        }
+    }
+
+    @Test
+    void forksHaveTheFlagsThatTheLauncherGivesAnAgent() throws Exception {
+        List<String> launcher = Files.readAllLines(Path.of("src", "dist", "bin", "steppe"));
+        String shared = quoted(launcher, "long=");
+        assertEquals(
+                String.join(" ", ForkFlags.AGENT), quoted(launcher, "  agent |").replace("$long", shared));
+        assertTrue(ForkFlags.of(List.of()).contains("-XX:+UseG1GC"));
+    }
+
+    private static String quoted(List<String> lines, String start) {
+        String line = lines.stream()
+                .filter(each -> each.startsWith(start))
+                .findFirst()
+                .orElseThrow();
+        return line.substring(line.indexOf('"') + 1, line.lastIndexOf('"'));
+    }
+
+    @Test
+    void flagsOfTheUserWin() {
+        List<String> flags = ForkFlags.of(List.of("-agentlib:jdwp=address=5005", "-XX:+UseZGC", "-Xms1g"));
+        assertEquals(List.of("-XX:+UseZGC", "-Xms1g"), flags.subList(flags.size() - 2, flags.size()));
+        assertFalse(flags.contains(ForkFlags.COLLECTOR) || flags.toString().contains("jdwp"));
+    }
+}
