@@ -187,14 +187,16 @@ final class RandomJobs {
 
     private GroupPolicies policies(JobType type) {
         Reschedule reschedule = type == JobType.SYSTEM || random.hits(200) ? Reschedule.NEVER : ALWAYS;
-        Disconnect disconnect = random.hits(200)
-                ? new Disconnect(
-                        random.between(5_000, 20_000),
-                        0,
-                        random.hits(700),
-                        random.of(List.of(Disconnect.Keep.values())))
-                : Disconnect.DEFAULT;
+        Disconnect disconnect = random.hits(280) ? disconnect(type) : Disconnect.DEFAULT;
         Migrate migrate = new Migrate(1 + random.below(3), HealthSource.CHECKS, 500, 5_000);
         return new GroupPolicies(reschedule, migrate, disconnect, 0, null);
+    }
+
+    private Disconnect disconnect(JobType type) {
+        long timeoutMs = random.between(5_000, 20_000);
+        if (type != JobType.SYSTEM && random.hits(300)) {
+            return new Disconnect(0, timeoutMs, true, Disconnect.Keep.BEST_SCORE);
+        }
+        return new Disconnect(timeoutMs, 0, random.hits(700), random.of(List.of(Disconnect.Keep.values())));
     }
 }
