@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.model.job.need.TaskLife;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,12 @@ final class StartGate {
         isConfirmed = true;
     }
 
-    boolean isOpen() {
+    /** Whether a new run of a task may start. A poststop task cleans up whatever the servers want. */
+    boolean admits(TaskLife life) {
+        return life.phase() == TaskLife.Phase.POSTSTOP || isOpen();
+    }
+
+    private boolean isOpen() {
         return !isInterrupted || (isConfirmed && !isResuming.getAsBoolean());
     }
 }

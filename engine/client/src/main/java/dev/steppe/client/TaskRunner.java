@@ -228,10 +228,10 @@ final class TaskRunner {
         }
     }
 
-    /** A run that exists is always looked for, and a poststop task cleans up whatever the servers want. */
+    /** A run that exists is always looked for. */
     private boolean isHeldBack() {
         boolean isRunFound = inheritedRun > runCount || (inheritedRun > 0 && inheritedRun == runCount && !wasPaused);
-        return !isRunFound && life().phase() != TaskLife.Phase.POSTSTOP && !gate.isOpen();
+        return !isRunFound && !gate.admits(life());
     }
 
     TaskSetup setup() throws DriverFault {
@@ -274,6 +274,12 @@ final class TaskRunner {
         if (!isPrepared) {
             step = Step.WAITING;
             start();
+            return;
+        }
+        if (inheritedRun <= runCount && !gate.admits(life())) { // The run before this one was found, not started.
+            step = Step.WAITING;
+            wasPaused = true;
+            changed.run();
             return;
         }
         runCount = Math.max(runCount + 1, inheritedRun);

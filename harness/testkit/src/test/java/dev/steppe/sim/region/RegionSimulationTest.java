@@ -52,6 +52,12 @@ class RegionSimulationTest {
         play(941_285, 1);
     }
 
+    /** In this seed, a client that has lost its record and was rebooted finds a failed run, and no server. */
+    @Test
+    void restartsNoFoundRunBeforeAServerConfirmsIt() {
+        play(2_000_904, 1);
+    }
+
     /** In this seed, a draining node reports an unknown allocation, and is silent again before it is ready. */
     @Test
     void waitsForLostAfterFromTheLatestDisconnect() {
