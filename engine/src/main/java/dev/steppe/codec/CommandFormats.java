@@ -437,6 +437,12 @@ public final class CommandFormats {
             },
             in -> new CancelDrain(ELIGIBILITY.take(in), BasicCodecs.TEXT_MAP.take(in)));
 
+    public static final CommandFormat<Command.PurgeNode> PURGE_NODE = rare(
+            51,
+            Command.PurgeNode.class,
+            (command, out) -> out.text(command.nodeId()),
+            in -> new Command.PurgeNode(in.text()));
+
     private CommandFormats() {}
 
     /** The format of {@code command}. */

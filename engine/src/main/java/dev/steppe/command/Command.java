@@ -51,6 +51,14 @@ public sealed interface Command {
         }
     }
 
+    /** Removes a node in any status, unless it has live allocations or registered volumes. */
+    record PurgeNode(String nodeId) implements OfOperator {
+        /** Refuses null. */
+        public PurgeNode {
+            Required.value("PurgeNode.nodeId", nodeId);
+        }
+    }
+
     /** Sets the status of nodes; also creates evaluations for the jobs on them. */
     record SetNodeStatus(List<String> nodeIds, NodeStatus status) implements OfOperator {
         /** Takes an ordered copy. */

@@ -9,6 +9,7 @@ import dev.steppe.command.Role;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.config.ApplyRule;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -146,6 +147,11 @@ public final class CommandTable {
             row(CommandFormats.FINISH_DRAIN, Role.LEADER)
                     .since(ApplyRule.DRAINS_EMPTY_NODES, "drain nodes")
                     .appliedBy(DrainCommands::finish),
+            row(CommandFormats.PURGE_NODE, Role.OPERATOR)
+                    .grantedBy(Capability.NODE_WRITE)
+                    .since(ApplyRule.OPERATORS_PURGE_NODES, "do that")
+                    .validatedBy((command, context) -> CommandRules.knownNodes(List.of(command.nodeId()), context))
+                    .appliedBy(NodeCommands::purge),
             // Settings and stored values
             row(CommandFormats.SET_SCHEDULER_CONFIG, Role.OPERATOR)
                     .grantedBy(Capability.OPERATOR_WRITE)

@@ -273,7 +273,7 @@ public final class GarbageCollectionRules {
                 && state.volumes().stream().noneMatch(volume -> isOn(volume, row));
     }
 
-    private static boolean isOn(Volume volume, NodeRow row) {
+    static boolean isOn(Volume volume, NodeRow row) {
         return volume.kind() == Volume.Kind.HOST
                 && volume.where().equals(row.node().id());
     }

@@ -20,6 +20,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.volume.Volume;
 import dev.steppe.state.AllocationCursor;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -28,8 +29,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Commands that register nodes and change their status and eligibility. The same entry creates an evaluation for each
- * affected job: those with allocations on the nodes and those that run on every node
+ * Commands that register and purge nodes, and change their status and eligibility. The same entry creates an evaluation
+ * for each affected job: those with allocations on the nodes and those that run on every node
  * ({@code engine/docs/operate/nodes.md#evaluations}). If only one node changes, the evaluations name it.
  */
 final class NodeCommands {
@@ -116,6 +117,25 @@ final class NodeCommands {
         }
         boolean isDraining = command.eligibility() == Eligibility.DRAINING;
         createEvaluation(entry, affected, isDraining ? Trigger.NODE_DRAIN : Trigger.NODE_UPDATE, onlyOf(changed));
+        return entry.done();
+    }
+
+    /** Affects no job: live allocations refer to their node's row, so they must have left before. */
+    static CommandOutcome purge(EntryTx entry, Command.PurgeNode command) {
+        NodeRow node = entry.state().node(command.nodeId());
+        if (node == null) {
+            return entry.refused(RefusalCode.NODE_NOT_FOUND, command.nodeId());
+        }
+        if (entry.state().liveCountOn(node.ordinal()) > 0) {
+            return entry.refused(RefusalCode.NODE_HAS_ALLOCATIONS, command.nodeId());
+        }
+        for (Volume volume : entry.state().volumes()) {
+            if (GarbageCollectionRules.isOn(volume, node)) {
+                return entry.refused(RefusalCode.NODE_HAS_VOLUME, command.nodeId(), volume.id());
+            }
+        }
+        loseShutdowns(entry, List.of(node), NodeStatus.DOWN);
+        entry.state().removeNode(node);
         return entry.done();
     }
 

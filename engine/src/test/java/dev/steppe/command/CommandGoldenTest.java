@@ -294,6 +294,7 @@ final class CommandGoldenTest {
                         List.of(new TreeMap<>(Map.of("zone", "a"))),
                         List.of(new Volume.Claim(AllocationId.of(4, 12, 1), SHOP, "web", true)))),
                 new Command.DropVolume("default", "data"),
+                new Command.PurgeNode("gpu"),
                 new Command.DropNodePool("gpu"),
                 new Command.WriteKeyValues(List.of(
                         Write.put("namespace/søren", Opaque.of("{}"), 0),

@@ -146,6 +146,7 @@ final class PlanningTermTest {
         List<Command> commands = List.of(
                 write,
                 new Command.DropNodePool("gpu"),
+                new Command.PurgeNode("n"),
                 new Command.MarkVersion(web, 0, true),
                 new Command.DispatchNamed(new Command.DispatchJob(web, new TreeMap<>(), Opaque.NONE, 0), "once"));
         for (Command command : commands) {

@@ -189,6 +189,7 @@ final class OddRowsTest {
                 new Command.RegisterNodes(List.of(EverythingAsked.node(ODD))),
                 new Command.PutVolume(EverythingAsked.volume()),
                 new Command.DropVolume("default", "shared"),
+                new Command.PurgeNode("n1"),
                 new Command.DropNodePool("pool"),
                 new Command.WriteKeyValues(List.of(Command.WriteKeyValues.Write.put("a", Opaque.of("b"), 0))),
                 new Command.PutNodePool(new NodePool("pool", "", SchedulerConfig.Algorithm.FGD, true)),

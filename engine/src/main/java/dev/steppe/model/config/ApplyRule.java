@@ -220,7 +220,10 @@ public enum ApplyRule {
     STOPS_GLOBALLY(2),
 
     /** Apply checks the rows of policies, roles and tokens, and indexes tokens. Before, such rows have no effect. */
-    KEEPS_ACLS(2);
+    KEEPS_ACLS(2),
+
+    /** An operator may remove a node at once. Before, only the garbage collector removes nodes. */
+    OPERATORS_PURGE_NODES(2);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 2;

@@ -149,6 +149,9 @@ public enum RefusalCode {
     TOO_MANY_NODES_CHANGE(
             Category.WRONG_STATE, "{nodes} nodes of {jobs} jobs change at once; name fewer nodes in one entry"),
     NODE_NOT_FOUND(Category.NOT_FOUND, "node {node} does not exist"),
+    NODE_HAS_ALLOCATIONS(
+            Category.WRONG_STATE, "node {node} has live allocations; drain it first, or wait until it is down"),
+    NODE_HAS_VOLUME(Category.WRONG_STATE, "node {node} has volume {volume}; delete the volume first"),
 
     // Evaluations
     PLANNING_NOT_PAUSED(

@@ -80,6 +80,10 @@ final class EventStreams {
             return isTaken;
         }
 
+        private boolean wantsAllocations() {
+            return topics.containsKey("*") || topics.containsKey("Allocation");
+        }
+
         /** Selects the events that the client wants, and may see now. */
         private Predicate<ApiEvent> filter() {
             Call current = call.withCurrentRights();
@@ -156,7 +160,7 @@ final class EventStreams {
                 if (from != 0 && view.index() >= from) {
                     send(
                             subscriber,
-                            events(view).stream()
+                            events(view, subscriber.wantsAllocations()).stream()
                                     .filter(event -> event.index() >= from)
                                     .toList());
                 }
@@ -179,7 +183,7 @@ final class EventStreams {
             views.remove();
         }
         if (!subscribers.isEmpty()) {
-            List<ApiEvent> events = events(view);
+            List<ApiEvent> events = events(view, subscribers.stream().anyMatch(Subscriber::wantsAllocations));
             subscribers.removeIf(subscriber -> !send(subscriber, events));
         }
     }
@@ -205,8 +209,10 @@ final class EventStreams {
         return true;
     }
 
-    /** The changes between a view and the one before it. */
-    private List<ApiEvent> events(StateView view) {
+    /**
+     * The changes between a view and the one before it. A plan has thousands of allocations, which few clients want.
+     */
+    private List<ApiEvent> events(StateView view, boolean withAllocations) {
         RegionRows now = region.feed().state().rows();
         RegionRows rows = new RegionRows(now.region(), view, now.ids(), now.times());
         Journal journal = view.journal();
@@ -225,7 +231,7 @@ final class EventStreams {
             }
         }
         AllocationWriter allocations = new AllocationWriter(rows);
-        for (AllocationId id : ReportedTasks.changedAllocations(view)) {
+        for (AllocationId id : withAllocations ? ReportedTasks.changedAllocations(view) : List.<AllocationId>of()) {
             Allocation row = view.allocation(id);
             if (row != null && allocations.modifyIndex(row) > since) {
                 events.add(ApiEvent.of(allocations.stub(row, true, true)));

@@ -39,6 +39,7 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Routes of nodes. */
@@ -91,14 +92,15 @@ final class NodeRoutes {
                                 NodeRoutes::setEligibility)
                         .needs(Capability.NODE_WRITE)
                         .reading(Field.ofPath("NodeID", "id"), Field.text("Eligibility")),
-                Route.write(
-                                "PUT",
-                                "/v1/node/{id}/evaluate",
-                                "evaluates every job that runs on a node",
-                                ApiNode.Changed.class,
-                                NodeRoutes::evaluate)
-                        .needs(Capability.NODE_WRITE)
-                        .reading(Field.ofPath("NodeID", "id")));
+                action("evaluate", "evaluates every job that runs on a node", NodeRoutes::evaluate),
+                action("purge", "removes a node without live allocations", NodeRoutes::purge));
+    }
+
+    /** A change of a node that takes no arguments. */
+    private static Route action(String verb, String summary, Function<Call, CompletionStage<Written>> handler) {
+        return Route.write("PUT", "/v1/node/{id}/" + verb, summary, ApiNode.Changed.class, handler)
+                .needs(Capability.NODE_WRITE)
+                .reading(Field.ofPath("NodeID", "id"));
     }
 
     private static Found list(Call call, RegionState state) {
@@ -216,6 +218,10 @@ final class NodeRoutes {
             });
         }
         return last.thenApply(index -> new Written(index, ApiNode.Changed.of(evaluations, node.modifyIndex(), index)));
+    }
+
+    private static CompletionStage<Written> purge(Call call) {
+        return propose(call, new Command.PurgeNode(existing(call).node().id()));
     }
 
     /** Older clients have no body, and say only whether to drain. */
