@@ -33,8 +33,9 @@ final class ArchitectureTest extends ArchitectureContract {
             bench        | IO | bench.place bench.raft doctor
             cli.agent    | IO | agent.dev cli.options
             cli.operator | IO | agent.remote cli.agent cli.options
-            load         | IO | cluster doctor text.table workload
-            cli.tools    | IO | bench cli.options demo doctor load load.report place place.world replay text.table
+            load         | IO | agent.remote cluster doctor text.table workload
+            cli.tools    | IO | agent.remote bench cli.operator cli.options demo doctor load load.report place \
+                                place.world replay text.table
             cli          | IO | cli.agent cli.operator cli.tools
             """);
     }

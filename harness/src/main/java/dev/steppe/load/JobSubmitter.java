@@ -15,7 +15,7 @@ final class JobSubmitter implements WakeableAgent {
     private static final int UNANSWERED_MAX = 1_024;
 
     private final SubmissionChannel channel;
-    private final StageRecorder recorder;
+    private final JobTracker tracker;
     private final NanoClock clock;
     private final WakeupSignal signal = new WakeupSignal();
     private final AtomicLong acceptedCount = new AtomicLong();
@@ -29,7 +29,7 @@ final class JobSubmitter implements WakeableAgent {
         private final int jobCount;
         private final int count;
         private final Pace pace;
-        /** Of the recorder, when the batch began. */
+        /** Of the tracker, when the batch began. */
         private final long placedJobCount;
 
         private int submittedCount;
@@ -45,16 +45,16 @@ final class JobSubmitter implements WakeableAgent {
         }
     }
 
-    JobSubmitter(SubmissionChannel channel, StageRecorder recorder, NanoClock clock) {
+    JobSubmitter(SubmissionChannel channel, JobTracker tracker, NanoClock clock) {
         this.channel = channel;
-        this.recorder = recorder;
+        this.tracker = tracker;
         this.clock = clock;
         batch = new Batch(List.<Submission>of()::get, 0, 0, new Pace.AsAccepted(), 0);
     }
 
     /** Starts submitting {@code jobCount} more jobs; all earlier ones must have been answered. Thread-safe. */
     void begin(IntFunction<Submission> jobs, int jobCount, int count, Pace pace) {
-        batch = new Batch(jobs, jobCount, count, pace, recorder.placedJobCount());
+        batch = new Batch(jobs, jobCount, count, pace, tracker.placedJobCount());
         signal.raise();
     }
 
@@ -71,7 +71,7 @@ final class JobSubmitter implements WakeableAgent {
     }
 
     private long placedJobCount(Batch now) {
-        return recorder.placedJobCount() - now.placedJobCount;
+        return tracker.placedJobCount() - now.placedJobCount;
     }
 
     /** Answered submissions since {@link #begin}. Thread-safe. */
@@ -165,7 +165,7 @@ final class JobSubmitter implements WakeableAgent {
                 : now.count;
         Submission submission = now.jobs.apply(count);
         now.submittedCount++;
-        recorder.submits(submission.key(), submission.count(), intendedNs);
+        tracker.submits(submission.key(), submission.count(), intendedNs);
         channel.send(submission, refusal -> {
             if (!refusal.isEmpty()) {
                 problem = "job " + submission.key().id() + " was not accepted: " + refusal;

@@ -8,7 +8,7 @@ import java.util.Arrays;
  * Options of a load run.
  *
  * @param profile name of the profile that the defaults come from
- * @param nodes 1..100,000
+ * @param nodes 1..100,000; 0 to measure only submissions to a running region
  * @param jobs operations of the profile: jobs that are submitted, jobs that end, or health reports
  * @param count allocations of each job, 1..50,000; of a recorded load, those of jobs before the measurement
  * @param pace when jobs are submitted

@@ -34,16 +34,25 @@ public record Ramp(Objective objective, double kneePerSecond, List<Step> steps) 
             double objectiveUs,
             boolean isKept) {
         static Step of(double rate, LoadReport report, Objective objective) {
-            Histogram total = report.total();
+            LoadReport.Outcome outcome = report.outcome();
+            return of(
+                    rate,
+                    outcome.placementsPerSecond(),
+                    outcome.submitted() - outcome.placed(),
+                    report.total(),
+                    objective);
+        }
+
+        static Step of(double rate, double placementsPerSecond, long unplaced, Histogram total, Objective objective) {
             return new Step(
                     rate,
-                    report.outcome().placementsPerSecond(),
-                    report.outcome().submitted() - report.outcome().placed(),
+                    placementsPerSecond,
+                    unplaced,
                     total.getValueAtPercentile(50) / 1e3,
                     total.getValueAtPercentile(99) / 1e3,
                     total.getValueAtPercentile(99.9) / 1e3,
                     total.getValueAtPercentile(objective.percentile()) / 1e3,
-                    objective.judge(report).isKept());
+                    objective.judge(total, unplaced == 0).isKept());
         }
     }
 }

@@ -22,7 +22,7 @@ import org.agrona.concurrent.NanoClock;
  *
  * <p>A job's {@link JobTimings} are handed from agent to agent through the same mailboxes as its evaluation and plan.
  */
-final class StageRecorder implements ServerWatch {
+final class StageRecorder implements ServerWatch, JobTracker {
     static final int DIGITS = 3;
     /** Longer times are capped: histograms that grow would cost the measured threads more than their work. */
     static final long SPENT_MAX_NS = TimeUnit.HOURS.toNanos(1);
@@ -75,8 +75,8 @@ final class StageRecorder implements ServerWatch {
         tally = new Tally();
     }
 
-    /** Must be called before {@code job} is submitted; {@code startNs} is the intended time. */
-    void submits(JobKey job, int count, long startNs) {
+    @Override
+    public void submits(JobKey job, int count, long startNs) {
         timings.put(job, new JobTimings(startNs, count));
     }
 
@@ -167,7 +167,8 @@ final class StageRecorder implements ServerWatch {
     }
 
     /** Fully placed jobs since {@link #begin}. */
-    long placedJobCount() {
+    @Override
+    public long placedJobCount() {
         return tally.placedJobCount.get();
     }
 

@@ -6,8 +6,10 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.jobspec.JobDocumentWriter;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Opaque;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -65,6 +67,13 @@ sealed interface Submission {
     record OfChild(JobKey parent, int count, String item) implements Submission {
         /** The meta key in which children differ. */
         static final String META_KEY = "item";
+
+        /** {@code job} as a parent of such children. */
+        static Job asParent(Job job) {
+            Lineage.Parameterized parameters =
+                    new Lineage.Parameterized(Lineage.PayloadRule.OPTIONAL, List.of(META_KEY), List.of());
+            return job.withLineage(new Lineage(null, parameters, "", false));
+        }
 
         @Override
         public JobKey key() {

@@ -4,7 +4,6 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.load.LoadOptions.Pace;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.Lineage;
 import dev.steppe.model.node.Node;
 import dev.steppe.workload.BatchJobGenerator;
 import dev.steppe.workload.FleetGenerator;
@@ -32,11 +31,8 @@ final class SubmissionScenario implements Scenario {
     public void prepare(LoadRegion region) throws OperatingFault {
         prefill(region);
         if (options.kind() == LoadProfile.DISPATCH) {
-            Lineage.Parameterized parameters = new Lineage.Parameterized(
-                    Lineage.PayloadRule.OPTIONAL, List.of(Submission.OfChild.META_KEY), List.of());
-            region.submit(List.of(jobs.next(options.count())
-                    .named(PARENT, PARENT.id())
-                    .withLineage(new Lineage(null, parameters, "", false))));
+            region.submit(List.of(
+                    Submission.OfChild.asParent(jobs.next(options.count()).named(PARENT, PARENT.id()))));
         }
     }
 

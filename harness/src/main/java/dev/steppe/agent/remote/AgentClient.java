@@ -135,6 +135,26 @@ public final class AgentClient {
         return exchange("GET", path, null, RESPONSE_MAX).json();
     }
 
+    /** A part of a list, and the {@code next_token} of the next part; empty after the last one. */
+    public record Page(JsonNode rows, String nextToken) {}
+
+    /** Reads a part of a list. */
+    public Page page(String path) throws OperatingFault, InterruptedException {
+        HttpResponse<InputStream> response = accepted("GET", path, null, RESPONSE_MAX);
+        return new Page(
+                json(response, "GET " + path),
+                response.headers().firstValue("X-Nomad-NextToken").orElse(""));
+    }
+
+    /** Reads a response that is no JSON. */
+    public String text(String path) throws OperatingFault, InterruptedException {
+        try (InputStream content = accepted("GET", path, null, RESPONSE_MAX).body()) {
+            return new String(content.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException fault) {
+            throw unreachable(fault);
+        }
+    }
+
     /** Reads an object; null if it does not exist. */
     public @Nullable JsonNode find(String path) throws OperatingFault, InterruptedException {
         try {
@@ -155,7 +175,12 @@ public final class AgentClient {
 
     /** Changes something. */
     public JsonNode put(String path, JsonNode body) throws OperatingFault, InterruptedException {
-        return exchange("PUT", path, body.toString(), RESPONSE_MAX).json();
+        return put(path, body.toString());
+    }
+
+    /** The same with a body that is JSON already. */
+    public JsonNode put(String path, String body) throws OperatingFault, InterruptedException {
+        return exchange("PUT", path, body, RESPONSE_MAX).json();
     }
 
     /** Removes or stops something. */
@@ -234,18 +259,29 @@ public final class AgentClient {
 
     private Reply exchange(String method, String path, @Nullable String body, Duration maxWait)
             throws OperatingFault, InterruptedException {
+        HttpResponse<InputStream> response = accepted(method, path, body, maxWait);
+        return new Reply(
+                json(response, method + " " + path),
+                response.headers().firstValueAsLong("X-Nomad-Index").orElse(0));
+    }
+
+    private HttpResponse<InputStream> accepted(String method, String path, @Nullable String body, Duration maxWait)
+            throws OperatingFault, InterruptedException {
         HttpResponse<InputStream> response =
                 send(request(method, path, body).timeout(maxWait).build());
         if (response.statusCode() != HTTP_OK && response.statusCode() != HTTP_NO_CONTENT) {
             throw refusal(response, method + " " + path);
         }
+        return response;
+    }
+
+    private JsonNode json(HttpResponse<InputStream> response, String request) throws OperatingFault {
         try (InputStream content = response.body()) {
             JsonNode json = Jackson.MAPPER.readTree(content);
-            long index = response.headers().firstValueAsLong("X-Nomad-Index").orElse(0);
-            return new Reply(json == null ? MissingNode.getInstance() : json, index);
+            return json == null ? MissingNode.getInstance() : json;
         } catch (IOException fault) {
             throw new OperatingFault(
-                    "the answer of " + address + " to " + method + " " + path + " is incomplete or no JSON (" + fault
+                    "the answer of " + address + " to " + request + " is incomplete or no JSON (" + fault
                             + "): check that an agent listens there",
                     fault);
         }

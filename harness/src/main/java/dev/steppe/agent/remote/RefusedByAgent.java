@@ -1,13 +1,16 @@
 package dev.steppe.agent.remote;
 
 import static java.net.HttpURLConnection.HTTP_CONFLICT;
+import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
 
 import dev.steppe.base.OperatingFault;
 
 /** An agent answered a request with an error. The message is the agent's, without control characters. */
 public final class RefusedByAgent extends OperatingFault {
     private static final long serialVersionUID = 1L;
+    private static final int TOO_MANY_REQUESTS = 429;
 
     private final int status;
 
@@ -28,6 +31,16 @@ public final class RefusedByAgent extends OperatingFault {
     /** Whether what was requested does not exist. */
     public boolean isMissing() {
         return status == HTTP_NOT_FOUND;
+    }
+
+    /** Whether the token lacks the right. */
+    public boolean isForbidden() {
+        return status == HTTP_FORBIDDEN;
+    }
+
+    /** Whether the agent has too much to do, so that the request may be repeated. */
+    public boolean isBusy() {
+        return status == TOO_MANY_REQUESTS || status == HTTP_UNAVAILABLE;
     }
 
     /** Whether something else was there than the request expected. */

@@ -4,7 +4,7 @@ import dev.steppe.agent.remote.OperatorTls;
 import picocli.CommandLine.Option;
 
 /** Options that name the files of an operator. */
-final class TlsOptions {
+public final class TlsOptions {
     @Option(
             names = {"--ca-cert", "-ca-cert"},
             paramLabel = "FILE",
@@ -26,7 +26,9 @@ final class TlsOptions {
             description = "Its key. Default: NOMAD_CLIENT_KEY.")
     private String key = "";
 
-    OperatorTls files() {
+    public TlsOptions() {}
+
+    public OperatorTls files() {
         return new OperatorTls(authorities, certificate, key);
     }
 }

@@ -15,6 +15,9 @@ import dev.steppe.load.LoadProfile;
 import dev.steppe.load.LoadReport;
 import dev.steppe.load.LoadSession;
 import dev.steppe.load.Objective;
+import dev.steppe.load.RemoteReport;
+import dev.steppe.load.RemoteSession;
+import dev.steppe.load.RemoteTarget;
 import dev.steppe.load.report.Report;
 import dev.steppe.load.report.Run;
 import dev.steppe.runtime.ThreadLayout;
@@ -36,7 +39,7 @@ import picocli.CommandLine.Spec;
 /** {@code steppe load}: measures the placements per second of a region with real servers. */
 @Command(
         name = "load",
-        description = "Measures how fast real servers in this process place many small allocations.",
+        description = "Measures how fast servers in this process, or those of a running region, place allocations.",
         mixinStandardHelpOptions = true,
         exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 public final class LoadCommand implements Callable<Integer> {
@@ -171,14 +174,25 @@ public final class LoadCommand implements Callable<Integer> {
     @Mixin
     private LoadFiles files = new LoadFiles();
 
+    @Mixin
+    private LoadTargetOptions target = new LoadTargetOptions();
+
     @Override
     public Integer call() throws OperatingFault, IOException {
+        target.check();
         if (!compared.isEmpty()) {
             return compare();
         }
         arrivals.check(jobs != null);
         arrivals.check(profile);
         checkProfile();
+        if (target.isGiven()) {
+            try {
+                return target.isClean() ? clean() : drive();
+            } catch (InterruptedException cancelled) {
+                return LoadConsole.INTERRUPTED_EXIT_CODE;
+            }
+        }
         try (DataDirectory data = durability == Durability.FORCED ? directory.open() : directory.openUnforced()) {
             LoadOptions options = options(data.path());
             files.open();
@@ -202,6 +216,9 @@ public final class LoadCommand implements Callable<Integer> {
         }
         if (profile == LoadProfile.BACKLOG && count != null && count != 1) {
             throw usage("the jobs of --profile backlog have one allocation: leave out --count");
+        }
+        if (profile.hasRounds() && target.isGiven()) {
+            throw usage("--profile " + profile.text() + " reads the leader's state: leave out --address");
         }
         if (profile.hasRounds() && (clients || prefillPct > 0)) {
             throw usage("--profile " + profile.text()
@@ -237,8 +254,7 @@ public final class LoadCommand implements Callable<Integer> {
 
     private LoadReport run(LoadOptions options) throws OperatingFault, IOException {
         ServerWorld world = ServerWorld.real().with(DataDirectory.haltSwitch()).seeded(options.seed());
-        boolean isShown = !Console.isQuiet(spec) && Terminal.isOnStandardError();
-        try (LoadProgress progress = new LoadProgress(spec.commandLine().getErr(), LoadProgress.Style.of(isShown))) {
+        try (LoadProgress progress = progress()) {
             LoadSession session = new LoadSession(world, progress::show);
             session.warmUp(options, warmSeconds == null ? 0 : (long) (warmSeconds * 1e9));
             KneeSearch search = arrivals.search();
@@ -248,11 +264,50 @@ public final class LoadCommand implements Callable<Integer> {
         }
     }
 
+    private LoadProgress progress() {
+        boolean isShown = !Console.isQuiet(spec) && Terminal.isOnStandardError();
+        return new LoadProgress(spec.commandLine().getErr(), LoadProgress.Style.of(isShown));
+    }
+
+    /** Runs in the region of {@code --address}. */
+    private int drive() throws OperatingFault, IOException, InterruptedException {
+        RemoteTarget region = target.target();
+        LoadOptions options = options(Path.of(""));
+        files.open();
+        RemoteReport report;
+        try (LoadConsole console = LoadConsole.open(progress(), output)) {
+            RemoteSession session = new RemoteSession(region, ServerWorld.real(), console);
+            session.prepare(options, target.allowsBusy());
+            KneeSearch search = arrivals.search();
+            report = search == null
+                    ? session.run(options)
+                    : session.ramp(options, search, arrivals.objective(), arrivals.seconds());
+        }
+        Objective slo = arrivals.slo();
+        Objective.Verdict verdict = slo == null ? null : report.judge(slo);
+        LoadRemoteDocument document = new LoadRemoteDocument(region.address(), report, verdict);
+        files.write(document);
+        output.print(document::text, out -> new LoadScreen(out).print(report, verdict));
+        return exitCode(report.unplaced(), verdict);
+    }
+
+    private int clean() throws OperatingFault, InterruptedException {
+        RemoteSession.Removed removed = RemoteSession.clean(target.target(), ServerWorld.real());
+        output.print(
+                () -> LoadRemoteDocument.text(removed),
+                out -> out.println("jobs removed: " + removed.jobCount() + "; nodes removed: " + removed.nodeCount()));
+        return 0;
+    }
+
     private static int exitCode(LoadReport.Outcome outcome, Objective.@Nullable Verdict verdict) {
         if (!outcome.violations().isEmpty()) {
             return Console.ERROR_EXIT_CODE;
         }
-        if (outcome.placed() != outcome.submitted()) {
+        return exitCode(outcome.submitted() - outcome.placed(), verdict);
+    }
+
+    private static int exitCode(long unplaced, Objective.@Nullable Verdict verdict) {
+        if (unplaced != 0) {
             return INCOMPLETE_EXIT_CODE;
         }
         return verdict == null || verdict.isKept() ? 0 : MISSED_EXIT_CODE;
@@ -272,7 +327,7 @@ public final class LoadCommand implements Callable<Integer> {
         try {
             return new LoadOptions(
                     (profile == LoadProfile.DISPATCH ? profile : size).text(),
-                    nodes == null ? size.nodes() : nodes,
+                    target.isSubmitOnly() ? 0 : Objects.requireNonNullElse(nodes, size.nodes()),
                     jobCount,
                     eachCount,
                     pace,

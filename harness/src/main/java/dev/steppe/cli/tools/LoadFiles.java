@@ -86,9 +86,22 @@ final class LoadFiles {
         }
         if (directory != null) {
             LoadDocument document = new LoadDocument(report, verdict);
-            ObjectNode full = document.withCurves();
             write(directory.resolve(HLOG), StageHistogramLog.text(report));
-            write(directory.resolve(DOCUMENT), document.text());
+            write(document.text(), document.withCurves());
+        }
+    }
+
+    /** Writes the report of a run in a running region, which has no histograms by the second. */
+    void write(LoadRemoteDocument document) throws IOException {
+        if (directory != null) {
+            Files.deleteIfExists(directory.resolve(HLOG));
+            write(document.text(), document.withCurves());
+        }
+    }
+
+    private void write(String document, ObjectNode full) throws IOException {
+        if (directory != null) {
+            write(directory.resolve(DOCUMENT), document);
             write(directory.resolve(FULL_DOCUMENT), full.toPrettyString());
             write(new Report(List.of(new Run("", full))));
         }

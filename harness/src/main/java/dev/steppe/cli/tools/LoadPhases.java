@@ -39,7 +39,7 @@ final class LoadPhases {
         }
     }
 
-    private static void arrivals(ObjectNode node, Pace pace) {
+    static void arrivals(ObjectNode node, Pace pace) {
         if (pace instanceof Pace.Open open) {
             node.put("shape", open.burst() > 1 ? "burst" : "steady");
             node.put("ratePerSecond", LoadDocument.rounded(open.placementsPerSecond()));
@@ -75,7 +75,7 @@ final class LoadPhases {
         phase.stages().forEach(stage -> LoadDocument.stage(stages.addObject(), stage));
     }
 
-    private static void ramp(ObjectNode node, Ramp ramp) {
+    static void ramp(ObjectNode node, Ramp ramp) {
         node.put("objective", ramp.objective().text());
         node.put("percentile", ramp.objective().percentile());
         node.put("limitMs", ramp.objective().limitMs());
@@ -119,7 +119,7 @@ final class LoadPhases {
         curves(curves, "warm", warm == null ? List.of() : warm.stages());
     }
 
-    private static void curves(ArrayNode curves, String phase, List<LoadReport.Stage> stages) {
+    static void curves(ArrayNode curves, String phase, List<LoadReport.Stage> stages) {
         for (LoadReport.Stage stage : stages) {
             if (stage.nanoseconds().getTotalCount() > 0) {
                 ObjectNode curve = curves.addObject();

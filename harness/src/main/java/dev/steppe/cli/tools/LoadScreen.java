@@ -6,6 +6,7 @@ import dev.steppe.load.Objective;
 import dev.steppe.load.Operations;
 import dev.steppe.load.Phase;
 import dev.steppe.load.Ramp;
+import dev.steppe.load.RemoteReport;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -56,27 +57,69 @@ final class LoadScreen {
             operations(report.operations(), report.options());
         }
         phases(report.course());
-        print(
-                "%n%-10s %9s %12s %12s %12s %12s %12s",
-                "stage", "count", "mean us", "p50 us", "p90 us", "p99 us", "max us");
+        stageHeader();
         for (LoadReport.Stage stage : report.stages()) {
             Histogram spent = stage.nanoseconds();
-            print(
-                    "%-10s %,9d %,12.0f %,12.0f %,12.0f %,12.0f %,12.0f",
-                    stage.name(),
-                    spent.getTotalCount(),
-                    spent.getTotalCount() == 0 ? 0 : spent.getMean() / 1_000,
-                    LoadDocument.us(spent, 50),
-                    LoadDocument.us(spent, 90),
-                    LoadDocument.us(spent, 99),
-                    LoadDocument.us(spent, 100));
+            stage(stage.name(), spent, spent.getTotalCount() == 0 ? 0 : spent.getMean());
         }
-        if (report.ramp() != null) {
-            ramp(report.ramp());
+        judgement(report.ramp(), verdict);
+        outcome.violations().stream().limit(20).forEach(violation -> print("violated: %s", violation));
+    }
+
+    /** A run in a running region. */
+    void print(RemoteReport report, Objective.@Nullable Verdict verdict) {
+        RemoteReport.Outcome outcome = report.outcome();
+        String result = report.hasNodes()
+                ? String.format(Locale.ROOT, "%,d of %,d allocations placed", outcome.placed(), outcome.submitted())
+                : String.format(Locale.ROOT, "%,d jobs accepted", outcome.jobCount());
+        print(
+                "%s: %s in %.2f s, %,.0f a second, %d replicas, seed %d, after %d jobs to warm up",
+                report.options().profile(),
+                result,
+                outcome.elapsedNs() / 1e9,
+                outcome.perSecond(report.hasNodes() ? outcome.placed() : outcome.jobCount()),
+                report.replicas(),
+                report.options().seed(),
+                report.options().warmUpJobs());
+        RemoteReport.Servers servers = report.servers();
+        if (servers != null) {
+            print(
+                    "%,d plans, %,d rejected; %.1f bytes of log a placement; CPU: leader %.1f s, followers %.1f s",
+                    servers.plans(),
+                    servers.plansRejected(),
+                    LoadDocument.ratio(servers.logBytes(), outcome.placed()),
+                    servers.leaderCpuSeconds(),
+                    servers.followerCpuSeconds());
+        }
+        stageHeader();
+        report.stages().forEach(stage -> stage(stage.name(), stage.nanoseconds(), stage.meanNs()));
+        judgement(report.ramp(), verdict);
+    }
+
+    private void stageHeader() {
+        print(
+                "%n%-11s %8s %12s %12s %12s %12s %12s",
+                "stage", "count", "mean us", "p50 us", "p90 us", "p99 us", "max us");
+    }
+
+    private void stage(String name, Histogram spent, double meanNs) {
+        print(
+                "%-11s %,8d %,12.0f %,12.0f %,12.0f %,12.0f %,12.0f",
+                name,
+                spent.getTotalCount(),
+                meanNs / 1_000,
+                LoadDocument.us(spent, 50),
+                LoadDocument.us(spent, 90),
+                LoadDocument.us(spent, 99),
+                LoadDocument.us(spent, 100));
+    }
+
+    private void judgement(@Nullable Ramp ramp, Objective.@Nullable Verdict verdict) {
+        if (ramp != null) {
+            ramp(ramp);
         } else if (verdict != null) {
             slo(verdict);
         }
-        outcome.violations().stream().limit(20).forEach(violation -> print("violated: %s", violation));
     }
 
     private void operations(Operations all, LoadOptions options) {

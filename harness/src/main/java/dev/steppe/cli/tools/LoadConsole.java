@@ -1,0 +1,63 @@
+package dev.steppe.cli.tools;
+
+import dev.steppe.console.OutputOptions;
+import dev.steppe.console.ProcessSignals;
+import dev.steppe.load.LoadSession;
+import dev.steppe.load.RemoteSession;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Connects a run in a running region to the terminal. The first Ctrl-C cancels the run, which then removes its jobs and
+ * nodes; the second ends the process.
+ */
+final class LoadConsole implements RemoteSession.Listener, AutoCloseable {
+    static final int INTERRUPTED_EXIT_CODE = 130;
+
+    private final LoadProgress progress;
+    private final OutputOptions output;
+    private final AtomicBoolean isCancelled = new AtomicBoolean();
+
+    private LoadConsole(LoadProgress progress, OutputOptions output) {
+        this.progress = progress;
+        this.output = output;
+    }
+
+    /** From now on receives the signals. */
+    static LoadConsole open(LoadProgress progress, OutputOptions output) {
+        LoadConsole console = new LoadConsole(progress, output);
+        ProcessSignals.on(List.of("INT", "TERM", "HUP"), console::onSignal);
+        return console;
+    }
+
+    private void onSignal() {
+        if (isCancelled.getAndSet(true)) {
+            Runtime.getRuntime().exit(INTERRUPTED_EXIT_CODE);
+        }
+        progress.close();
+        output.warn("removing the jobs and nodes of the run; another Ctrl-C leaves them for --clean");
+    }
+
+    @Override
+    public void onProgress(LoadSession.Progress now) {
+        progress.show(now);
+    }
+
+    @Override
+    public void onWarning(String message) {
+        progress.close();
+        output.warn("warning: " + message);
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return isCancelled.get();
+    }
+
+    /** From now on the first signal ends the process. */
+    @Override
+    public void close() {
+        isCancelled.set(true);
+        progress.close();
+    }
+}

@@ -1,0 +1,68 @@
+package dev.steppe.load;
+
+import dev.steppe.agent.remote.RefusedByAgent;
+import dev.steppe.base.OperatingFault;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Sends requests to a running region side by side, and again while its agent is busy. Thread-safe. */
+final class ApiConnections {
+    /** Requests in flight. Nomad allows an address 100 connections by default. */
+    private static final int CONNECTIONS_MAX = 64;
+
+    private static final long RETRY_MS = 10;
+    private static final int RETRIES_MAX = 3_000;
+
+    private final ExecutorService senders = Executors.newFixedThreadPool(CONNECTIONS_MAX, ApiConnections::newThread);
+    private volatile boolean isClosed;
+
+    /** A blocking call of the API. */
+    interface Request {
+        void send() throws OperatingFault, InterruptedException;
+    }
+
+    /** Not of {@code NamedThreads}: a pool ends its idle threads by interrupts, which those ignore. */
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "steppe-client-http");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** Completes with the reason why {@code request} failed, or with null. */
+    CompletableFuture<@Nullable OperatingFault> send(Request request) {
+        return CompletableFuture.<@Nullable OperatingFault>supplyAsync(() -> attempt(request), senders);
+    }
+
+    private @Nullable OperatingFault attempt(Request request) {
+        try {
+            for (int retryCount = 0; !isClosed; retryCount++) {
+                try {
+                    request.send();
+                    return null;
+                } catch (RefusedByAgent refusal) {
+                    if (!refusal.isBusy() || retryCount == RETRIES_MAX) {
+                        return refusal;
+                    }
+                    Thread.sleep(RETRY_MS);
+                }
+            }
+        } catch (OperatingFault fault) {
+            return fault;
+        } catch (RuntimeException broken) {
+            return new OperatingFault("a request could not be sent: " + broken, broken);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return new OperatingFault("the run has ended");
+    }
+
+    /** Drops the requests that wait, and returns when those in flight have their responses or have timed out. */
+    void close() throws InterruptedException {
+        isClosed = true;
+        senders.shutdown();
+        senders.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+    }
+}

@@ -1,0 +1,12 @@
+package dev.steppe.load;
+
+import dev.steppe.model.job.JobKey;
+
+/** Follows submitted jobs until they are placed. Thread-safe. */
+interface JobTracker {
+    /** Must be called before {@code job} is submitted; {@code startNs} is the intended time. */
+    void submits(JobKey job, int count, long startNs);
+
+    /** Jobs that are fully placed. */
+    long placedJobCount();
+}

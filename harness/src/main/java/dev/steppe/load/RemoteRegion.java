@@ -1,0 +1,152 @@
+package dev.steppe.load;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.agent.remote.RefusedByAgent;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.model.job.JobKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** What a load run reads from a running region through its API. Thread-safe. */
+final class RemoteRegion {
+    private static final int PAGE_ROWS = 2_000;
+
+    private final RemoteTarget target;
+    private final AgentClient agent;
+
+    RemoteRegion(RemoteTarget target) throws OperatingFault {
+        this.target = target;
+        agent = target.client();
+    }
+
+    RemoteTarget target() {
+        return target;
+    }
+
+    /** A client for requests in {@code namespace}. */
+    AgentClient in(String namespace) {
+        return agent.withDefaultNamespace(namespace);
+    }
+
+    /** Refuses a region with a job that has not ended, in any namespace that the token may list. */
+    void checkIdle() throws OperatingFault, InterruptedException {
+        List<JobKey> others = new ArrayList<>();
+        List<JobKey> marked = new ArrayList<>();
+        forEach(in("*"), "/v1/jobs?", job -> {
+            if (!job.path("Status").asText().equals("dead")) {
+                (RunMark.ANY.isOnJob(job) ? marked : others).add(keyOf(job));
+            }
+        });
+        if (!others.isEmpty()) {
+            throw new OperatingFault("the region at " + target + " has other work, " + named(others)
+                    + ", which the load would delay: choose an idle region, or add --allow-busy");
+        }
+        if (!marked.isEmpty()) {
+            throw new OperatingFault("the region at " + target + " has " + named(marked)
+                    + " of another load run: wait for its end, or remove what it left with --clean");
+        }
+    }
+
+    private static String named(List<JobKey> jobs) {
+        return "job " + jobs.get(0).id() + (jobs.size() == 1 ? "" : " and " + (jobs.size() - 1) + " more");
+    }
+
+    /** Refuses a region from which simulated nodes could not be removed again. */
+    void checkNodesCanLeave() throws OperatingFault, InterruptedException {
+        JsonNode routes = agent.find("/v1/openapi.json");
+        if (routes == null || !routes.path("paths").has("/v1/node/{id}/purge")) {
+            throw new OperatingFault("the agent at " + target + " is Nomad or an older Steppe, where simulated nodes"
+                    + " cannot register and leave again: add --submit-only");
+        }
+        try {
+            purgeNode(UUID.randomUUID().toString());
+        } catch (RefusedByAgent refusal) {
+            if (refusal.isForbidden()) {
+                throw new OperatingFault(
+                        "the token may not remove the simulated nodes again: give it node { policy = \"write\" }, or"
+                                + " add --submit-only",
+                        refusal);
+            }
+        }
+    }
+
+    /** The name of the region. */
+    String name() throws OperatingFault, InterruptedException {
+        return target.region().isEmpty()
+                ? agent.read("/v1/agent/members").path("ServerRegion").asText()
+                : target.region();
+    }
+
+    /** Where the servers have their logs, each {@code host:port}. */
+    List<String> peers() throws OperatingFault, InterruptedException {
+        List<String> peers = new ArrayList<>();
+        agent.read("/v1/status/peers").forEach(peer -> peers.add(peer.asText()));
+        return peers;
+    }
+
+    /** The allocations of the jobs with {@code mark} that have a node. */
+    long placedCount(RunMark mark) throws OperatingFault, InterruptedException {
+        long[] count = {0};
+        forEachJob(mark, target.namespace(), job -> {
+            for (JsonNode group : job.path("JobSummary").path("Summary")) {
+                count[0] +=
+                        group.path("Starting").asLong() + group.path("Running").asLong();
+            }
+        });
+        return count[0];
+    }
+
+    /** The jobs with {@code mark} in {@code namespace}, which may be {@code *}. */
+    List<JobKey> jobs(RunMark mark, String namespace) throws OperatingFault, InterruptedException {
+        List<JobKey> jobs = new ArrayList<>();
+        forEachJob(mark, namespace, job -> jobs.add(keyOf(job)));
+        return jobs;
+    }
+
+    /** The ids of the nodes with {@code mark}. */
+    List<String> nodes(RunMark mark) throws OperatingFault, InterruptedException {
+        List<String> ids = new ArrayList<>();
+        forEach(agent, "/v1/nodes?", node -> {
+            if (mark.isOnNode(node)) {
+                ids.add(node.path("ID").asText());
+            }
+        });
+        return ids;
+    }
+
+    void purgeJob(JobKey job) throws OperatingFault, InterruptedException {
+        in(job.namespace()).delete("/v1/job/" + AgentClient.encoded(job.id()) + "?purge=true");
+    }
+
+    void purgeNode(String id) throws OperatingFault, InterruptedException {
+        agent.put("/v1/node/" + AgentClient.encoded(id) + "/purge", "{}");
+    }
+
+    private static JobKey keyOf(JsonNode job) {
+        return new JobKey(job.path("Namespace").asText(), job.path("ID").asText());
+    }
+
+    private void forEachJob(RunMark mark, String namespace, Consumer<JsonNode> visitor)
+            throws OperatingFault, InterruptedException {
+        forEach(in(namespace), "/v1/jobs?prefix=" + mark.prefix() + "&", job -> {
+            if (mark.isOnJob(job)) {
+                visitor.accept(job);
+            }
+        });
+    }
+
+    /** Visits all pages of a list; another parameter may follow {@code query}. */
+    private void forEach(AgentClient client, String query, Consumer<JsonNode> visitor)
+            throws OperatingFault, InterruptedException {
+        String next = "";
+        do {
+            String from = next.isEmpty() ? "" : "&next_token=" + AgentClient.encoded(next);
+            AgentClient.Page page = client.page(query + "per_page=" + PAGE_ROWS + from);
+            page.rows().forEach(visitor);
+            next = page.nextToken();
+        } while (!next.isEmpty());
+    }
+}

@@ -1,0 +1,86 @@
+package dev.steppe.load;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * Marks the jobs and nodes of a run in a region that others use, and keeps them apart from the others' jobs and nodes.
+ * The run's datacenters keep its jobs off real nodes. Its driver keeps other jobs off its nodes, even jobs of every
+ * pool and datacenter. Its pool spares system jobs an evaluation for each registration.
+ *
+ * @param prefix begins the names of the run's jobs, nodes, datacenters and pool
+ */
+record RunMark(String prefix) {
+    /** Matches what any run has made. */
+    static final RunMark ANY = new RunMark("steppe-load-");
+
+    private static final String DRIVER = "steppe-load";
+    /** Nomad refuses a group whose disk is not larger than the default size of its logs, 100 MiB. */
+    private static final int DISK_MB = 150;
+
+    /** The mark of a new run; {@code entropy} must not follow from the seed, which runs may share. */
+    static RunMark of(long entropy) {
+        return new RunMark(ANY.prefix + HexFormat.of().toHexDigits((int) entropy));
+    }
+
+    /** {@code node} with the attributes {@code more}, and a UUID like that of a real client. */
+    Node apply(Node node, Map<String, String> more) {
+        String name = prefix + "-" + node.name();
+        TreeMap<String, String> attributes = new TreeMap<>(node.attributes());
+        attributes.putAll(more);
+        return node.toBuilder()
+                .id(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8))
+                        .toString())
+                .name(name)
+                .datacenter(prefix + "-" + node.datacenter())
+                .nodePool(prefix)
+                .attributes(attributes)
+                .equipment(node.equipment().toBuilder()
+                        .drivers(new TreeMap<>(Map.of(DRIVER, true)))
+                        .build())
+                .build();
+    }
+
+    /** {@code job} in {@code namespace}; without nodes the run has no pool, and the job keeps its own. */
+    Job apply(Job job, String namespace, boolean hasNodes) {
+        String id = prefix + "-" + job.key().id();
+        return job.toBuilder()
+                .key(new JobKey(namespace, id))
+                .name(id)
+                .datacenters(List.of(prefix + "-*"))
+                .nodePool(hasNodes ? prefix : job.nodePool())
+                .groups(job.groups().stream().map(RunMark::withDriver).toList())
+                .build();
+    }
+
+    private static TaskGroup withDriver(TaskGroup group) {
+        List<Task> tasks = group.tasks().stream()
+                .map(task -> task.toBuilder().driver(DRIVER).build())
+                .toList();
+        return group.toBuilder().tasks(tasks).diskMb(DISK_MB).build();
+    }
+
+    /** Whether a row of the API's list of jobs has this mark. A name alone may be a coincidence. */
+    boolean isOnJob(JsonNode job) {
+        return begins(job.path("ID")) && begins(job.path("Datacenters").path(0));
+    }
+
+    /** Whether a row of the API's list of nodes has this mark. */
+    boolean isOnNode(JsonNode node) {
+        return begins(node.path("Name")) && begins(node.path("Datacenter"));
+    }
+
+    private boolean begins(JsonNode text) {
+        return text.asText().startsWith(prefix);
+    }
+}

@@ -1,0 +1,90 @@
+package dev.steppe.load;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The metrics of one server, by series as Prometheus' text format writes them: {@code name{label="value",…}}.
+ * Immutable.
+ */
+record Scrape(Map<String, Double> series) {
+    private static final String STAGES = "steppe_stage_seconds";
+
+    /** Skips comments, and lines without a number. */
+    static Scrape parse(String text) {
+        Map<String, Double> series = new HashMap<>();
+        for (String line : text.lines().toList()) {
+            int space = line.lastIndexOf(' ');
+            double value = space < 0 || line.startsWith("#") ? Double.NaN : number(line.substring(space + 1));
+            if (!Double.isNaN(value)) {
+                series.put(line.substring(0, space), value);
+            }
+        }
+        return new Scrape(series);
+    }
+
+    private static double number(String text) {
+        try {
+            return text.equals("+Inf") ? Double.POSITIVE_INFINITY : Double.parseDouble(text);
+        } catch (NumberFormatException malformed) {
+            return Double.NaN;
+        }
+    }
+
+    /** What the counters have gained since {@code before}. */
+    Scrape since(Scrape before) {
+        Map<String, Double> gained = new HashMap<>();
+        series.forEach((key, value) -> gained.put(key, value - before.series.getOrDefault(key, 0.0)));
+        return new Scrape(gained);
+    }
+
+    Scrape plus(Scrape other) {
+        Map<String, Double> sum = new HashMap<>(series);
+        other.series.forEach((key, value) -> sum.merge(key, value, Double::sum));
+        return new Scrape(sum);
+    }
+
+    /** The sum of the series of a metric; not a number if the server has none. */
+    double sum(String name) {
+        return sum(name, "");
+    }
+
+    /** The same for the series with {@code label}, such as {@code stage="plan"}. */
+    double sum(String name, String label) {
+        return series.entrySet().stream()
+                .filter(entry -> matches(entry.getKey(), name, label))
+                .mapToDouble(Map.Entry::getValue)
+                .reduce(Double::sum)
+                .orElse(Double.NaN);
+    }
+
+    private static boolean matches(String key, String name, String label) {
+        return (key.equals(name) || key.startsWith(name + "{")) && key.contains(label);
+    }
+
+    /** The stage {@code stage}, to be shown as {@code shown}; null if nothing passed it. */
+    RemoteReport.@Nullable Stage stage(String stage, String shown) {
+        String label = "stage=\"" + stage + "\"";
+        TreeMap<Double, Double> buckets = new TreeMap<>();
+        series.forEach((key, count) -> {
+            int from = key.indexOf("le=\"");
+            if (from >= 0 && matches(key, STAGES + "_bucket", label)) {
+                buckets.merge(number(key.substring(from + 4, key.indexOf('"', from + 4))), count, Double::sum);
+            }
+        });
+        Histogram times = new Histogram(StageRecorder.SPENT_MAX_NS, StageRecorder.DIGITS);
+        buckets.forEach((boundSeconds, count) -> {
+            long ownCount = Math.round(count) - times.getTotalCount();
+            if (ownCount > 0) {
+                times.recordValueWithCount(
+                        Math.min(StageRecorder.SPENT_MAX_NS, Math.round(boundSeconds * 1e9)), ownCount);
+            }
+        });
+        return times.getTotalCount() == 0
+                ? null
+                : new RemoteReport.Stage(shown, times, sum(STAGES + "_sum", label) * 1e9 / times.getTotalCount(), true);
+    }
+}

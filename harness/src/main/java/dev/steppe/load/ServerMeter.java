@@ -1,0 +1,93 @@
+package dev.steppe.load;
+
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.load.JobTimings.Stage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures the servers of a running region by the difference between two scrapes of their metrics. A server that cannot
+ * be scraped, or restarts in between, is left out with a warning. Owned by one thread.
+ */
+final class ServerMeter {
+    /** Has finer buckets than the default, and reads no rows of the state. */
+    private static final String PATH = "/v1/metrics?format=prometheus&scope=stages";
+
+    private static final String START = "process_start_time_seconds";
+    private static final String CPU = "process_cpu_seconds_total";
+    private static final String PLANS = "steppe_plans_total";
+
+    private final Consumer<String> warnings;
+    private final List<Server> servers = new ArrayList<>();
+
+    private record Server(String address, AgentClient agent, Scrape first) {}
+
+    /** Scrapes the servers at {@code addresses} for the first time. */
+    ServerMeter(RemoteTarget target, List<String> addresses, Consumer<String> warnings) throws InterruptedException {
+        this.warnings = warnings;
+        for (String address : addresses) {
+            try {
+                AgentClient agent = target.clientOf(address);
+                servers.add(new Server(address, agent, Scrape.parse(agent.text(PATH))));
+            } catch (OperatingFault fault) {
+                leaveOut(address, String.valueOf(fault.getMessage()));
+            }
+        }
+    }
+
+    private void leaveOut(String address, String reason) {
+        warnings.accept("the figures of server " + address + " are left out: " + reason);
+    }
+
+    /** What the servers have done since; null if the leader is not among them. */
+    RemoteReport.@Nullable Servers measure() throws InterruptedException {
+        Scrape all = new Scrape(Map.of());
+        Scrape leader = null;
+        int count = 0;
+        for (Server server : servers) {
+            try {
+                Scrape last = Scrape.parse(server.agent().text(PATH));
+                Scrape gained = last.since(server.first());
+                if (gained.sum(START) != 0) {
+                    leaveOut(server.address(), "it has restarted");
+                    continue;
+                }
+                all = all.plus(gained);
+                leader = last.sum("steppe_raft_leader") > 0 ? gained : leader;
+                count++;
+            } catch (OperatingFault fault) {
+                leaveOut(server.address(), String.valueOf(fault.getMessage()));
+            }
+        }
+        if (leader == null) {
+            warnings.accept("the metrics of the leader could not be read, so the report lacks the servers' stages");
+            return null;
+        }
+        long planCount = Math.round(all.sum(PLANS));
+        return new RemoteReport.Servers(
+                count,
+                stages(all, leader),
+                planCount,
+                planCount - Math.round(all.sum(PLANS, "outcome=\"committed\"")),
+                Math.round(leader.sum("steppe_raft_written_bytes_total")),
+                leader.sum(CPU),
+                all.sum(CPU) - leader.sum(CPU));
+    }
+
+    /** Whichever server leads times the plans, but every server times its own disk. */
+    private static List<RemoteReport.Stage> stages(Scrape all, Scrape leader) {
+        List<RemoteReport.Stage> stages = new ArrayList<>();
+        for (Stage stage : Stage.values()) {
+            RemoteReport.Stage found = (stage == Stage.FORCE ? leader : all)
+                    .stage(stage.text(), stage == Stage.TOTAL ? "serverTotal" : stage.text());
+            if (found != null) {
+                stages.add(found);
+            }
+        }
+        return stages;
+    }
+}
