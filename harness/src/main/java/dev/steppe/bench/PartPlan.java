@@ -19,15 +19,17 @@ record PartPlan(Part part, String description, List<Fork> forks) {
     private static final int KNEE_TO = 500_000;
     private static final String OBJECTIVE = "p99=50ms";
 
+    /** A JVM that is still cold misses the objective at the lowest rate, which ends the search. */
+    private static final int WARM_SECONDS = 15;
+
     static PartPlan of(Part part, boolean isQuick, long seed) {
         return switch (part) {
-            case LOG -> log(isQuick ? 3 : 6, 500);
-            case DECISIONS ->
-                isQuick ? decisions(5, List.of(1_000, 10_000)) : decisions(7, List.of(1_000, 10_000, 100_000));
+            case LOG -> log(isQuick ? 3 : 5, 500);
+            case DECISIONS -> decisions(5, isQuick ? List.of(1_000, 10_000) : List.of(1_000, 10_000, 100_000));
             case C1M -> c1m(seed);
             case SMALL_JOBS -> smallJobs(isQuick ? 50_000 : 100_000, seed);
             case BACKLOG -> backlog(isQuick ? 1_000 : 2_000, isQuick ? 10_000 : 50_000, seed);
-            case KNEE -> knee(isQuick ? 2 : 3, isQuick ? 6 : 10, seed);
+            case KNEE -> knee(isQuick ? 2 : 3, seed);
         };
     }
 
@@ -137,7 +139,7 @@ record PartPlan(Part part, String description, List<Fork> forks) {
                         Metric.detail(name + ".logEntries", "log entries" + label, "/operation/logEntries")));
     }
 
-    private static PartPlan knee(int stepSeconds, int warmSeconds, long seed) {
+    private static PartPlan knee(int stepSeconds, long seed) {
         String lowest = text(" at %,d placements/s", KNEE_FROM);
         return new PartPlan(
                 Part.KNEE,
@@ -150,7 +152,7 @@ record PartPlan(Part part, String description, List<Fork> forks) {
                         true,
                         words(
                                 "--ramp %d:%d --slo %s --seconds %d --nodes 10000 --warm %d --seed %d",
-                                KNEE_FROM, KNEE_TO, OBJECTIVE, stepSeconds, warmSeconds, seed),
+                                KNEE_FROM, KNEE_TO, OBJECTIVE, stepSeconds, WARM_SECONDS, seed),
                         List.of(
                                 new Metric(
                                         "kneePerSecond",

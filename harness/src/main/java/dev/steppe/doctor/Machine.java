@@ -17,6 +17,9 @@ import java.util.zip.CRC32;
 public final class Machine {
     private static final String CPUS = "sys/devices/system/cpu";
 
+    /** A path, and the options with which the launcher only moves the JVM's warnings to standard error. */
+    private static final List<String> UNREPORTED = List.of("-Xbootclasspath", "-Xlog:disable", "-Xlog:all=warning");
+
     private Machine() {}
 
     /**
@@ -77,7 +80,7 @@ public final class Machine {
     static List<String> flags(List<String> options) {
         List<String> flags = new ArrayList<>();
         for (String option : options) {
-            if (option.startsWith("-X") && !option.startsWith("-Xbootclasspath")) {
+            if (option.startsWith("-X") && UNREPORTED.stream().noneMatch(option::startsWith)) {
                 boolean isArchive = option.startsWith("-XX:SharedArchiveFile=") || option.startsWith("-XX:AOTCache=");
                 String flag = isArchive ? option.substring(0, option.indexOf('=')) : option;
                 flags.remove(flag);

@@ -119,12 +119,14 @@ record Figure(String name, String member, ToDoubleFunction<Part> value, DoubleFu
                 .distinct()
                 .collect(Collectors.joining(" or ", " per ", ""));
         List<Figure> figures = new ArrayList<>(List.of(
-                operation("elapsed time" + each, "elapsedUs", Quantity::time),
                 operation("log entries" + each, "logEntries", Quantity::number),
                 operation("leader's processor time" + each, "leaderCpuUs", Quantity::time),
                 operation("leader's allocated bytes" + each, "leaderBytes", Quantity::number),
                 operation("API's processor time" + each, "apiCpuUs", Quantity::time),
                 operation("API's allocated bytes" + each, "apiBytes", Quantity::number)));
+        if (parts.stream().anyMatch(part -> part.run().hasRounds())) {
+            figures.add(0, operation("elapsed time" + each, "elapsedUs", Quantity::time));
+        }
         figures.removeIf(figure -> parts.stream().mapToDouble(figure.value()).allMatch(Double::isNaN));
         return figures;
     }

@@ -135,7 +135,7 @@ final class LineChart implements Block {
             vertical(svg, "rule", at);
             append(
                     svg,
-                    "<text class=\"label%s\" x=\"%.2f%%\" y=\"100%%\" dx=\"%d\" dy=\"-7\">%s</text>",
+                    "<text class=\"label%s\" x=\"%.2f%%\" y=\"15\" dx=\"%d\">%s</text>",
                     at > 50 ? " y" : "",
                     at,
                     at > 50 ? -6 : 6,

@@ -153,8 +153,8 @@ final class LoadContent implements Report.Content {
             tiles.add(new Tile("Leader's CPU", Quantity.time(Run.number(operation, "leaderCpuUs")), each));
             tiles.add(new Tile("Log entries", Quantity.number(Run.number(operation, "logEntries")), each));
         } else {
-            String meaning = (run.isSubmitOnly() ? "to accept a job" : "to place a job")
-                    + (run.isSaturated() ? ", queue included" : "");
+            String action = run.isSubmitOnly() ? "to accept a job" : "to place a job";
+            String meaning = run.isSaturated() ? "of a job, with its queue" : action;
             tiles.add(new Tile("Latency, p50", Quantity.time(Run.number(total, "p50Us")), meaning));
             tiles.add(new Tile("Latency, p99", Quantity.time(Run.number(total, "p99Us")), meaning));
             double cpuUs = Figure.processorTimeSum(new Part(run, "whole", ""));
@@ -177,8 +177,9 @@ final class LoadContent implements Report.Content {
         } else if (document.has("deployments")) {
             setting = " while " + Quantity.number(Run.number(document, "deployments")) + " deployments are open";
         }
+        String entries = Quantity.number(Run.number(operation, "logEntries"));
         return " Each " + operation.path("name").asText() + setting + " costs "
-                + Quantity.number(Run.number(operation, "logEntries")) + " log entries and "
+                + entries + (entries.equals("1") ? " log entry and " : " log entries and ")
                 + Quantity.time(Run.number(operation, "leaderCpuUs")) + " of the leader's processor time.";
     }
 
