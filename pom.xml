@@ -64,6 +64,7 @@
     <!-- Libraries -->
     <agrona.version>2.6.0</agrona.version>
     <archunit.version>1.5.0</archunit.version>
+    <asm.version>9.10.1</asm.version>
     <awaitility.version>4.4.0</awaitility.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <cron-utils.version>9.2.1</cron-utils.version>
@@ -337,6 +338,16 @@
         <artifactId>vertx-codegen-json</artifactId>
         <version>${vertx.version}</version>
         <scope>provided</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm</artifactId>
+        <version>${asm.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-tree</artifactId>
+        <version>${asm.version}</version>
       </dependency>
       <dependency>
         <groupId>org.openjdk.jmh</groupId>

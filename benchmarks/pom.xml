@@ -20,7 +20,6 @@
     <steppe.main.class>dev.steppe.benchmarks.fixture.BenchmarkMain</steppe.main.class>
 
     <!-- Peers, for comparison only; never shipped. -->
-    <asm.version>9.2</asm.version>
     <aeron.version>1.51.0</aeron.version>
     <fenzo.version>1.0.1</fenzo.version>
     <jraft.version>1.3.15</jraft.version>
@@ -46,11 +45,6 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
         <version>${slf4j.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.ow2.asm</groupId>
-        <artifactId>asm</artifactId>
-        <version>${asm.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>

@@ -274,7 +274,7 @@
       <id>dist</id>
       <properties>
         <!-- jdeps cannot see jdk.crypto.ec, which TLS needs. jdk.jcmd is for whoever looks into a fault. -->
-        <steppe.dist.modules>java.base,java.logging,java.management,java.naming,java.net.http,java.xml,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.unsupported</steppe.dist.modules>
+        <steppe.dist.modules>java.base,java.instrument,java.logging,java.management,java.naming,java.net.http,java.xml,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.unsupported</steppe.dist.modules>
         <steppe.dist.jdk>${java.home}</steppe.dist.jdk>
         <steppe.dist.name>steppe-${project.version}</steppe.dist.name>
         <steppe.dist.root>${project.build.directory}/dist/${steppe.dist.name}</steppe.dist.root>

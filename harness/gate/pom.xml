@@ -41,7 +41,15 @@
       <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
-      <!-- For a profiler that the gate runs inside the JMH of the benchmarks. -->
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm-tree</artifactId>
+    </dependency>
+    <dependency>
+      <!-- For the profilers that the gate runs inside the JMH of the benchmarks. -->
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
       <scope>provided</scope>

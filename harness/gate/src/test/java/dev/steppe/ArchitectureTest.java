@@ -9,7 +9,11 @@ final class ArchitectureTest extends ArchitectureContract {
         return PackageTable.under("dev.steppe").ofOtherModules("""
             console hcl
             """).packages("""
-            gate | IO |
+            gate.fork    | IO |
+            gate.compare | IO | gate.fork
+            gate.run     | IO | gate.compare gate.fork
+            gate.report  | IO | gate.compare gate.run
+            gate         | IO | gate.compare gate.report gate.run
             """);
     }
 }

@@ -37,7 +37,9 @@ final class GateCommandTest {
         out = directory.resolve("out");
         base = jar("base", Map.of("a.B.copy", "1000", "a.B.move", "500"));
         // Processor time alone, since the machine that runs this test may be busy.
-        Files.writeString(directory.resolve("gate.json"), "{\"clock\": \"cpu\", \"pairs\": 2, \"time\": \"5m\"}");
+        Files.writeString(
+                directory.resolve("gate.json"),
+                "{\"measure\": \"times\", \"clock\": \"cpu\", \"pairs\": 2, \"time\": \"5m\"}");
     }
 
     private Path jar(String name, Map<String, String> benchmarks) throws Exception {
@@ -92,18 +94,35 @@ final class GateCommandTest {
     }
 
     @Test
-    void keepsEarlierResultsWhenABenchmarkFails() throws Exception {
+    void aBenchmarkThatFailsInTheHeadIsARegression() throws Exception {
         Run run = gate("--base", base, "--head", jar("head", Map.of("a.B.copy", "1000", "a.B.move", "fails")));
-        assertEquals(1, run.exitCode(), run.err() + run.out());
+        assertEquals(3, run.exitCode(), run.err() + run.out());
         assertTrue(
-                run.err()
-                        .contains("the benchmark a.B.move of " + directory.resolve("head.jar")
-                                + " failed: java.lang.IllegalStateException: no luck today"),
-                run.err());
-        assertEquals("", run.out());
+                run.out().contains("a.B.move fails in the head build: java.lang.IllegalStateException: no luck today"),
+                run.out());
         assertTrue(Files.readString(out.resolve("jmh.log")).contains("<failure>"));
         JsonNode kept = new ObjectMapper().readTree(out.resolve("head.jmh.json").toFile());
         assertEquals("a.B.copy", kept.path(0).path("benchmark").asText());
+    }
+
+    @Test
+    void aBenchmarkThatHangsInTheHeadIsARegression() throws Exception {
+        Files.writeString(directory.resolve("gate.json"), "{\"hangTime\": \"1s\"}");
+        Path hanging = jar("head", Map.of("a.B.copy", "hangs"));
+        Run run = gate("--base", directory.resolve("absent.jar"), "--allow-missing-base", "--head", hanging);
+        assertEquals(3, run.exitCode(), run.err() + run.out());
+        assertTrue(run.out().contains("a.B.copy fails in the head build: it hangs"), run.out());
+    }
+
+    @Test
+    void anAbsentBasePassesOnlyIfAllowed() {
+        Path absent = directory.resolve("absent.jar");
+        Run refused = gate("--base", absent, "--head", base);
+        assertEquals(64, refused.exitCode());
+        assertTrue(refused.err().contains("add --allow-missing-base"), refused.err());
+        Run run = gate("--base", absent, "--head", base, "--allow-missing-base");
+        assertEquals(0, run.exitCode(), run.err() + run.out());
+        assertTrue(run.out().contains("nothing is compared"), run.out());
     }
 
     @Test

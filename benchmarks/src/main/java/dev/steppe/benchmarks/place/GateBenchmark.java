@@ -42,7 +42,7 @@ import org.openjdk.jmh.runner.IterationType;
  * machine, since all work is done in one thread in a fixed order. Workload: {@link Churn} on 1,000 nodes.
  *
  * <p>A gate starts many short JVMs, which would measure the JIT compiler. So the forks inline less, and each warm-up
- * iteration begins with a fixed amount of further work.
+ * iteration begins with a fixed amount of further work, unless the gate only counts.
  *
  * <p>{@code java -jar benchmarks/target/benchmarks.jar GateBenchmark}. Baseline: the other build.
  */
@@ -68,6 +68,15 @@ public class GateBenchmark {
     private static final int PLACEMENTS = STEPS * PLANNERS * JOB_SIZE;
     private static final int WARM_UP_STEPS = 5 * STEPS;
     private static final int WARM_UP_DECISIONS = 5_000;
+    private static final int LOG_NODES = 128;
+    private static final int LARGE_JOBS = 16;
+    private static final int LONE_JOBS = 256;
+    private static final int WARM_UP_REPLAYS = 20;
+
+    /** Whether the iteration is to get the JIT compiler further. */
+    private static boolean warmsCompiler(IterationParams iteration) {
+        return iteration.getType() == IterationType.WARMUP && !Boolean.getBoolean("steppe.gate.counting");
+    }
 
     /** A region with a log, in which as many allocations end as are placed. */
     @State(Scope.Thread)
@@ -94,7 +103,7 @@ public class GateBenchmark {
         /** Lengthens a warm-up iteration. */
         @Setup(Level.Iteration)
         public void warmUp(IterationParams iteration) {
-            if (iteration.getType() == IterationType.WARMUP) {
+            if (warmsCompiler(iteration)) {
                 churn.steps(work, WARM_UP_STEPS);
             }
         }
@@ -162,6 +171,39 @@ public class GateBenchmark {
         counters.rejectedPlans = churn.rejectedPlanCount() - rejected;
     }
 
+    /** Two logs, of large jobs and of jobs that came one at a time, and states that have only the nodes. */
+    @State(Scope.Thread)
+    public static class Logs {
+        private List<RecordedLog> logs = List.of();
+
+        /** Records the logs. */
+        @Setup
+        public void record() {
+            logs = List.of(
+                    RecordedLog.ofLoad(LOG_NODES, LARGE_JOBS, JOB_SIZE, PLANNERS),
+                    RecordedLog.ofLoneJobs(LOG_NODES, LONE_JOBS));
+        }
+
+        /** Empties the states, and lengthens a warm-up iteration. */
+        @Setup(Level.Iteration)
+        public void rewind(IterationParams iteration) {
+            logs.forEach(RecordedLog::rewind);
+            for (int i = 0; warmsCompiler(iteration) && i < WARM_UP_REPLAYS; i++) {
+                logs.forEach(RecordedLog::applyJobs);
+                logs.forEach(RecordedLog::rewind);
+            }
+        }
+    }
+
+    /** What every server does with committed entries: it decodes and applies them, and publishes a view after each. */
+    @Benchmark
+    @BenchmarkMode(Mode.SingleShotTime)
+    @OutputTimeUnit(TimeUnit.NANOSECONDS)
+    @OperationsPerInvocation(LARGE_JOBS * JOB_SIZE + LONE_JOBS)
+    public void apply(Logs recorded) {
+        recorded.logs.forEach(RecordedLog::applyJobs);
+    }
+
     /** Evaluations with their views, which are planned again and again. */
     @State(Scope.Thread)
     public static class Decisions {
@@ -178,7 +220,7 @@ public class GateBenchmark {
         /** Lengthens a warm-up iteration. */
         @Setup(Level.Iteration)
         public void warmUp(IterationParams iteration) {
-            for (int i = 0; iteration.getType() == IterationType.WARMUP && i < WARM_UP_DECISIONS; i++) {
+            for (int i = 0; warmsCompiler(iteration) && i < WARM_UP_DECISIONS; i++) {
                 planNext();
             }
         }

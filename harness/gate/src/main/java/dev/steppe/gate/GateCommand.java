@@ -5,14 +5,30 @@ import dev.steppe.console.Console;
 import dev.steppe.console.OutputOptions;
 import dev.steppe.console.ReadableFile;
 import dev.steppe.console.TemporaryDirectories;
+import dev.steppe.gate.compare.BenchmarkSet;
+import dev.steppe.gate.compare.ForkRunner;
+import dev.steppe.gate.compare.ForkSide;
+import dev.steppe.gate.compare.GateConfig;
+import dev.steppe.gate.compare.GateConfigFile;
+import dev.steppe.gate.compare.GateReport;
+import dev.steppe.gate.compare.GateRun;
+import dev.steppe.gate.compare.History;
+import dev.steppe.gate.compare.Measure;
+import dev.steppe.gate.compare.Verdict;
+import dev.steppe.gate.report.GateDocument;
+import dev.steppe.gate.report.GateFiles;
+import dev.steppe.gate.report.GateScreen;
+import dev.steppe.gate.run.BenchmarksPath;
+import dev.steppe.gate.run.JavaRuntime;
+import dev.steppe.gate.run.JmhForks;
+import dev.steppe.gate.run.LoadForks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -22,33 +38,21 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code steppe gate}: compares the benchmarks of two builds. */
+/** {@code steppe gate}: compares the benchmarks or the load tests of two builds. */
 @Command(
         name = "gate",
-        description = "Compares the JMH benchmarks of two builds on this machine: exit code 3 if one became worse.",
+        description = "Compares the JMH benchmarks or the load tests of two builds: exit code 3 if one became worse.",
         mixinStandardHelpOptions = true,
         exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 public final class GateCommand implements Callable<Integer> {
     private static final int REGRESSION_EXIT_CODE = 3;
     private static final int UNCLEAR_EXIT_CODE = 4;
-    private static final int NAMED_MAX = 5;
 
     @Spec
     private CommandSpec spec;
 
-    @Option(
-            names = "--base",
-            paramLabel = "JAR",
-            converter = ReadableFile.class,
-            description = "The benchmarks of the build before the change.")
-    private @Nullable Path baseFile;
-
-    @Option(
-            names = "--head",
-            paramLabel = "JAR",
-            converter = ReadableFile.class,
-            description = "The benchmarks of the build with the change.")
-    private @Nullable Path headFile;
+    @Mixin
+    private BuildOptions builds = new BuildOptions();
 
     @Option(
             names = "--include",
@@ -58,111 +62,150 @@ public final class GateCommand implements Callable<Integer> {
     private @Nullable String include;
 
     @Option(
+            names = "--load",
+            paramLabel = "PROFILE",
+            description = {
+                "Run steppe load in place of benchmarks: a profile and its options,",
+                "such as \"single --jobs 2000\". May be repeated."
+            })
+    private List<String> loads = List.of();
+
+    @Option(
+            names = "--measure",
+            paramLabel = "WORD",
+            description = "Counts decide on any machine, times on a calm one. Default: as configured, or else both.")
+    private GateConfig.@Nullable Measures measures;
+
+    @Option(
             names = "--config",
             paramLabel = "FILE",
             converter = ReadableFile.class,
             description = "Thresholds and effort, in JSON.")
     private @Nullable Path configFile;
 
-    @Option(names = "--out", paramLabel = "DIR", description = "A directory for the results in several formats.")
-    private @Nullable Path outDirectory;
+    @Option(
+            names = "--history",
+            paramLabel = "FILE",
+            description = "The counts of earlier builds, to find a drift in steps below the threshold.")
+    private @Nullable Path historyFile;
 
     @Option(
-            names = "--dry-run",
-            description = "Compare one build with itself, print how much the results vary, and propose thresholds.")
-    private boolean isDryRun;
+            names = "--record",
+            paramLabel = "LABEL",
+            description =
+                    "If the head build passes, append its counts to the history, under a label such as its commit.")
+    private @Nullable String label;
+
+    @Option(names = "--out", paramLabel = "DIR", description = "A directory for the results in several formats.")
+    private @Nullable Path outDirectory;
 
     @Option(
             names = "--java",
             paramLabel = "FILE",
             converter = ReadableFile.class,
-            description = "The java program that runs the benchmarks; default: the one that runs this command.")
-    private Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+            description =
+                    "The java program that runs jars, of release 11 or later; default: the one that runs this command.")
+    private @Nullable Path java;
 
     @Mixin
     private OutputOptions output = new OutputOptions();
 
+    /** The benchmarks of both builds, and what runs them. */
+    private record Subject(BenchmarkSet benchmarks, ForkRunner forks, String logName) {}
+
     @Override
     public Integer call() throws OperatingFault, IOException, InterruptedException {
-        BenchmarksJar head = BenchmarksJar.open(jar(headFile, baseFile, "--head"));
-        BenchmarksJar base = isDryRun ? head : BenchmarksJar.open(jar(baseFile, null, "--base"));
         GateConfig config = configFile == null ? GateConfig.DEFAULT : GateConfigFile.read(configFile);
-        if (include != null) {
-            config = config.including(include);
-        } else if (config.include().isEmpty()) {
-            config = config.including(head.include());
-        }
+        config = measures == null ? config : config.measuring(measures);
+        check(config);
+        History history = historyFile == null ? null : History.read(historyFile);
         Path temporary = Files.createTempDirectory("steppe-");
         TemporaryDirectories.add(temporary);
         try {
-            Path directory = outDirectory == null ? temporary : Files.createDirectories(outDirectory);
-            GateFiles files = new GateFiles(directory);
-            GateReport report = run(new JmhForks(java, base, head, config, temporary), config, files);
-            String document = isDryRun ? GateDocument.ofDryRun(report) : GateDocument.text(report);
+            Subject subject = loads.isEmpty() ? benchmarks(config, temporary) : loads(config, temporary);
+            Path directory = Files.createDirectories(outDirectory == null ? temporary.resolve("out") : outDirectory);
+            GateFiles files = new GateFiles(directory, subject.logName());
+            GateReport measured = new GateRun(config, subject.forks(), files, output::inform).run(subject.benchmarks());
+            GateReport report = history == null
+                    ? measured
+                    : history.judge(measured, config.rules().drift());
+            String document = builds.isDryRun() ? GateDocument.ofDryRun(report) : GateDocument.text(report);
             files.write(report, document);
-            output.print(() -> document, out -> new GateScreen(out).print(report, isDryRun));
+            output.print(() -> document, out -> new GateScreen(out).print(report, builds.isDryRun()));
+            if (history != null && label != null && report.verdict() == Verdict.PASS) {
+                history.record(report, label);
+            }
             return exitCode(report);
         } finally {
             TemporaryDirectories.delete(temporary);
         }
     }
 
-    /** One of the jars; in a dry run, {@code other} will do. */
-    private Path jar(@Nullable Path file, @Nullable Path other, String option) {
-        Path chosen = file == null && isDryRun ? other : file;
-        if (chosen == null) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "the option " + option + " is missing: name the jar of " + (isDryRun ? "a build" : "each build"));
+    private void check(GateConfig config) {
+        if (label != null && historyFile == null) {
+            throw usage("--record appends to a history: add --history FILE");
         }
-        return chosen;
-    }
-
-    private GateReport run(JmhForks forks, GateConfig config, GateFiles files)
-            throws OperatingFault, IOException, InterruptedException {
-        SortedSet<String> ofBase = list(forks, ForkSide.BASE);
-        SortedSet<String> ofHead = list(forks, ForkSide.HEAD);
-        if (ofBase.isEmpty() && ofHead.isEmpty()) {
-            throw new ParameterException(
-                    spec.commandLine(), "no benchmark matches " + config.include() + ": name others with --include");
+        if (historyFile != null && !config.measures().contains(Measure.COUNTS)) {
+            throw usage("a history holds counts: measure counts or both");
         }
-        SortedSet<String> common = new TreeSet<>(ofBase);
-        common.retainAll(ofHead);
-        List<String> notes = new ArrayList<>();
-        noteLone("base", ofBase, common, notes);
-        noteLone("head", ofHead, common, notes);
-        try {
-            return new GateRun(config, forks, files, output::progress)
-                    .run(common)
-                    .because(notes);
-        } catch (OperatingFault fault) {
-            files.keepLog(forks.log());
-            throw fault;
+        if (include != null && !loads.isEmpty()) {
+            throw usage("--include selects benchmarks of JMH: leave it out with --load");
+        }
+        if (loads.stream().anyMatch(String::isBlank)) {
+            throw usage("--load is empty: name a profile of steppe load, such as single");
         }
     }
 
-    private SortedSet<String> list(JmhForks forks, ForkSide side)
+    private Subject benchmarks(GateConfig general, Path temporary)
             throws OperatingFault, IOException, InterruptedException {
+        Map<ForkSide, BenchmarksPath> paths = builds.benchmarks();
+        String configured = general.jmh().include().isEmpty()
+                ? Objects.requireNonNull(paths.get(ForkSide.HEAD)).include()
+                : general.jmh().include();
+        GateConfig config = general.including(include == null ? configured : include);
+        JmhForks forks = new JmhForks(java == null ? JavaRuntime.own() : java, paths, config, temporary);
+        if (java == null) {
+            JavaRuntime.moreComplete().ifPresent(other -> forks.fallBackTo(other, output::inform));
+        }
+        BenchmarkSet set = list(forks, config);
+        if (set.benchmarks().isEmpty() && set.removed().isEmpty()) {
+            throw usage("no benchmark matches " + config.jmh().include() + ": name others with --include");
+        }
+        return new Subject(set, forks, "jmh.log");
+    }
+
+    private BenchmarkSet list(JmhForks forks, GateConfig config)
+            throws OperatingFault, IOException, InterruptedException {
+        SortedSet<String> ofHead;
         try {
-            return forks.list(side);
+            ofHead = forks.list(ForkSide.HEAD);
         } catch (IllegalArgumentException refusal) {
             throw new ParameterException(spec.commandLine(), "--include: " + refusal.getMessage(), refusal);
         }
-    }
-
-    private static void noteLone(String side, Collection<String> names, Collection<String> common, List<String> notes) {
-        List<String> lone = new ArrayList<>(names);
-        lone.removeAll(common);
-        if (!lone.isEmpty()) {
-            notes.add("only the " + side + " build has "
-                    + String.join(", ", lone.subList(0, Math.min(NAMED_MAX, lone.size())))
-                    + (lone.size() > NAMED_MAX ? " and " + (lone.size() - NAMED_MAX) + " more benchmarks" : "")
-                    + ", which cannot be compared");
+        if (!builds.baseFault().isEmpty()) {
+            return BenchmarkSet.withoutBase(ofHead, builds.baseFault());
+        }
+        try {
+            return BenchmarkSet.of(forks.list(ForkSide.BASE), ofHead, config.rules());
+        } catch (OperatingFault broken) {
+            return BenchmarkSet.withoutBase(ofHead, String.valueOf(broken.getMessage()));
         }
     }
 
+    private Subject loads(GateConfig config, Path temporary) throws OperatingFault, IOException {
+        ForkRunner forks = new LoadForks(java == null ? JavaRuntime.own() : java, builds.programs(), config, temporary);
+        List<String> names = loads.stream().map(LoadForks::benchmark).distinct().toList();
+        BenchmarkSet set = builds.baseFault().isEmpty()
+                ? BenchmarkSet.of(names, names, config.rules())
+                : BenchmarkSet.withoutBase(names, builds.baseFault());
+        return new Subject(set, forks, "load.log");
+    }
+
     private int exitCode(GateReport report) {
-        if (isDryRun) {
+        if (builds.isDryRun() && !report.details().failures().isEmpty()) {
+            return Console.ERROR_EXIT_CODE;
+        }
+        if (builds.isDryRun()) {
             return report.isComplete() ? 0 : UNCLEAR_EXIT_CODE;
         }
         return switch (report.verdict()) {
@@ -170,5 +213,9 @@ public final class GateCommand implements Callable<Integer> {
             case REGRESSION -> REGRESSION_EXIT_CODE;
             case UNCLEAR -> UNCLEAR_EXIT_CODE;
         };
+    }
+
+    private ParameterException usage(String message) {
+        return new ParameterException(spec.commandLine(), message);
     }
 }

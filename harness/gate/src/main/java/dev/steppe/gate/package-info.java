@@ -1,11 +1,9 @@
 /**
- * Is one build of a JMH benchmark slower, or more wasteful, than another?
+ * Is one build slower, or more wasteful, than another? The command that answers this for any project's JMH benchmarks,
+ * and for Steppe's load tests. Owned by the calling thread.
  *
- * <p>{@link dev.steppe.gate.GateRun} measures both builds in turns and decides; {@link dev.steppe.gate.JmhForks} runs
- * the benchmarks in processes of their own; {@link dev.steppe.gate.GateFiles} writes the results in the formats of
- * other tools. Works for any jar that JMH's build made. Owned by the calling thread.
- *
- * <p>Not here: the benchmarks ({@code benchmarks}), and what all command lines share ({@code console}).
+ * <p>Not here: the decision ({@code compare}), the measured processes ({@code run}) and the code inside them
+ * ({@code fork}), the results' formats ({@code report}), and what all command lines share ({@code console}).
  */
 @NullMarked
 package dev.steppe.gate;

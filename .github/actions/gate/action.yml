@@ -1,0 +1,54 @@
+name: Steppe's gate
+description: Fails a pull request whose JMH benchmarks became worse, and says why in a comment.
+inputs:
+  build:
+    description: The command that builds the benchmarks. It runs in the workspace, and in a checkout of the base.
+    required: true
+  benchmarks:
+    description: The jar or class path that the command makes, relative to the checkout.
+    required: true
+  options:
+    description: Further options of the gate, with quotes as in a shell.
+    default: ""
+  gate:
+    description: >-
+      Where steppe-gate.jar comes from. A file or URL that ends in .jar, or the git URL of Steppe with an optional #REF.
+      Default: it is built from the repository of this action. Building needs Maven and a JDK 17 or later.
+    default: ""
+  base:
+    description: The commit to compare with.
+    default: ${{ github.event.pull_request.base.sha || github.event.before }}
+  name:
+    description: Tells several gates of a job apart. The results are in the directory of this name.
+    default: gate
+  fail-on-unclear:
+    description: Whether a gate that cannot tell fails the job.
+    default: "true"
+  token:
+    description: "A token with pull-requests: write for the comment. Empty: no comment."
+    default: ${{ github.token }}
+runs:
+  using: composite
+  steps:
+    - shell: bash
+      run: '"$GITHUB_ACTION_PATH/compare"'
+      env:
+        GATE_BUILD: ${{ inputs.build }}
+        GATE_BENCHMARKS: ${{ inputs.benchmarks }}
+        GATE_OPTIONS: ${{ inputs.options }}
+        GATE_SOURCE: ${{ inputs.gate }}
+        GATE_BASE: ${{ inputs.base }}
+        GATE_NAME: ${{ inputs.name }}
+        GATE_FAIL_ON_UNCLEAR: ${{ inputs.fail-on-unclear }}
+    - if: always() && inputs.token != '' && github.event.pull_request.number
+      shell: bash
+      run: '"$GITHUB_ACTION_PATH/comment"'
+      env:
+        GATE_NAME: ${{ inputs.name }}
+        GATE_PULL_REQUEST: ${{ github.event.pull_request.number }}
+        GH_TOKEN: ${{ inputs.token }}
+    - if: always()
+      uses: actions/upload-artifact@v4
+      with:
+        name: ${{ inputs.name }}
+        path: ${{ inputs.name }}

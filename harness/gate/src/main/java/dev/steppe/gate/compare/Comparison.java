@@ -1,0 +1,231 @@
+package dev.steppe.gate.compare;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * What is known of one benchmark in both builds. The benchmark is decided once its decisive count is clear, or all of
+ * its times are. Owned by one thread.
+ */
+final class Comparison {
+    private final Benchmark benchmark;
+    private final GateConfig config;
+    private final SortedMap<MetricName, MetricSeries> series = new TreeMap<>();
+    private final SortedSet<MetricName> seen = new TreeSet<>(); // also those that are ignored
+    private final SortedSet<MetricName> onlyInBase = new TreeSet<>();
+    private final SortedSet<MetricName> onlyInHead = new TreeSet<>();
+    private final SortedMap<String, List<GateReport.Growth>> growth = new TreeMap<>();
+    private String baseFailure = "";
+    private String headFailure = "";
+    private boolean hasMatch; // also if all matching metrics are ignored
+    private boolean isCutShort;
+    private boolean isUnchecked;
+
+    Comparison(Benchmark benchmark, GateConfig config) {
+        this.benchmark = benchmark;
+        this.config = config;
+    }
+
+    Benchmark benchmark() {
+        return benchmark;
+    }
+
+    /** Whether both builds have the benchmark, and it has failed in neither. */
+    boolean isComparable() {
+        return !benchmark.baseName().isEmpty() && baseFailure.isEmpty() && headFailure.isEmpty();
+    }
+
+    void add(int round, Measure measure, Fork.Measured base, Fork.Measured head) {
+        MetricMatch match = new MetricMatch(benchmark, base, head, config.rules());
+        hasMatch |= !match.pairs.isEmpty();
+        seen.addAll(base.readings().keySet());
+        seen.addAll(head.readings().keySet());
+        match.pairs.forEach((name, pair) -> {
+            if (!config.isIgnored(name, pair.head().unit())) {
+                MetricSeries known = series.computeIfAbsent(
+                        name, unused -> new MetricSeries(name, pair.head().unit(), measure, config.rules()));
+                // Timed forks repeat the counters of the benchmark itself.
+                if (known.measure() == measure) {
+                    known.add(round, pair);
+                }
+            }
+        });
+        addUnmatched(match.onlyInBase, onlyInBase);
+        addUnmatched(match.onlyInHead, onlyInHead);
+        head.bytecodes().forEach((name, methods) -> {
+            Map<String, Double> before = base.bytecodes().get(match.baseBenchmarks.getOrDefault(name, ""));
+            if (before != null) {
+                growth.put(name, MethodGrowth.of(name, before, methods));
+            }
+        });
+    }
+
+    private void addUnmatched(Map<MetricName, Reading> readings, SortedSet<MetricName> names) {
+        readings.forEach((name, reading) -> {
+            if (!config.isIgnored(name, reading.unit())) {
+                names.add(name);
+            }
+        });
+    }
+
+    void fail(ForkSide side, String reason) {
+        if (side == ForkSide.BASE) {
+            baseFailure = reason;
+        } else {
+            headFailure = reason;
+        }
+    }
+
+    boolean hasFailed() {
+        return !baseFailure.isEmpty() || !headFailure.isEmpty();
+    }
+
+    /** The time ran out; without a base, the head build is then not even known to work. */
+    void leaveUnchecked() {
+        isUnchecked = true;
+    }
+
+    /** The forks for {@code measure} ended before their rounds were complete. */
+    void cutShort(Measure measure) {
+        isCutShort = true;
+        series(measure).forEach(MetricSeries::cutShort);
+    }
+
+    List<MetricSeries> series(Measure measure) {
+        return series.values().stream()
+                .filter(known -> known.measure() == measure)
+                .toList();
+    }
+
+    SortedSet<MetricName> seen() {
+        return seen;
+    }
+
+    /** Whether the counts alone decide the benchmark, with every combination of parameters. */
+    boolean isDecidedByCounts() {
+        return !series.isEmpty() && series.keySet().stream().allMatch(name -> hasClearCount(name.benchmark()));
+    }
+
+    private boolean hasClearCount(String parameterized) {
+        return series(Measure.COUNTS).stream()
+                .anyMatch(count -> count.name().benchmark().equals(parameterized)
+                        && count.name().isDecisive()
+                        && count.verdict() != Verdict.UNCLEAR);
+    }
+
+    private boolean isDecided(String parameterized) {
+        List<MetricSeries> times = series(Measure.TIMES).stream()
+                .filter(time -> time.name().benchmark().equals(parameterized))
+                .toList();
+        return hasClearCount(parameterized)
+                || (!isCutShort
+                        && !times.isEmpty()
+                        && times.stream().allMatch(time -> time.verdict() != Verdict.UNCLEAR));
+    }
+
+    Verdict verdict() {
+        if (!headFailure.isEmpty()
+                || series.values().stream().anyMatch(known -> known.verdict() == Verdict.REGRESSION)) {
+            return Verdict.REGRESSION;
+        }
+        if (series.values().stream().anyMatch(MetricSeries::isUnconfirmed)) {
+            return Verdict.UNCLEAR;
+        }
+        if (!isComparable()) {
+            return isUnchecked ? Verdict.UNCLEAR : Verdict.PASS;
+        }
+        boolean isUndecided = series.isEmpty()
+                ? isCutShort || !hasMatch
+                : series.keySet().stream().anyMatch(name -> !isDecided(name.benchmark()));
+        return isUndecided || mayBeRenamed() ? Verdict.UNCLEAR : Verdict.PASS;
+    }
+
+    /** Whether some parameters of the base build have no comparison, while the head build has new metrics. */
+    private boolean mayBeRenamed() {
+        return !onlyInHead.isEmpty()
+                && onlyInBase.stream()
+                        .anyMatch(name -> name.isDecisive() || (!isDecidedByCounts() && !series.containsKey(name)));
+    }
+
+    List<GateReport.Metric> metrics() {
+        return series.values().stream()
+                .filter(MetricSeries::isReported)
+                .map(MetricSeries::metric)
+                .toList();
+    }
+
+    List<GateReport.Failure> failures() {
+        String both = baseFailure.isEmpty() ? "the head build" : "both builds";
+        return headFailure.isEmpty()
+                ? List.of()
+                : List.of(new GateReport.Failure(
+                        new MetricName(benchmark.name(), "runs"),
+                        benchmark.name() + " fails in " + both + ": " + headFailure));
+    }
+
+    /** The methods that grew, for those parameters with which a metric has regressed. */
+    List<GateReport.Growth> growth() {
+        return metrics().stream()
+                .filter(metric -> metric.verdict() == Verdict.REGRESSION)
+                .map(metric -> metric.name().benchmark())
+                .distinct()
+                .flatMap(name -> growth.getOrDefault(name, List.of()).stream())
+                .toList();
+    }
+
+    /** A sentence for each metric with a regression. */
+    List<String> regressions() {
+        return metrics().stream()
+                .filter(metric -> metric.verdict() == Verdict.REGRESSION)
+                .map(Comparison::regression)
+                .toList();
+    }
+
+    private static String regression(GateReport.Metric metric) {
+        RatioInterval worse = metric.worsening();
+        if (Double.isInfinite(worse.ratio())) {
+            return metric.name() + " went from " + GateText.amount(metric.base()) + " to "
+                    + GateText.amount(metric.head());
+        }
+        return metric.name() + " is worse by " + GateText.share(worse.ratio() - 1) + " ("
+                + GateText.share(worse.low() - 1) + " to " + GateText.share(worse.high() - 1) + "), and "
+                + GateText.share(metric.threshold()) + " is allowed";
+    }
+
+    /** What else the reader should know. */
+    List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        if (!baseFailure.isEmpty() && headFailure.isEmpty()) {
+            notes.add(benchmark.name() + " fails only in the base build, and is not compared: " + baseFailure);
+        }
+        if (isComparable() && !benchmark.baseName().equals(benchmark.name())) {
+            notes.add(benchmark.name() + " is compared with " + benchmark.baseName());
+        }
+        for (MetricSeries known : series.values()) {
+            if (known.isUnconfirmed()) {
+                notes.add(known.name() + " seems worse by "
+                        + GateText.share(known.metric().worsening().ratio() - 1)
+                        + ", which a second round could not check: run the gate again");
+            } else if (known.isReported() && known.verdict() == Verdict.UNCLEAR && !isCutShort) {
+                notes.add(known.name() + " varies so much that it may be worse by "
+                        + GateText.share(known.metric().worsening().high() - 1)
+                        + (isDecided(known.name().benchmark())
+                                ? ", so the benchmark's other metrics decide"
+                                : ": set more pairs or iterations, or ignore it"));
+            }
+        }
+        if (!onlyInBase.isEmpty()) {
+            notes.add("only the base build has " + GateText.some(onlyInBase) + ", which cannot be compared"
+                    + (mayBeRenamed() ? ": list the change in renamed, or the old name in ignore" : ""));
+        }
+        if (!onlyInHead.isEmpty()) {
+            notes.add("only the head build has " + GateText.some(onlyInHead) + ", which cannot be compared");
+        }
+        return notes;
+    }
+}

@@ -1,0 +1,95 @@
+package dev.steppe.gate.compare;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The result of a gate.
+ *
+ * @param reasons why the verdict is not {@link Verdict#PASS}, and what else its reader should know
+ * @param rounds 2 if there were suspects to measure again
+ * @param isComplete whether every benchmark was measured to the end
+ * @param metrics by name
+ */
+public record GateReport(
+        Verdict verdict, List<String> reasons, int rounds, boolean isComplete, List<Metric> metrics, Details details) {
+    /** Takes ordered copies. */
+    public GateReport {
+        reasons = List.copyOf(reasons);
+        metrics = List.copyOf(metrics);
+    }
+
+    /**
+     * A metric of both builds.
+     *
+     * @param unit as JMH writes it
+     * @param measure the kind of the forks that it comes from
+     * @param isHigherBetter whether a ratio above 1 is an improvement
+     * @param base median over the forks
+     * @param head median over the forks
+     * @param threshold the change for the worse that is allowed, as a fraction
+     * @param pairs compared forks of each build
+     */
+    public record Metric(
+            MetricName name,
+            String unit,
+            Measure measure,
+            boolean isHigherBetter,
+            double base,
+            double head,
+            RatioInterval change,
+            double threshold,
+            Verdict verdict,
+            int pairs) {
+
+        /** How large the metric is now, as a multiple of what it was, if more is worse; else the inverse. */
+        RatioInterval worsening() {
+            return isHigherBetter ? change.inverse() : change;
+        }
+
+        /** The change that such a measurement can just see, as a fraction. */
+        public double noise() {
+            RatioInterval worse = worsening();
+            return worse.high() == worse.low() ? 0 : Math.sqrt(worse.high() / worse.low()) - 1;
+        }
+    }
+
+    /**
+     * What a gate has found besides its metrics.
+     *
+     * @param growth for each benchmark with a regression, the methods whose bytecodes grew most
+     * @param limits what the measurements could not see, in sentences
+     * @param java the version of the head build's JVM; empty if no fork ended
+     */
+    public record Details(List<Failure> failures, List<Growth> growth, List<String> limits, String java) {
+        /** Takes copies. */
+        public Details {
+            failures = List.copyOf(failures);
+            growth = List.copyOf(growth);
+            limits = List.copyOf(limits);
+        }
+    }
+
+    /** A regression that no metric shows: a benchmark of the head build failed, or a count has drifted. */
+    public record Failure(MetricName name, String reason) {}
+
+    /** The bytecodes that a method itself executes for one operation of a benchmark. */
+    public record Growth(String benchmark, String method, double base, double head) {}
+
+    /** With further failures, and notes. */
+    GateReport with(List<Failure> moreFailures, List<String> notes) {
+        List<String> allReasons = new ArrayList<>();
+        moreFailures.forEach(failure -> allReasons.add(failure.reason()));
+        allReasons.addAll(reasons);
+        allReasons.addAll(notes);
+        List<Failure> failures = new ArrayList<>(details.failures());
+        failures.addAll(moreFailures);
+        return new GateReport(
+                failures.isEmpty() ? verdict : Verdict.REGRESSION,
+                allReasons,
+                rounds,
+                isComplete,
+                metrics,
+                new Details(failures, details.growth(), details.limits(), details.java()));
+    }
+}

@@ -1,0 +1,61 @@
+package dev.steppe.gate.compare;
+
+import java.util.Collection;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** Numbers and verdicts as people read them. */
+public final class GateText {
+    private static final int DIGITS = 4;
+    private static final int NAMED_MAX = 5;
+
+    private GateText() {}
+
+    /** A verdict on a whole gate. */
+    public static String verdict(Verdict verdict) {
+        return switch (verdict) {
+            case PASS -> "no regression";
+            case REGRESSION -> "regression";
+            case UNCLEAR -> "cannot tell";
+        };
+    }
+
+    /** A value with four digits, and whole from 1,000 on. */
+    public static String amount(double value) {
+        if (value == 0 || Math.abs(value) >= 1_000) {
+            return String.format(Locale.ROOT, "%,.0f", value);
+        }
+        int decimals = DIGITS - 1 - (int) Math.floor(Math.log10(Math.abs(value)));
+        return String.format(Locale.ROOT, "%." + Math.min(decimals, 2 * DIGITS) + "f", value);
+    }
+
+    /** The change from base to head with its confidence interval. */
+    public static String change(GateReport.Metric metric) {
+        RatioInterval interval = metric.change();
+        if (interval.low() == interval.high()) {
+            return interval.ratio() == 1 ? "none" : percent(interval.ratio());
+        }
+        return percent(interval.ratio()) + " (" + percent(interval.low()) + " to " + percent(interval.high()) + ")";
+    }
+
+    /** The bytecodes of a method in both builds. */
+    public static String growth(GateReport.Growth growth) {
+        return "+" + amount(growth.head() - growth.base()) + " (" + amount(growth.base()) + " to "
+                + amount(growth.head()) + ")";
+    }
+
+    /** The first few names, and how many follow. */
+    static String some(Collection<?> names) {
+        return names.stream().limit(NAMED_MAX).map(String::valueOf).collect(Collectors.joining(", "))
+                + (names.size() > NAMED_MAX ? " and " + (names.size() - NAMED_MAX) + " more" : "");
+    }
+
+    /** A fraction in percent. */
+    static String share(double fraction) {
+        return String.format(Locale.ROOT, "%.1f %%", 100 * fraction);
+    }
+
+    private static String percent(double ratio) {
+        return Double.isInfinite(ratio) ? "from 0" : String.format(Locale.ROOT, "%+.1f %%", 100 * (ratio - 1));
+    }
+}

@@ -1,0 +1,163 @@
+package dev.steppe.gate.compare;
+
+import dev.steppe.gate.compare.RatioInterval.Pair;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** The measurements of one metric in the rounds of a gate, and what follows from them. Owned by one thread. */
+final class MetricSeries {
+    private static final double LEVEL = 0.95;
+    /** Times that could miss a change of this size, or of twice the threshold, have nothing to say. */
+    private static final double TIMES_MUST_SEE = 0.1;
+    /** The same for counts. */
+    private static final double COUNTS_MUST_SEE = 0.03;
+    /** Counts agree if they differ by at most this part of the threshold. Noisy counts hardly do so by chance. */
+    private static final double AGREEMENT = 0.1;
+    /** Counts are judged after every pair, and each look is a chance to err. */
+    private static final int COUNT_LOOKS = 5;
+
+    private final MetricName name;
+    private final String unit;
+    private final Measure measure;
+    private final boolean isHigherBetter;
+    private final double threshold;
+    private final List<Pair> first = new ArrayList<>();
+    private final List<Pair> second = new ArrayList<>();
+    private int suspectCount = 1;
+    private boolean isCutShort;
+
+    MetricSeries(MetricName name, String unit, Measure measure, MetricRules rules) {
+        this.name = name;
+        this.unit = unit;
+        this.measure = measure;
+        isHigherBetter = rules.isHigherBetter(name, unit);
+        threshold = rules.threshold(name, unit);
+    }
+
+    MetricName name() {
+        return name;
+    }
+
+    Measure measure() {
+        return measure;
+    }
+
+    void add(int round, Pair pair) {
+        (round == 1 ? first : second).add(pair);
+    }
+
+    /**
+     * Each of the suspects has a share of the error that is allowed in the second round, so that a gate with many
+     * metrics does not fail more often by chance.
+     */
+    void shareErrorAmong(int newSuspectCount) {
+        suspectCount = newSuspectCount;
+    }
+
+    /** The rounds are incomplete, so they confirm nothing. */
+    void cutShort() {
+        isCutShort = true;
+    }
+
+    /** Whether this round tells if the metric became worse. */
+    boolean isClear(int round) {
+        return round == 1
+                ? isSuspect() || isHarmless(first)
+                : !isSuspect() || isConfirmed() || (second.size() > 1 && isHarmless(second));
+    }
+
+    /** A count that seems to exceed its threshold is worth another pair, since few pairs settle it. */
+    private boolean isHarmless(List<Pair> pairs) {
+        return !mayHideRegression(pairs)
+                && (measure == Measure.TIMES || worsening(pairs, LEVEL).ratio() <= 1 + threshold);
+    }
+
+    /** Whether the first round shows the metric to be worse, and no second round has been able to check that. */
+    boolean isUnconfirmed() {
+        return isSuspect() && !isConfirmed() && isCutShort;
+    }
+
+    boolean needsSecondRound() {
+        return isSuspect() && !isConfirmed();
+    }
+
+    private boolean isSuspect() {
+        return isWorse(first, LEVEL);
+    }
+
+    /** Whether each build has repeated its count, or the second round alone says the same as the first. */
+    private boolean isConfirmed() {
+        double error = (1 - LEVEL) / suspectCount / (measure == Measure.COUNTS ? COUNT_LOOKS : 1);
+        return (isRepeated(Pair::base) && isRepeated(Pair::head)) || (!isCutShort && isWorse(second, 1 - error));
+    }
+
+    private boolean isRepeated(Function<Pair, Reading> side) {
+        return first.size() > 1
+                && first.stream().allMatch(pair -> agrees(new Pair(side.apply(first.get(0)), side.apply(pair))));
+    }
+
+    private boolean agrees(Pair pair) {
+        return measure == Measure.COUNTS
+                && Math.abs(RatioInterval.of(List.of(pair), LEVEL).ratio() - 1) <= AGREEMENT * threshold;
+    }
+
+    private boolean isWorse(List<Pair> pairs, double level) {
+        if (pairs.size() < 2) {
+            return false;
+        }
+        RatioInterval worse = worsening(pairs, level);
+        return worse.low() > 1 && worse.ratio() > 1 + threshold;
+    }
+
+    private boolean mayHideRegression(List<Pair> pairs) {
+        if (pairs.size() < 2) {
+            return pairs.isEmpty() || !agrees(pairs.get(0));
+        }
+        double mustSee = measure == Measure.COUNTS ? COUNTS_MUST_SEE : TIMES_MUST_SEE;
+        return worsening(pairs, LEVEL).high() > 1 + Math.max(mustSee, 2 * threshold);
+    }
+
+    private RatioInterval worsening(List<Pair> pairs, double level) {
+        RatioInterval interval = RatioInterval.of(pairs, level);
+        return isHigherBetter ? interval.inverse() : interval;
+    }
+
+    /** Whether there are enough pairs to report the metric. */
+    boolean isReported() {
+        return first.size() + second.size() >= (measure == Measure.COUNTS ? 1 : 2);
+    }
+
+    Verdict verdict() {
+        if (isSuspect() && isConfirmed()) {
+            return Verdict.REGRESSION;
+        }
+        return isUnconfirmed() || mayHideRegression(all()) ? Verdict.UNCLEAR : Verdict.PASS;
+    }
+
+    /** The metric with the verdict that both rounds lead to. */
+    GateReport.Metric metric() {
+        List<Pair> all = all();
+        return new GateReport.Metric(
+                name,
+                unit,
+                measure,
+                isHigherBetter,
+                median(all, Pair::base),
+                median(all, Pair::head),
+                RatioInterval.of(all, LEVEL),
+                threshold,
+                verdict(),
+                all.size());
+    }
+
+    private List<Pair> all() {
+        List<Pair> all = new ArrayList<>(first);
+        all.addAll(second);
+        return all;
+    }
+
+    private static double median(List<Pair> pairs, Function<Pair, Reading> side) {
+        return Reading.quantile(pairs.stream().map(side).map(Reading::value).toList(), 0.5);
+    }
+}

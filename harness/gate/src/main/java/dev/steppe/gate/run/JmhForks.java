@@ -1,0 +1,276 @@
+package dev.steppe.gate.run;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.gate.compare.Fork;
+import dev.steppe.gate.compare.ForkRunner;
+import dev.steppe.gate.compare.ForkSide;
+import dev.steppe.gate.compare.GateConfig;
+import dev.steppe.gate.compare.Measure;
+import dev.steppe.gate.compare.MetricName;
+import dev.steppe.gate.compare.Reading;
+import dev.steppe.gate.fork.BytecodeProfiler;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.PatternSyntaxException;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the JMH benchmarks of two builds, each fork in a process of its own. */
+public final class JmhForks implements ForkRunner {
+    private static final long LIST_MAX_MS = 60_000;
+    /** A JMH refuses to run beside another one. Here {@link MachineLoad} notices whether others disturb. */
+    private static final String UNLOCKED = "-Djmh.ignoreLock=true";
+
+    private static final String LIST_HEAD = "Benchmarks:";
+    /** Counts need no compiler to finish, only classes to be loaded and caches to be filled. */
+    private static final int COUNTED_WARMUP_ITERATIONS = 2;
+
+    private static final int COUNTED_ITERATIONS = 3;
+
+    private final Map<ForkSide, BenchmarksPath> builds;
+    private final GateConfig config;
+    private final ForkCode code;
+    private final Path log;
+    private final Path results;
+    private final ForkSupervisor supervisor;
+    private final Set<String> counted = new HashSet<>();
+    private final SortedMap<String, String> uncounted = new TreeMap<>(); // with the reason
+    private Path java;
+    private @Nullable Path spareJava;
+    private Consumer<String> narrator = line -> {};
+    private @Nullable String instructionsObstacle; // null until the first timed fork
+
+    /**
+     * The time begins now.
+     *
+     * @param java the program that starts the benchmarks
+     * @param builds without the base build if that is absent
+     * @param directory for temporary files
+     */
+    public JmhForks(Path java, Map<ForkSide, BenchmarksPath> builds, GateConfig config, Path directory)
+            throws IOException {
+        this.java = java;
+        this.builds = Map.copyOf(builds);
+        this.config = config;
+        code = new ForkCode(directory);
+        log = directory.resolve("jmh.log");
+        results = directory.resolve("jmh-result.json");
+        supervisor = new ForkSupervisor(config, log);
+    }
+
+    /** Changes to {@code other} once a class is missing or too new, and tells {@code newNarrator}. */
+    public void fallBackTo(Path other, Consumer<String> newNarrator) {
+        spareJava = other;
+        narrator = newNarrator;
+    }
+
+    private boolean changesJava(ForkLog failure) {
+        Path other = spareJava;
+        if (other == null || !failure.blamesJava()) {
+            return false;
+        }
+        narrator.accept("the benchmarks need more than the Java of this program has: continuing with " + other);
+        java = other;
+        spareJava = null;
+        return true;
+    }
+
+    /**
+     * The full names of the benchmarks that JMH selects from the build of this side.
+     *
+     * @throws IllegalArgumentException if JMH does not understand which benchmarks to include
+     */
+    public SortedSet<String> list(ForkSide side) throws OperatingFault, IOException, InterruptedException {
+        String include = config.jmh().include();
+        ChildProcess.End end = ChildProcess.run(
+                process(side, include.isEmpty() ? List.of("-l") : List.of("-l", include)),
+                log,
+                new ChildProcess.Durations(LIST_MAX_MS, LIST_MAX_MS));
+        ForkLog printed = ForkLog.read(log);
+        List<String> lines = printed.lines();
+        int headAt = lines.indexOf(LIST_HEAD);
+        if (printed.text().contains(PatternSyntaxException.class.getName())) {
+            throw new IllegalArgumentException(
+                    include + " is no regular expression: correct it, or put a backslash before brackets");
+        }
+        if (end.exitCode() != 0 || headAt < 0) {
+            if (changesJava(printed)) {
+                return list(side);
+            }
+            throw new OperatingFault(build(side).text() + " does not list its benchmarks: " + reason(printed));
+        }
+        TreeSet<String> names = new TreeSet<>(lines.subList(headAt + 1, lines.size()));
+        names.removeIf(String::isBlank);
+        return names;
+    }
+
+    @Override
+    public Fork run(ForkSide side, String benchmark, Measure measure) throws IOException, InterruptedException {
+        return measure == Measure.COUNTS ? count(side, benchmark) : time(side, benchmark);
+    }
+
+    private Fork time(ForkSide side, String benchmark) throws IOException, InterruptedException {
+        if (instructionsObstacle == null) {
+            instructionsObstacle = HardwareCounters.obstacle(log);
+        }
+        boolean hasInstructions = instructionsObstacle.isEmpty()
+                && !config.rules().isIgnored(new MetricName(benchmark, MetricName.INSTRUCTIONS));
+        GateConfig.Effort effort = config.effort();
+        ForkSupervisor.Exit exit = fork(
+                side,
+                arguments(
+                        benchmark,
+                        effort.warmupIterations(),
+                        effort.iterations(),
+                        hasInstructions ? List.of(HardwareCounters.PROFILER) : List.of()));
+        if (!hasResults(exit)) {
+            return failure(exit);
+        }
+        JsonNode document = new ObjectMapper().readTree(results.toFile());
+        return new Fork.Measured(
+                JmhResults.readings(document, config.rules()), Map.of(), java(document), document, exit.othersPct());
+    }
+
+    private Fork count(ForkSide side, String benchmark) throws IOException, InterruptedException {
+        Path file = code.directory().resolve(BytecodeProfiler.COUNTS_FILE);
+        Files.deleteIfExists(file);
+        String profiler = ForkCode.BYTECODE_PROFILER + ":" + code.directory();
+        ForkSupervisor.Exit exit =
+                fork(side, arguments(benchmark, COUNTED_WARMUP_ITERATIONS, COUNTED_ITERATIONS, List.of(profiler)));
+        if (!hasResults(exit)) {
+            boolean mayBeTheAgent = exit.abnormal() == null && !counted.contains(benchmark);
+            return mayBeTheAgent ? runWithoutAgent(side, benchmark, exit.log()) : failure(exit);
+        }
+        JsonNode document = new ObjectMapper().readTree(results.toFile());
+        SortedMap<MetricName, Reading> readings = JmhResults.counters(document, config.rules());
+        BytecodeCounts counts = BytecodeCounts.read(file, config.jmh()::isCounted);
+        counts.perOperation()
+                .forEach((name, methods) -> readings.put(
+                        new MetricName(name, MetricName.BYTECODES),
+                        Reading.of(
+                                methods.values().stream()
+                                        .mapToDouble(Double::doubleValue)
+                                        .sum(),
+                                "#/op")));
+        if (counts.fault().isEmpty()) {
+            counted.add(benchmark);
+        } else {
+            uncounted.put(benchmark, counts.fault());
+        }
+        return new Fork.Measured(readings, counts.perOperation(), java(document), document, exit.othersPct());
+    }
+
+    /** Tells a benchmark that is broken from one that only cannot be counted. */
+    private Fork runWithoutAgent(ForkSide side, String benchmark, ForkLog withAgent)
+            throws IOException, InterruptedException {
+        ForkSupervisor.Exit exit =
+                fork(side, arguments(benchmark, COUNTED_WARMUP_ITERATIONS, COUNTED_ITERATIONS, List.of()));
+        if (!hasResults(exit)) {
+            return failure(exit);
+        }
+        uncounted.put(benchmark, "it fails only with the counting agent (" + withAgent.reason() + ")");
+        return new Fork.Measured(new TreeMap<>(), Map.of(), "", JsonNodeFactory.instance.arrayNode(), exit.othersPct());
+    }
+
+    private ForkSupervisor.Exit fork(ForkSide side, List<String> arguments) throws IOException, InterruptedException {
+        Files.deleteIfExists(results);
+        ForkSupervisor.Exit exit = supervisor.run(process(side, arguments), side);
+        return !hasResults(exit) && changesJava(exit.log()) ? fork(side, arguments) : exit;
+    }
+
+    /** JMH also exits with 0 if a benchmark has ended its own JVM, and then writes an empty list. */
+    private boolean hasResults(ForkSupervisor.Exit exit) throws IOException {
+        return exit.code() == 0
+                && Files.exists(results)
+                && Files.readString(results).contains("primaryMetric");
+    }
+
+    private Fork failure(ForkSupervisor.Exit exit) {
+        return Objects.requireNonNullElseGet(
+                exit.abnormal(),
+                () -> new Fork.Failed(reason(exit.log()), exit.log().text()));
+    }
+
+    private String reason(ForkLog printed) {
+        return printed.reason()
+                + (printed.blamesJava() ? " (if " + java + " is to blame, name another with --java)" : "");
+    }
+
+    private List<String> arguments(String benchmark, int warmupIterations, int iterations, List<String> profilers) {
+        List<String> own = config.jmh().arguments();
+        List<String> arguments = new ArrayList<>(List.of("^\\Q" + benchmark + "\\E$"));
+        arguments.addAll(List.of("-f", "1", "-rf", "json", "-rff", results.toString()));
+        Map<String, String> defaults = new LinkedHashMap<>();
+        defaults.put("-wi", String.valueOf(warmupIterations));
+        defaults.put("-w", config.effort().iterationMs() + "ms");
+        defaults.put("-i", String.valueOf(iterations));
+        defaults.put("-r", config.effort().iterationMs() + "ms");
+        defaults.put("-foe", "true");
+        defaults.forEach((name, value) -> {
+            if (!own.contains(name)) {
+                arguments.addAll(List.of(name, value));
+            }
+        });
+        arguments.addAll(own);
+        // The last profiler starts last and stops first, so gc leaves out what the others allocate.
+        profilers.forEach(profiler -> arguments.addAll(List.of("-prof", profiler)));
+        arguments.addAll(List.of("-prof", ForkCode.OPERATION_PROFILER, "-prof", "gc"));
+        return arguments;
+    }
+
+    private ProcessBuilder process(ForkSide side, List<String> arguments) {
+        BenchmarksPath build = build(side);
+        List<String> command = new ArrayList<>(List.of(java.toString(), UNLOCKED));
+        command.addAll(build.flags());
+        // The profilers come first, since the benchmarks may contain another release of the gate.
+        command.addAll(List.of("-cp", code.profilers() + File.pathSeparator + build.text()));
+        command.add(
+                config.jmh().mainClass().isEmpty()
+                        ? build.mainClass()
+                        : config.jmh().mainClass());
+        command.addAll(arguments);
+        return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+    }
+
+    private BenchmarksPath build(ForkSide side) {
+        return Objects.requireNonNull(builds.get(side));
+    }
+
+    private static String java(JsonNode document) {
+        return document.path(0).path("vmVersion").asText();
+    }
+
+    @Override
+    public boolean awaitCalm() throws InterruptedException {
+        return supervisor.awaitCalm();
+    }
+
+    @Override
+    public List<String> limits() {
+        List<String> limits = new ArrayList<>();
+        if (!counted.isEmpty()) {
+            limits.add("Counts do not show waiting, cache misses, native code, or what the optimizing compiler does.");
+        }
+        uncounted.forEach((benchmark, reason) -> limits.add(benchmark + " was not counted: " + reason + "."));
+        if (instructionsObstacle != null && !instructionsObstacle.isEmpty()) {
+            limits.add("The processor's instructions were not counted: " + instructionsObstacle + ".");
+        }
+        return limits;
+    }
+}

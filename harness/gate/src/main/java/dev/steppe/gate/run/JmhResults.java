@@ -1,0 +1,163 @@
+package dev.steppe.gate.run;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.gate.compare.MetricName;
+import dev.steppe.gate.compare.MetricRules;
+import dev.steppe.gate.compare.Reading;
+import dev.steppe.gate.fork.OperationProfiler;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The metrics of one fork in the JSON that JMH writes.
+ *
+ * <p>Other processes can only slow an iteration down, so a time counts by the lower quartile of its iterations, and a
+ * throughput by the upper one. Counters count by their mean.
+ */
+public final class JmhResults {
+    private static final String ALLOCATED = "gc.alloc.rate.norm";
+    private static final String ALLOCATION_RATE = "gc.alloc.rate";
+    /** JMH itself allocates up to this much in a second, MB. */
+    private static final double OWN_ALLOCATION_RATE = 1;
+
+    private final SortedMap<MetricName, Reading> readings = new TreeMap<>();
+    private final MetricRules rules;
+    private final boolean isCounted;
+
+    private JmhResults(JsonNode results, MetricRules rules, boolean isCounted) {
+        this.rules = rules;
+        this.isCounted = isCounted;
+        results.forEach(this::add);
+    }
+
+    /** The metrics of a timed fork by name. Values that JMH could not measure are absent. */
+    public static SortedMap<MetricName, Reading> readings(JsonNode results, MetricRules rules) {
+        return new JmhResults(results, rules, false).readings;
+    }
+
+    /** The metrics of a counted fork, whose times say nothing. */
+    static SortedMap<MetricName, Reading> counters(JsonNode results, MetricRules rules) {
+        return new JmhResults(results, rules, true).readings;
+    }
+
+    private void add(JsonNode result) {
+        String benchmark = benchmark(result);
+        JsonNode primary = result.path("primaryMetric");
+        if (primary.has("rawDataHistogram")) {
+            put(new MetricName(benchmark, MetricName.MEDIAN), Reading.of(percentile(primary, 0.5), unit(primary)));
+            put(new MetricName(benchmark, MetricName.TAIL), Reading.of(percentile(primary, 0.99), unit(primary)));
+        } else {
+            int threadCount = result.path("threads").asInt(1);
+            put(
+                    new MetricName(benchmark, result.path("mode").asText()),
+                    new Reading(best(values(primary), unit(primary)), 0, unit(primary), threadCount));
+        }
+        JsonNode secondary = result.path("secondaryMetrics");
+        secondary.properties().forEach(entry -> addSecondary(benchmark, entry.getKey(), secondary));
+    }
+
+    private void addSecondary(String benchmark, String key, JsonNode secondary) {
+        String part = plain(key);
+        if (part.equals(ALLOCATED)) {
+            double bytes = Reading.quantile(values(secondary.path(key)), 0.5);
+            String rateKey = key.substring(0, key.length() - ALLOCATED.length()) + ALLOCATION_RATE;
+            double rate = Reading.quantile(values(secondary.path(rateKey)), 0.5);
+            double own = rate > 0 ? bytes / rate * OWN_ALLOCATION_RATE : 0;
+            // Only the optimizing compiler avoids allocations, so the two kinds of forks measure different things.
+            put(
+                    new MetricName(benchmark, isCounted ? MetricName.ALLOCATED : part),
+                    new Reading(bytes, own, unit(secondary.path(key)), 1));
+        } else if (!part.startsWith("gc.")
+                && !isOwnPercentile(part)
+                && !part.endsWith(OperationProfiler.PER_OPERATION)) {
+            MetricName name = new MetricName(benchmark, part);
+            JsonNode divided = secondary.path(key + OperationProfiler.PER_OPERATION);
+            JsonNode metric = divided.isMissingNode() || rules.isGauge(name) ? secondary.path(key) : divided;
+            List<Double> values = values(metric);
+            double mean = values.stream().mapToDouble(value -> value).average().orElse(Double.NaN);
+            put(name, Reading.of(Reading.isTime(unit(metric)) ? best(values, unit(metric)) : mean, unit(metric)));
+        }
+    }
+
+    /**
+     * Whether JMH itself has added the metric in the mode {@code sample}, from {@code p0.00} to {@code p1.00}, in older
+     * releases after the name of the method. These are no counters, and the highest is one operation's bad luck.
+     */
+    private static boolean isOwnPercentile(String part) {
+        String last = part.substring(Math.max(part.lastIndexOf('·'), part.lastIndexOf(':')) + 1);
+        return last.equals("p1.00")
+                || (last.startsWith("p0.") && last.chars().skip("p0.".length()).allMatch(Character::isDigit));
+    }
+
+    /**
+     * Releases of JMH before 1.36 put a dot before the names of profilers' metrics, and {@code perf} says if it counts
+     * only outside the kernel.
+     */
+    private static String plain(String key) {
+        String part = key.startsWith("·") ? key.substring(1) : key;
+        return part.equals(MetricName.INSTRUCTIONS + ":u") ? MetricName.INSTRUCTIONS : part;
+    }
+
+    private void put(MetricName name, Reading reading) {
+        if (Double.isFinite(reading.value()) && !(isCounted && Reading.isTime(reading.unit()))) {
+            readings.putIfAbsent(name, reading);
+        }
+    }
+
+    /** Class, method and parameters, for instance {@code a.Copy.bytes[length=8]}. */
+    public static String benchmark(JsonNode result) {
+        List<String> parameters = new ArrayList<>();
+        result.path("params")
+                .properties()
+                .forEach(entry ->
+                        parameters.add(entry.getKey() + "=" + entry.getValue().asText()));
+        String name = result.path("benchmark").asText();
+        return parameters.isEmpty() ? name : name + parameters.stream().collect(Collectors.joining(",", "[", "]"));
+    }
+
+    private static String unit(JsonNode metric) {
+        return metric.path("scoreUnit").asText();
+    }
+
+    private static List<Double> values(JsonNode metric) {
+        List<Double> values = new ArrayList<>();
+        metric.path("rawData")
+                .forEach(fork -> fork.forEach(sample -> {
+                    if (sample.isNumber()) {
+                        values.add(sample.asDouble());
+                    }
+                }));
+        return values;
+    }
+
+    private static double best(List<Double> values, String unit) {
+        return Reading.quantile(values, Reading.isThroughput(unit) ? 0.75 : 0.25);
+    }
+
+    /** A percentile of the durations in each iteration, and of these the lower quartile. */
+    private static double percentile(JsonNode metric, double part) {
+        List<Double> ofIterations = new ArrayList<>();
+        metric.path("rawDataHistogram")
+                .forEach(fork -> fork.forEach(iteration -> ofIterations.add(percentileOf(iteration, part))));
+        return Reading.quantile(ofIterations, 0.25);
+    }
+
+    /** {@code counted}: pairs of a value and its count, by value. */
+    private static double percentileOf(JsonNode counted, double part) {
+        long count = 0;
+        for (JsonNode sample : counted) {
+            count += sample.path(1).asLong();
+        }
+        long rank = (long) Math.ceil(count * part);
+        for (JsonNode sample : counted) {
+            rank -= sample.path(1).asLong();
+            if (rank <= 0) {
+                return sample.path(0).asDouble();
+            }
+        }
+        return Double.NaN;
+    }
+}
