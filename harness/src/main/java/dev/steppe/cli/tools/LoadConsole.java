@@ -5,7 +5,7 @@ import dev.steppe.console.ProcessSignals;
 import dev.steppe.load.LoadSession;
 import dev.steppe.load.RemoteSession;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Connects a run in a running region to the terminal. The first Ctrl-C cancels the run, which then removes its jobs and
@@ -14,9 +14,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class LoadConsole implements RemoteSession.Listener, AutoCloseable {
     static final int INTERRUPTED_EXIT_CODE = 130;
 
+    /** {@code timeout} sends its one signal twice: to the process, and to the process group. */
+    private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final LoadProgress progress;
     private final OutputOptions output;
-    private final AtomicBoolean isCancelled = new AtomicBoolean();
+    private volatile boolean isCancelled;
+    private long cancelledNs = System.nanoTime() - REPEAT_NS;
 
     private LoadConsole(LoadProgress progress, OutputOptions output) {
         this.progress = progress;
@@ -30,12 +34,15 @@ final class LoadConsole implements RemoteSession.Listener, AutoCloseable {
         return console;
     }
 
-    private void onSignal() {
-        if (isCancelled.getAndSet(true)) {
+    private synchronized void onSignal() {
+        if (!isCancelled) {
+            isCancelled = true;
+            progress.close();
+            output.warn("removing the jobs and nodes of the run; another Ctrl-C leaves them for --clean");
+            cancelledNs = System.nanoTime();
+        } else if (System.nanoTime() - cancelledNs >= REPEAT_NS) {
             Runtime.getRuntime().exit(INTERRUPTED_EXIT_CODE);
         }
-        progress.close();
-        output.warn("removing the jobs and nodes of the run; another Ctrl-C leaves them for --clean");
     }
 
     @Override
@@ -51,13 +58,13 @@ final class LoadConsole implements RemoteSession.Listener, AutoCloseable {
 
     @Override
     public boolean isCancelled() {
-        return isCancelled.get();
+        return isCancelled;
     }
 
     /** From now on the first signal ends the process. */
     @Override
     public void close() {
-        isCancelled.set(true);
+        isCancelled = true;
         progress.close();
     }
 }
