@@ -28,7 +28,7 @@ record PartPlan(Part part, String description, List<Fork> forks) {
             case DECISIONS -> decisions(5, isQuick ? List.of(1_000, 10_000) : List.of(1_000, 10_000, 100_000));
             case C1M -> c1m(seed);
             case SMALL_JOBS -> smallJobs(isQuick ? 50_000 : 100_000, seed);
-            case BACKLOG -> backlog(isQuick ? 1_000 : 2_000, isQuick ? 10_000 : 50_000, seed);
+            case BACKLOG -> backlog(isQuick ? 500 : 1_000, isQuick ? 5_000 : 20_000, seed);
             case KNEE -> knee(isQuick ? 2 : 3, seed);
         };
     }
