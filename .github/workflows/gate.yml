@@ -22,3 +22,5 @@ jobs:
           benchmarks: harness/target/steppe.jar
           gate: harness/gate/target/steppe-gate.jar
           options: --load "single --nodes 100 --jobs 2000 --replicas 1"
+          # The times of a shared runner are often unclear. A regression of a count or a time still fails the job.
+          fail-on-unclear: "false"

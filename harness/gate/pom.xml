@@ -13,7 +13,7 @@
 
   <artifactId>gate</artifactId>
   <name>Steppe: gate</name>
-  <description>Fails a build whose JMH benchmarks became worse. For any project.</description>
+  <description>Fails a build whose JMH benchmarks, of any project, or whose loads of Steppe became worse.</description>
 
   <properties>
     <steppe.main.class>dev.steppe.gate.GateMain</steppe.main.class>

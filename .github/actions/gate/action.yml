@@ -1,5 +1,5 @@
 name: Steppe's gate
-description: Fails a pull request whose JMH benchmarks became worse, and says why in a comment.
+description: Fails a pull request whose JMH benchmarks or loads became worse, and says why in a comment.
 inputs:
   build:
     description: The command that builds the benchmarks. It runs in the workspace, and in a checkout of the base.
@@ -16,8 +16,11 @@ inputs:
       Default: it is built from the repository of this action. Building needs Maven and a JDK 17 or later.
     default: ""
   base:
-    description: The commit to compare with.
+    description: The commit to compare with. If it is empty or absent, as in a first push, the base is missing.
     default: ${{ github.event.pull_request.base.sha || github.event.before }}
+  require-base:
+    description: Whether the job fails if nothing is compared because the base is missing, does not build or does not run.
+    default: "false"
   name:
     description: Tells several gates of a job apart. The results are in the directory of this name.
     default: gate
@@ -38,6 +41,7 @@ runs:
         GATE_OPTIONS: ${{ inputs.options }}
         GATE_SOURCE: ${{ inputs.gate }}
         GATE_BASE: ${{ inputs.base }}
+        GATE_REQUIRE_BASE: ${{ inputs.require-base }}
         GATE_NAME: ${{ inputs.name }}
         GATE_FAIL_ON_UNCLEAR: ${{ inputs.fail-on-unclear }}
     - if: always() && inputs.token != '' && github.event.pull_request.number
@@ -46,6 +50,7 @@ runs:
       env:
         GATE_NAME: ${{ inputs.name }}
         GATE_PULL_REQUEST: ${{ github.event.pull_request.number }}
+        GATE_COMMIT: ${{ github.event.pull_request.head.sha }}
         GH_TOKEN: ${{ inputs.token }}
     - if: always()
       uses: actions/upload-artifact@v4

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 
 /**
  * What is known of one benchmark in both builds. The benchmark is decided once its decisive count is clear, or all of
- * its times are. Owned by one thread.
+ * its times are. A load whose times were requested is decided only by them. Owned by one thread.
  */
 final class Comparison {
     private final Benchmark benchmark;
@@ -114,8 +114,13 @@ final class Comparison {
     private boolean hasClearCount(String parameterized) {
         return series(Measure.COUNTS).stream()
                 .anyMatch(count -> count.name().benchmark().equals(parameterized)
-                        && count.name().isDecisive()
+                        && canPass(count.name())
                         && count.verdict() != Verdict.UNCLEAR);
+    }
+
+    /** Equal forces say nothing about the work and the waiting between them. */
+    private boolean canPass(MetricName count) {
+        return count.isDecisive() && !(count.isOfLoad() && config.measures().contains(Measure.TIMES));
     }
 
     private boolean isDecided(String parameterized) {

@@ -12,9 +12,9 @@ public final class GateText {
     private GateText() {}
 
     /** A verdict on a whole gate. */
-    public static String verdict(Verdict verdict) {
-        return switch (verdict) {
-            case PASS -> "no regression";
+    public static String verdict(GateReport report) {
+        return switch (report.verdict()) {
+            case PASS -> report.metrics().isEmpty() ? "nothing compared" : "no regression";
             case REGRESSION -> "regression";
             case UNCLEAR -> "cannot tell";
         };

@@ -14,6 +14,8 @@ public record MetricName(String benchmark, String part) implements Comparable<Me
     public static final String BYTECODES = "bytecodes";
     /** The part with the bytes that an operation allocates in a counted fork. */
     public static final String ALLOCATED = "allocated";
+    /** The part with the bytes that an operation allocates in a timed fork, as JMH names it. */
+    public static final String ALLOCATED_WHEN_TIMED = "gc.alloc.rate.norm";
     /** The part with the forces of files for each operation of a load. */
     public static final String FSYNCS = "fsyncs";
     /** The part with the processor's instructions for an operation. */
@@ -51,7 +53,7 @@ public record MetricName(String benchmark, String part) implements Comparable<Me
         return benchmark.startsWith(LOAD);
     }
 
-    /** Whether this count is enough for a verdict on its benchmark. */
+    /** Whether this is the count that can stand for its benchmark in a verdict. */
     boolean isDecisive() {
         return part.equals(isOfLoad() ? FSYNCS : BYTECODES);
     }

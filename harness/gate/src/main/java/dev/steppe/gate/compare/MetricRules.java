@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * How metrics are judged. A pattern is a {@link MetricName} with {@code *} for any characters.
@@ -50,7 +51,19 @@ public record MetricRules(
     }
 
     public boolean isIgnored(MetricName name) {
-        return matchesAny(ignored, name);
+        return matchesAny(ignored, ruledAs(name));
+    }
+
+    /** Both kinds of forks measure allocated bytes. The rules for timed forks cover both, unless a rule says more. */
+    private MetricName ruledAs(MetricName name) {
+        if (!name.part().equals(MetricName.ALLOCATED)) {
+            return name;
+        }
+        MetricName timed = new MetricName(name.benchmark(), MetricName.ALLOCATED_WHEN_TIMED);
+        boolean hasOwnRule = Stream.concat(thresholds.keySet().stream(), ignored.stream())
+                .anyMatch(pattern -> NamePattern.matches(pattern, name.toString())
+                        && !NamePattern.matches(pattern, timed.toString()));
+        return hasOwnRule ? name : timed;
     }
 
     public boolean isGauge(MetricName name) {
@@ -67,8 +80,9 @@ public record MetricRules(
 
     /** The change for the worse that is allowed, as a fraction. */
     double threshold(MetricName name, String unit) {
+        String ruled = ruledAs(name).toString();
         return thresholds.entrySet().stream()
-                .filter(entry -> NamePattern.matches(entry.getKey(), name.toString()))
+                .filter(entry -> NamePattern.matches(entry.getKey(), ruled))
                 .max(Comparator.comparing(entry -> entry.getKey().length()))
                 .map(Map.Entry::getValue)
                 .orElse(defaultThreshold(name, unit));

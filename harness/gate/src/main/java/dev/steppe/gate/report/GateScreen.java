@@ -25,7 +25,7 @@ public final class GateScreen {
             printNoise(report);
             return;
         }
-        out.println(GateText.verdict(report.verdict()));
+        out.println(GateText.verdict(report));
         report.reasons().forEach(reason -> out.println("  " + reason));
         int width = width(report);
         for (GateReport.Metric metric : report.metrics()) {

@@ -3,19 +3,23 @@ package dev.steppe.gate.report;
 import dev.steppe.gate.compare.GateReport;
 import dev.steppe.gate.compare.GateText;
 import dev.steppe.gate.compare.Verdict;
+import java.util.List;
 import java.util.Locale;
 
 /** A report as Markdown, for instance for the summary of a workflow. */
 final class MarkdownFile {
     private static final String SPECIAL = "\\`*_{}[]()#+-!|~$";
+    /** GitHub makes a mention or a link of a word with one of these, even if it is escaped, except in a code span. */
+    private static final List<String> LINKING = List.of("@", "#", "://", "www.");
+    /** A word ends at a blank, and at the characters that a code span in a table cannot hold. */
+    private static final String WORD_ENDS = " `|\\";
 
     private MarkdownFile() {}
 
     /** The content of the file. */
     static String text(GateReport report) {
-        StringBuilder text = new StringBuilder("## Gate: ")
-                .append(GateText.verdict(report.verdict()))
-                .append("\n\n");
+        StringBuilder text =
+                new StringBuilder("## Gate: ").append(GateText.verdict(report)).append("\n\n");
         report.reasons()
                 .forEach(reason -> text.append("- ").append(escaped(reason)).append('\n'));
         if (!report.reasons().isEmpty()) {
@@ -57,6 +61,23 @@ final class MarkdownFile {
 
     /** Names of benchmarks may contain anything, and stay text. */
     static String escaped(String text) {
+        StringBuilder escaped = new StringBuilder();
+        int wordAt = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (WORD_ENDS.indexOf(c) >= 0 || Character.isISOControl(c)) {
+                escaped.append(word(text.substring(wordAt, i))).append(literal(String.valueOf(c)));
+                wordAt = i + 1;
+            }
+        }
+        return escaped.append(word(text.substring(wordAt))).toString();
+    }
+
+    private static String word(String word) {
+        return LINKING.stream().anyMatch(word.toLowerCase(Locale.ROOT)::contains) ? "`" + word + "`" : literal(word);
+    }
+
+    private static String literal(String text) {
         StringBuilder escaped = new StringBuilder();
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

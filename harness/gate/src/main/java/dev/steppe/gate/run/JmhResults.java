@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * throughput by the upper one. Counters count by their mean.
  */
 public final class JmhResults {
-    private static final String ALLOCATED = "gc.alloc.rate.norm";
+    private static final String ALLOCATED = MetricName.ALLOCATED_WHEN_TIMED;
     private static final String ALLOCATION_RATE = "gc.alloc.rate";
     /** JMH itself allocates up to this much in a second, MB. */
     private static final double OWN_ALLOCATION_RATE = 1;

@@ -11,6 +11,7 @@ import dev.steppe.gate.compare.Fork;
 import dev.steppe.gate.compare.ForkRunner;
 import dev.steppe.gate.compare.ForkSide;
 import dev.steppe.gate.compare.GateConfig;
+import dev.steppe.gate.compare.GateText;
 import dev.steppe.gate.compare.Measure;
 import dev.steppe.gate.compare.MetricName;
 import dev.steppe.gate.compare.Reading;
@@ -32,6 +33,7 @@ import java.util.TreeMap;
  */
 public final class LoadForks implements ForkRunner {
     private static final String JVM_OPTIONS = "JAVA_TOOL_OPTIONS";
+    private static final int MISSED_OBJECTIVE_EXIT_CODE = 3;
 
     private final Path java;
     private final Map<ForkSide, Path> programs;
@@ -40,6 +42,7 @@ public final class LoadForks implements ForkRunner {
     private final Path report;
     private final ForkSupervisor supervisor;
     private final SortedMap<String, String> uncounted = new TreeMap<>(); // with the reason
+    private final SortedMap<String, Boolean> isObjectiveJudged = new TreeMap<>(); // by load, if it has an objective
     private boolean hasCounted;
 
     /**
@@ -98,7 +101,13 @@ public final class LoadForks implements ForkRunner {
         }
         JsonNode document = document();
         double operationCount = document.path("operation").path("count").asDouble();
-        if (exit.code() != 0 || operationCount == 0) {
+        // A slow base must not end the comparison, and a counted run is cold and slowed by the agent.
+        boolean mustKeepObjective = side == ForkSide.HEAD && measure == Measure.TIMES;
+        if (document.has("slo")) {
+            isObjectiveJudged.merge(benchmark, mustKeepObjective, Boolean::logicalOr);
+        }
+        boolean isMeasured = exit.code() == 0 || (missedObjective(exit, document) && !mustKeepObjective);
+        if (!isMeasured || operationCount == 0) {
             return failure(exit, document);
         }
         SortedMap<MetricName, Reading> readings = new TreeMap<>();
@@ -121,10 +130,18 @@ public final class LoadForks implements ForkRunner {
         }
     }
 
+    private static boolean missedObjective(ForkSupervisor.Exit exit, JsonNode document) {
+        return exit.code() == MISSED_OBJECTIVE_EXIT_CODE && document.has("slo");
+    }
+
     private Fork failure(ForkSupervisor.Exit exit, JsonNode document) throws IOException {
         ForkLog printed = new ForkLog(exit.log().text() + ForkLog.read(report).text());
         String reason;
-        if (document.has("placed")) {
+        if (missedObjective(exit, document)) {
+            JsonNode slo = document.path("slo");
+            reason = "it missed the objective " + slo.path("objective").asText() + " with "
+                    + GateText.amount(slo.path("objectiveUs").asDouble() / 1_000) + " ms";
+        } else if (document.has("placed")) {
             reason = document.path("unplaced").asLong() + " allocations found no node, and "
                     + document.path("violations").asLong() + " invariants are violated";
         } else {
@@ -206,6 +223,11 @@ public final class LoadForks implements ForkRunner {
             limits.add("The counts of a load show forces and the log's size, and no other work or waiting.");
         }
         uncounted.forEach((load, reason) -> limits.add("The forces of " + load + " were not counted: " + reason + "."));
+        isObjectiveJudged.forEach((load, isJudged) -> {
+            if (!isJudged) {
+                limits.add("The objective of " + load + " was not judged: that needs a timed run of the head build.");
+            }
+        });
         return limits;
     }
 }

@@ -210,6 +210,31 @@ final class GateRunTest {
     }
 
     @Test
+    void equalForcesPassALoadOnlyIfNoTimesWereRequested() throws Exception {
+        SimulatedForks busy = new SimulatedForks(1);
+        busy.factors.put(SimulatedForks.TIME, 2.0);
+        busy.othersPct = 95;
+        assertEquals(Verdict.UNCLEAR, run(GateConfig.DEFAULT, busy, "load a").verdict());
+        GateConfig counts = GateConfig.DEFAULT.measuring(GateConfig.Measures.COUNTS);
+        assertEquals(Verdict.PASS, run(counts, busy, "load a").verdict());
+        busy.factors.put(MetricName.FSYNCS, 2.0);
+        assertEquals(Verdict.REGRESSION, run(GateConfig.DEFAULT, busy, "load a").verdict());
+        assertEquals(
+                Verdict.PASS,
+                run(GateConfig.DEFAULT, new SimulatedForks(1), "load a").verdict());
+    }
+
+    @Test
+    void unclearTimesOfALoadGetMorePairs() throws Exception {
+        SimulatedForks forks = new SimulatedForks(1);
+        forks.noise = 1;
+        GateReport report = run(GateConfig.DEFAULT, forks, "load a");
+        assertEquals(Verdict.UNCLEAR, report.verdict(), report.toString());
+        assertEquals(
+                2 * GateConfig.DEFAULT.effort().pairs(), report.metrics().get(0).pairs(), report.toString());
+    }
+
+    @Test
     void obeysItsConfiguration() throws Exception {
         SimulatedForks forks = new SimulatedForks(1);
         forks.counters.putAll(Map.of("hits", 10.0, "bytes", 10.0));

@@ -43,10 +43,10 @@ final class SimulatedForks implements ForkRunner {
             return new Fork.OutOfTime();
         }
         if (measure == Measure.COUNTS) {
-            double bytecodes =
-                    1_000 * factor(side, MetricName.BYTECODES) * Math.exp(countNoise * random.nextGaussian());
+            String part = benchmark.startsWith(MetricName.LOAD) ? MetricName.FSYNCS : MetricName.BYTECODES;
+            double count = 1_000 * factor(side, part) * Math.exp(countNoise * random.nextGaussian());
             SortedMap<MetricName, Reading> readings = new TreeMap<>();
-            readings.put(new MetricName(benchmark, MetricName.BYTECODES), Reading.of(bytecodes, "#/op"));
+            readings.put(new MetricName(benchmark, part), Reading.of(count, "#/op"));
             return new Fork.Measured(readings, Map.of(), "17", JsonNodeFactory.instance.arrayNode(), othersPct);
         }
         drift *= 1.01; // A machine that gets slower must not matter.

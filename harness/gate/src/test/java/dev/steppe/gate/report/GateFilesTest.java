@@ -127,6 +127,22 @@ final class GateFilesTest {
     }
 
     @Test
+    void aPassWithoutMetricsIsHeadedAsSuch() {
+        GateReport.Details none = new GateReport.Details(List.of(), List.of(), List.of(), "17");
+        assertEquals(
+                "## Gate: nothing compared\n\n",
+                MarkdownFile.text(new GateReport(Verdict.PASS, List.of(), 1, true, List.of(), none)));
+    }
+
+    @Test
+    void mentionsAndAddressesStayText() {
+        assertEquals(
+                "ask `@org/team` at `https://a.example/x_y` or `WWW.a.example` in `#12`",
+                MarkdownFile.escaped("ask @org/team at https://a.example/x_y or WWW.a.example in #12"));
+        assertEquals("\\``@a`\\|`@b`\\\\ `c[x=@d]`", MarkdownFile.escaped("`@a|@b\\\nc[x=@d]"));
+    }
+
+    @Test
     void readsTwoPercentilesOfSamplesAndNotThoseThatJmhAdds() throws Exception {
         String fork = """
                 [{"benchmark": "a.B.c", "mode": "sample",

@@ -1,6 +1,7 @@
 package dev.steppe.gate.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -83,6 +84,28 @@ final class LoadForksTest {
     void distrustsACountBelowTheReportedForces() throws Exception {
         assertEquals(Map.of("logEntries", 2.0, "logBytesPerPlacement", 90.0), readings("boasting", Measure.COUNTS));
         assertTrue(forks.limits().get(0).contains("were not counted"), forks.limits()::toString);
+    }
+
+    @Test
+    void aMissedObjectiveFailsOnlyATimedRunOfTheHead() throws Exception {
+        Path slow = Files.writeString(directory.resolve("slow"), """
+                #!/bin/sh
+                echo '{"placed": 2, "operation": {"count": 2}, "placementsPerSecond": 40,
+                       "slo": {"objective": "p99=5ms", "objectiveUs": 7500, "kept": false}}'
+                exit 3
+                """);
+        assertTrue(slow.toFile().setExecutable(true));
+        LoadForks missing = new LoadForks(
+                JavaRuntime.own(), Map.of(ForkSide.BASE, slow, ForkSide.HEAD, slow), GateConfig.DEFAULT, directory);
+        String load = LoadForks.benchmark("single --slo p99=5ms");
+        assertInstanceOf(Fork.Measured.class, missing.run(ForkSide.BASE, load, Measure.TIMES));
+        assertInstanceOf(Fork.Measured.class, missing.run(ForkSide.HEAD, load, Measure.COUNTS));
+        assertTrue(missing.limits().toString().contains("was not judged"), missing.limits()::toString);
+        assertEquals(
+                "exit code 3: it missed the objective p99=5ms with 7.500 ms",
+                assertInstanceOf(Fork.Failed.class, missing.run(ForkSide.HEAD, load, Measure.TIMES))
+                        .reason());
+        assertFalse(missing.limits().toString().contains("was not judged"), missing.limits()::toString);
     }
 
     @Test

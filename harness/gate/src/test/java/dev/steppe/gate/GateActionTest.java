@@ -1,0 +1,110 @@
+package dev.steppe.gate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.steppe.processes.StartsProcesses;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The action's scripts in a repository of two commits, with stand-ins for {@code java} and {@code gh}. */
+@StartsProcesses
+final class GateActionTest {
+    private static final String ENVIRONMENT = """
+            unset ${!GIT_@} GITHUB_STEP_SUMMARY
+            export HOME=$PWD PATH=$PWD/bin:$PATH RUNNER_TEMP=$PWD/temp GITHUB_REPOSITORY=a/b
+            export GATE_BUILD='cp source built' GATE_BENCHMARKS=built GATE_BASE=HEAD~ GATE_SOURCE=$PWD/gate.jar
+            export GATE_NAME=gate GATE_PULL_REQUEST=1 GATE_COMMIT=abc123
+            mkdir -p bin head && cd head
+            """;
+
+    @TempDir
+    private Path directory;
+
+    private String printed = "";
+
+    private int run(String script) throws Exception {
+        Path log = directory.resolve("log");
+        ProcessBuilder builder = new ProcessBuilder("bash", "-ec", ENVIRONMENT + script)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        builder.environment()
+                .put(
+                        "ACTION",
+                        Path.of("../../.github/actions/gate").toRealPath().toString());
+        int code = builder.start().waitFor();
+        printed = Files.readString(log);
+        return code;
+    }
+
+    private void expect(int code, String text, String script) throws Exception {
+        assertEquals(code, run(script), () -> printed);
+        assertTrue(printed.contains(text), printed);
+    }
+
+    @BeforeEach
+    void makeRepository() throws Exception {
+        assumeTrue(run("command -v git && command -v jq") == 0, "needs git and jq");
+        expect(0, "", """
+                git init -q && git config --global user.name a && git config --global user.email a@example.org
+                for side in base head; do echo $side >source; git add source; git commit -qm $side; done
+                touch ../gate.jar
+                cat >../bin/java <<'END'
+                #!/bin/sh
+                mkdir -p gate
+                if [ -f "$4" ]; then echo compares $(cat "$4" "$6"); else echo '## Gate: nothing compared' >gate/summary.md; fi
+                END
+                cat >../bin/gh <<'END'
+                #!/bin/sh
+                case $2 in
+                  graphql) echo bot ;;
+                  --paginate) jq -r "$5" ../comments ;;
+                  *) echo "$@" ;;
+                esac
+                END
+                chmod +x ../bin/*
+                """);
+    }
+
+    @Test
+    void neverComparesTheHeadWithItself() throws Exception {
+        expect(0, "compares base head", "GATE_BENCHMARKS=$PWD/built GATE_REQUIRE_BASE=true \"$ACTION/compare\"");
+        expect(1, "compared with itself", "GATE_BENCHMARKS=$HOME/gate.jar \"$ACTION/compare\"");
+    }
+
+    @Test
+    void aMissingBasePassesUnlessItIsRequired() throws Exception {
+        expect(0, "is absent", "GATE_BASE=" + "0".repeat(40) + " \"$ACTION/compare\"");
+        expect(0, "is absent", "GATE_BASE= \"$ACTION/compare\"");
+        String broken = "GATE_BUILD='grep head source; cp source built' \"$ACTION/compare\"";
+        expect(0, "does not build", broken);
+        expect(1, "require-base is set", "GATE_REQUIRE_BASE=true " + broken);
+    }
+
+    @Test
+    void buildsTheBaseWithItsSubmodules() throws Exception {
+        expect(0, "compares head head", """
+                git config --global protocol.file.allow always
+                git clone -q . ../library && git submodule -q add "$HOME/library" && git commit -qm library
+                GATE_BASE=HEAD GATE_BUILD='cp library/source built' "$ACTION/compare"
+                """);
+    }
+
+    @Test
+    void replacesOnlyItsOwnCommentAlsoIfTheGateDidNotRun() throws Exception {
+        Files.writeString(directory.resolve("comments"), """
+                [{"id": 7, "user": {"login": "visitor"}, "body": "<!-- steppe-gate: gate -->"},
+                 {"id": 8, "user": {"login": "bot"}, "body": "<!-- steppe-gate: gate -->"}]
+                """);
+        expect(0, "## Gate: did not run", "\"$ACTION/comment\"");
+        assertTrue(printed.contains("PATCH repos/a/b/issues/comments/8 ") && printed.contains("abc123"), printed);
+        expect(0, "verdict\n\nCommit abc123", "mkdir gate; echo verdict >gate/summary.md; \"$ACTION/comment\"");
+        assertFalse(printed.contains("did not run"), printed);
+    }
+}
