@@ -5,6 +5,7 @@ import dev.steppe.fault.CoverageMark;
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.raft.core.RaftCore;
 import dev.steppe.raft.node.NodeInspection;
+import dev.steppe.raft.quorum.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -169,6 +170,18 @@ final class LivenessPhase {
                         .append(raft.commitIndex())
                         .append(", applied ")
                         .append(member.machine().appliedIndex());
+                if (raft.isQuarantined()) {
+                    text.append(", in quarantine ").append(raft.quarantine());
+                }
+                if (!raft.isHardStateForced()) {
+                    text.append(", term and vote not forced");
+                }
+                text.append(", voters ")
+                        .append(raft.membership().voters().stream()
+                                .map(Membership.Server::memberId)
+                                .toList())
+                        .append(" since ")
+                        .append(raft.membershipIndex());
                 if (member.node().status().disk().isShort()) {
                     text.append(", low on disk space");
                 }

@@ -38,6 +38,12 @@ class RaftWorldTest {
         return coverage;
     }
 
+    /** In this seed, a request of a member's wiped directory is refused while that member leads with a new one. */
+    @Test
+    void takesNoRefusalOfAnEarlierTermForLostEntries() {
+        play(2_004_068, 1);
+    }
+
     /** Plays on until every mark is met: one that stays missing means that a fault is no longer effective. */
     @Test
     @Tag("campaign")

@@ -220,6 +220,9 @@ final class FollowerState {
 
     private void replyRefusing(
             AppendRequest request, long refusedPrevIndex, long conflictIndex, long conflictTerm, RaftOutput output) {
+        // The reply has our term, so its round would pass for one of this term. The sender may lead again with another
+        // directory, whose incarnations and rounds count from the start.
+        long roundId = request.term() == memberState.term() ? request.roundId() : 0;
         output.appendReply(request.fromMember(), memberState.hardSequence(), 0)
                 .from(
                         own().memberId(),
@@ -228,7 +231,7 @@ final class FollowerState {
                         memberState.term(),
                         request.incarnation())
                 .counting(!memberState.isQuarantined())
-                .round(request.roundId())
+                .round(roundId)
                 .refusing(refusedPrevIndex, conflictIndex, conflictTerm);
     }
 
