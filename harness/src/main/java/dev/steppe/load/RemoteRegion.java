@@ -31,7 +31,7 @@ final class RemoteRegion {
         return agent.withDefaultNamespace(namespace);
     }
 
-    /** Refuses a region with a job that has not ended, in any namespace that the token may list. */
+    /** Refuses a region with a job that has not ended, or with nodes whose jobs the token may not see. */
     void checkIdle() throws OperatingFault, InterruptedException {
         List<JobKey> others = new ArrayList<>();
         List<JobKey> marked = new ArrayList<>();
@@ -48,6 +48,31 @@ final class RemoteRegion {
             throw new OperatingFault("the region at " + target + " has " + named(marked)
                     + " of another load run: wait for its end, or remove what it left with --clean");
         }
+        if (!seesAllJobs() && mayHaveRealNodes()) {
+            throw new OperatingFault("the token cannot show that the region at " + target + " is idle, as it may not"
+                    + " see all namespaces: use a management token, or add --allow-busy");
+        }
+    }
+
+    private boolean seesAllJobs() throws OperatingFault, InterruptedException {
+        try {
+            return agent.read("/v1/acl/token/self").path("Type").asText().equals("management");
+        } catch (RefusedByAgent refusal) {
+            return String.valueOf(refusal.getMessage()).contains("ACL support disabled");
+        }
+    }
+
+    private boolean mayHaveRealNodes() throws OperatingFault, InterruptedException {
+        boolean[] isFound = {false};
+        try {
+            forEach(agent, "/v1/nodes?", node -> isFound[0] |= !RunMark.ANY.isOnNode(node));
+        } catch (RefusedByAgent refusal) {
+            if (!refusal.isForbidden()) {
+                throw refusal;
+            }
+            return true;
+        }
+        return isFound[0];
     }
 
     private static String named(List<JobKey> jobs) {
@@ -68,6 +93,11 @@ final class RemoteRegion {
                 throw new OperatingFault(
                         "the token may not remove the simulated nodes again: give it node { policy = \"write\" }, or"
                                 + " add --submit-only",
+                        refusal);
+            }
+            if (!String.valueOf(refusal.getMessage()).contains("node not found")) {
+                throw new OperatingFault(
+                        "the simulated nodes could not be removed again, so add --submit-only: " + refusal.getMessage(),
                         refusal);
             }
         }

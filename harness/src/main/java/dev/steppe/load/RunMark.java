@@ -24,6 +24,7 @@ record RunMark(String prefix) {
     /** Matches what any run has made. */
     static final RunMark ANY = new RunMark("steppe-load-");
 
+    private static final int DIGIT_COUNT = 8;
     private static final String DRIVER = "steppe-load";
     /** Nomad refuses a group whose disk is not larger than the default size of its logs, 100 MiB. */
     private static final int DISK_MB = 150;
@@ -72,15 +73,20 @@ record RunMark(String prefix) {
 
     /** Whether a row of the API's list of jobs has this mark. A name alone may be a coincidence. */
     boolean isOnJob(JsonNode job) {
-        return begins(job.path("ID")) && begins(job.path("Datacenters").path(0));
+        return isOnBoth(job.path("ID").asText(), job.path("Datacenters").path(0).asText());
     }
 
     /** Whether a row of the API's list of nodes has this mark. */
     boolean isOnNode(JsonNode node) {
-        return begins(node.path("Name")) && begins(node.path("Datacenter"));
+        return isOnBoth(node.path("Name").asText(), node.path("Datacenter").asText());
     }
 
-    private boolean begins(JsonNode text) {
-        return text.asText().startsWith(prefix);
+    /** Whether both begin with the whole mark of the same run. */
+    private boolean isOnBoth(String name, String datacenter) {
+        int end = ANY.prefix.length() + DIGIT_COUNT;
+        return name.startsWith(prefix)
+                && name.startsWith("-", end)
+                && name.substring(ANY.prefix.length(), end).chars().allMatch(HexFormat::isHexDigit)
+                && datacenter.regionMatches(0, name, 0, end + 1);
     }
 }

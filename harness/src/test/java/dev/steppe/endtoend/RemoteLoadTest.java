@@ -194,9 +194,9 @@ final class RemoteLoadTest {
     @Test
     @Tag("extended")
     void cleansWhatHasTheMarkAndNotJustItsName() throws Exception {
-        submit("steppe-load-0-job-1", "service", "steppe-load-0-*");
+        submit("steppe-load-0123abcd-job-1", "service", "steppe-load-0123abcd-*");
         load("--nodes 1").isRefused(1, "remove what it left with --clean");
-        submit("steppe-load-dashboard", "service", "*");
+        submit("steppe-load-dashboard", "service", "steppe-load-lab");
         assertEquals(
                 1,
                 steppe("load --json --clean --address " + address)
@@ -253,7 +253,9 @@ final class RemoteLoadTest {
         String as =
                 " --node-cert DIR/%s.pem --node-key DIR/%<s-key.pem --token %s".replace("DIR", directory.toString());
         steppe(load).isRefused(64, "need the certificate of a client");
-        steppe(load + as.formatted("client", limited)).isRefused(1, "may not remove the simulated nodes");
+        steppe(load + as.formatted("client", limited)).isRefused(1, "cannot show that the region");
+        steppe(load + as.formatted("client", limited) + " --allow-busy")
+                .isRefused(1, "may not remove the simulated nodes");
         steppe(load + as.formatted("server", root)).isRefused(1, "name that of a client");
         JsonNode document = steppe(load + as.formatted("client", root)).document(0);
         assertEquals(8, document.get("placed").asInt());
@@ -264,6 +266,7 @@ final class RemoteLoadTest {
                         .document(0)
                         .get("nodes")
                         .asInt());
-        steppe("load --submit-only --jobs 2" + to + " --token " + limited).document(0);
+        steppe("load --submit-only --allow-busy --jobs 2" + to + " --token " + limited)
+                .document(0);
     }
 }

@@ -25,12 +25,15 @@ import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
 import dev.steppe.jobspec.Times;
 import dev.steppe.model.acl.Capability;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeRow.Eligibility;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateContent;
 import java.util.ArrayList;
 import java.util.List;
@@ -220,7 +223,12 @@ final class NodeRoutes {
         return last.thenApply(index -> new Written(index, ApiNode.Changed.of(evaluations, node.modifyIndex(), index)));
     }
 
+    /** The level is checked first, so that a client can ask with any ID whether it could purge a node. */
     private static CompletionStage<Written> purge(Call call) {
+        if (!call.region().feed().state().view().follows(ApplyRule.OPERATORS_PURGE_NODES)) {
+            throw new RequestRefused(
+                    ERROR, Refusal.of(RefusalCode.LEVEL_TOO_LOW, "purge nodes").message());
+        }
         return propose(call, new Command.PurgeNode(existing(call).node().id()));
     }
 
