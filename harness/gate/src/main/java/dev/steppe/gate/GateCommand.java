@@ -169,7 +169,10 @@ public final class GateCommand implements Callable<Integer> {
         }
         BenchmarkSet set = list(forks, config);
         if (set.benchmarks().isEmpty() && set.removed().isEmpty()) {
-            throw usage("no benchmark matches " + config.jmh().include() + ": name others with --include");
+            throw usage(
+                    config.jmh().include().isEmpty()
+                            ? "JMH finds no benchmark in the builds: compile them with JMH's annotation processor"
+                            : "no benchmark matches " + config.jmh().include() + ": name others with --include");
         }
         return new Subject(set, forks, "jmh.log");
     }

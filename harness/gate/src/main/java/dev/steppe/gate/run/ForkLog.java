@@ -35,9 +35,10 @@ record ForkLog(String text) {
         return reason.length() > REASON_MAX ? reason.substring(0, REASON_MAX) + "..." : reason;
     }
 
-    /** Whether a class is missing or too new, which another Java may cure. */
+    /** Whether a class or the module for agents is missing, or a class is too new, which another Java may cure. */
     boolean blamesJava() {
         return text.contains(NoClassDefFoundError.class.getName())
-                || text.contains(UnsupportedClassVersionError.class.getName());
+                || text.contains(UnsupportedClassVersionError.class.getName())
+                || text.contains("Module java.instrument");
     }
 }

@@ -42,6 +42,8 @@ public final class JmhForks implements ForkRunner {
     private static final int COUNTED_WARMUP_ITERATIONS = 2;
 
     private static final int COUNTED_ITERATIONS = 3;
+    /** JMH allocates about 6 KB in an iteration. Beside this amount, that is less than the threshold. */
+    private static final double ITERATION_OFFSET_BYTES = 1e6;
 
     private final Map<ForkSide, BenchmarksPath> builds;
     private final GateConfig config;
@@ -55,6 +57,7 @@ public final class JmhForks implements ForkRunner {
     private @Nullable Path spareJava;
     private Consumer<String> narrator = line -> {};
     private @Nullable String instructionsObstacle; // null until the first timed fork
+    private boolean lacksInstructions;
 
     /**
      * The time begins now.
@@ -143,8 +146,12 @@ public final class JmhForks implements ForkRunner {
             return failure(exit);
         }
         JsonNode document = new ObjectMapper().readTree(results.toFile());
-        return new Fork.Measured(
-                JmhResults.readings(document, config.rules()), Map.of(), java(document), document, exit.othersPct());
+        SortedMap<MetricName, Reading> readings = JmhResults.readings(document, config.rules());
+        if (hasInstructions
+                && readings.keySet().stream().noneMatch(name -> name.part().equals(MetricName.INSTRUCTIONS))) {
+            lacksInstructions = true;
+        }
+        return new Fork.Measured(readings, Map.of(), java(document), document, exit.othersPct());
     }
 
     private Fork count(ForkSide side, String benchmark) throws IOException, InterruptedException {
@@ -168,6 +175,11 @@ public final class JmhForks implements ForkRunner {
                                         .mapToDouble(Double::doubleValue)
                                         .sum(),
                                 "#/op")));
+        counts.operationsPerIteration()
+                .forEach((name, operationCount) -> readings.computeIfPresent(
+                        new MetricName(name, MetricName.ALLOCATED),
+                        (unused, bytes) ->
+                                new Reading(bytes.value(), ITERATION_OFFSET_BYTES / operationCount, bytes.unit(), 1)));
         if (counts.fault().isEmpty()) {
             counted.add(benchmark);
         } else {
@@ -270,6 +282,8 @@ public final class JmhForks implements ForkRunner {
         uncounted.forEach((benchmark, reason) -> limits.add(benchmark + " was not counted: " + reason + "."));
         if (instructionsObstacle != null && !instructionsObstacle.isEmpty()) {
             limits.add("The processor's instructions were not counted: " + instructionsObstacle + ".");
+        } else if (lacksInstructions) {
+            limits.add("JMH's perfnorm returned no instructions for some forks: it may need longer iterations.");
         }
         return limits;
     }
