@@ -77,7 +77,11 @@ public final class JmhResults {
             JsonNode divided = secondary.path(key + OperationProfiler.PER_OPERATION);
             JsonNode metric = divided.isMissingNode() || rules.isGauge(name) ? secondary.path(key) : divided;
             List<Double> values = values(metric);
-            double mean = values.stream().mapToDouble(value -> value).average().orElse(Double.NaN);
+            // Profilers that watch the whole fork, such as perfnorm, have a score and no iterations.
+            double mean = values.stream()
+                    .mapToDouble(value -> value)
+                    .average()
+                    .orElse(metric.path("score").asDouble(Double.NaN));
             put(name, Reading.of(Reading.isTime(unit(metric)) ? best(values, unit(metric)) : mean, unit(metric)));
         }
     }

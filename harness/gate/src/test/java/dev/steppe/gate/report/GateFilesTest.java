@@ -157,6 +157,19 @@ final class GateFilesTest {
     }
 
     @Test
+    void readsTheScoreOfAProfilerWithoutIterations() throws Exception {
+        String fork = """
+                [{"benchmark": "a.B.c", "mode": "avgt", "primaryMetric": {"scoreUnit": "us/op", "rawData": [[2]]},
+                  "secondaryMetrics": {"instructions:u": {"score": 64.5, "scoreUnit": "#/op", "rawData": [[]]}}}]
+                """;
+        assertEquals(
+                64.5,
+                JmhResults.readings(new ObjectMapper().readTree(fork), MetricRules.DEFAULT)
+                        .get(new MetricName("a.B.c", MetricName.INSTRUCTIONS))
+                        .value());
+    }
+
+    @Test
     void joinsForksAsJmhDoes() throws Exception {
         String fork = """
                 [{"benchmark": "a.B.c", "mode": "sample", "forks": 1, "params": {"n": "1"}, "primaryMetric": {
