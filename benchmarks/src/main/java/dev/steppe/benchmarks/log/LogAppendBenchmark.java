@@ -22,7 +22,7 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Appending to the log on real files. Workload: {@link AppendShape}. Baselines: {@code MappedAppendBenchmark} and
- * {@code ChannelAppendBenchmark}, whose methods have the same names. Expected: {@code benchmarks/RESULTS.md}.
+ * {@code ChannelAppendBenchmark}, whose methods have the same names. Expected: {@code benchmarks/MEASUREMENTS.md}.
  *
  * <p>{@code java -jar benchmarks/target/benchmarks.jar AppendBenchmark -f 3}; {@code -prof gc} adds the allocated
  * bytes. Files are in {@code java.io.tmpdir}, which {@code -jvmArgsAppend -Djava.io.tmpdir=/data} changes.

@@ -20,7 +20,7 @@ import org.openjdk.jmh.annotations.Warmup;
 /**
  * The cost of a placement as part of an evaluation: a new view is shown, the job is reconciled, a node is found, and
  * the rows of the plan are written. Workload: {@link PlaceWorld}. Baselines: a loop over every node
- * ({@code baseline.BestFitLoop}) and a copy of a megabyte. Expected: {@code benchmarks/RESULTS.md}.
+ * ({@code baseline.BestFitLoop}) and a copy of a megabyte. Expected: {@code benchmarks/MEASUREMENTS.md}.
  *
  * <p>{@code java -jar benchmarks/target/benchmarks.jar PlaceBenchmark}; {@link DecisionMain} compares CPU time.
  */

@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.Warmup;
 /**
  * The cost of writing 1,024 placements to the state of 10,000 nodes and of publishing the resulting view. Workload:
  * {@link BatchWorld}. Baseline: a copy of as many bytes as the written node pages have, 40 pages of 11,520 bytes =
- * 460,800 bytes. Expected, see {@code benchmarks/RESULTS.md}: the view alone takes 0.2 to 0.7 times as long as the
+ * 460,800 bytes. Expected, see {@code benchmarks/MEASUREMENTS.md}: the view alone takes 0.2 to 0.7 times as long as the
  * copy, the whole batch 70 to 260 times, which is 1.1 to 4.6 us a row.
  *
  * <p>{@code java -jar benchmarks/target/benchmarks.jar PublishBenchmark}
