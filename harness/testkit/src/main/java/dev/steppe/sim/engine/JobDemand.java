@@ -164,7 +164,21 @@ final class JobDemand {
         boolean isRolling = active != null
                 && active.status() == DeploymentStatus.RUNNING
                 && active.groups().stream().noneMatch(state -> state.canaries().isWaiting());
-        return missingCount(group) > 0 && !awaitsDelay && (isRolling || !hasUnfinishedDeployment(view, current));
+        return missingCount(group) > awaitedCount(group)
+                && !awaitsDelay
+                && (isRolling || !hasUnfinishedDeployment(view, current));
+    }
+
+    /** How many lost allocations may not be replaced yet, because of {@code stop_on_client_after}. */
+    private long awaitedCount(TaskGroup group) {
+        return allocations.stream()
+                .filter(row -> row.slot().group().equals(group.name())
+                        && row.status().client() == ClientStatus.LOST
+                        && row.history().next() == null)
+                .filter(row -> open.stream()
+                        .anyMatch(followUp -> followUp.id() == row.history().followUpEvalId()
+                                && followUp.trigger() == Evaluation.Trigger.ALLOC_FAILURE))
+                .count();
     }
 
     /** A system job does not return to a node on which it has failed. */

@@ -53,6 +53,13 @@ class EngineSimulationTest {
         assertNotEquals(0L, coverage.getOrDefault("plan-took-shortcut", 0L));
     }
 
+    /** In this seed, one group of a job is blocked while another waits for the client of a lost allocation. */
+    @Test
+    @Tag("extended")
+    void expectsNoReplacementWhileAClientMayStillRunTheAllocation() {
+        playAll(2_000_269, 1);
+    }
+
     /** A mark that stays missing means that a fault or a request is no longer effective. */
     @Test
     @Tag("extended")
