@@ -157,8 +157,18 @@ final class LoadRegion implements AutoCloseable {
         JobSubmitter submitter = submitter();
         submitter.begin(jobs, jobCount, count, pace);
         IdleDetector idle = new IdleDetector();
-        await(() -> submitter.isDone() && (placedCount() >= wantedCount || idle.isIdle()), "the jobs to be placed");
+        // Between two jobs, a closed loop on a stalled machine looks idle too; only a blocked job ends it.
+        BooleanSupplier isOver = () -> submitter.answeredCount() == jobCount
+                ? placedCount() >= wantedCount || idle.isIdle()
+                : submitter.isDone() && idle.isIdle() && has(Evaluation.Status.BLOCKED);
+        await(isOver, "the jobs to be placed");
         return submitter.answeredCount();
+    }
+
+    private boolean has(Evaluation.Status status) {
+        AtomicInteger count = new AtomicInteger();
+        view().forEachOpenEvaluation(evaluation -> count.addAndGet(evaluation.status() == status ? 1 : 0));
+        return count.get() > 0;
     }
 
     /** Returns when {@code jobs} are accepted. */
@@ -239,10 +249,7 @@ final class LoadRegion implements AutoCloseable {
                 return false;
             }
             plannedNs = nowNs();
-            AtomicInteger pendingCount = new AtomicInteger();
-            view().forEachOpenEvaluation(evaluation ->
-                    pendingCount.addAndGet(evaluation.status() == Evaluation.Status.PENDING ? 1 : 0));
-            return pendingCount.get() == 0 && federation.leader(NAME).isPresent();
+            return !has(Evaluation.Status.PENDING) && federation.leader(NAME).isPresent();
         }
     }
 
