@@ -70,11 +70,17 @@ public final class ManyPlannersMain extends BenchmarkProgram {
     private static final class PlanCounts implements ServerWatch {
         private long planCount;
         private long rejectedCount;
+        private long placedCount;
 
         @Override
         public void answered(JobKey job, PlanAnswer response) {
             planCount++;
             rejectedCount += response instanceof PlanAnswer.Committed ? 0 : 1;
+            if (response instanceof PlanAnswer.Committed committed) {
+                placedCount += committed.placedCount();
+            } else if (response instanceof PlanAnswer.Partial partial) {
+                placedCount += partial.placedCount();
+            }
         }
     }
 
@@ -118,14 +124,14 @@ public final class ManyPlannersMain extends BenchmarkProgram {
                 server.request(new GatewayMessage.Propose(from, new Command.RegisterNodes(some)));
             }
             server.cores().runUntil(() -> server.unansweredCount() == 0);
-            place(server, "first"); // Each planner builds its index once.
+            place(server, counts, "first"); // Each planner builds its index once.
             System.gc();
             long visitedCount = server.visitedNodeCount();
             long copiedCount = server.copiedNodeCount();
             long planCount = counts.planCount;
             long rejectedCount = counts.rejectedCount;
             long placedBefore = server.allocationCount();
-            double tookNs = place(server, "measured");
+            double tookNs = place(server, counts, "measured");
             double placedCount = server.allocationCount() - placedBefore;
             if (placedCount == 0) {
                 throw measuredNothing("the unmeasured jobs filled the fleet; raise --nodes, or lower --allocations");
@@ -147,8 +153,8 @@ public final class ManyPlannersMain extends BenchmarkProgram {
         }
     }
 
-    /** Submits jobs as fast as they are accepted; returns the simulated time until no evaluation is pending. */
-    private long place(SimulatedServer server, String name) throws Exception {
+    /** Submits jobs as fast as they are accepted; returns the simulated time until the last plan has its response. */
+    private long place(SimulatedServer server, PlanCounts counts, String name) throws Exception {
         BatchJobGenerator jobs = new BatchJobGenerator(name, SEED);
         int[] submittedCount = {0};
         return server.cores().runUntil(() -> {
@@ -156,7 +162,9 @@ public final class ManyPlannersMain extends BenchmarkProgram {
                 server.request(
                         new GatewayMessage.Submit(++submittedCount[0], jobs.next(jobSize), Command.ANY_INDEX, 0));
             }
-            return server.unansweredCount() == 0 && !server.hasPendingEvaluations();
+            return server.unansweredCount() == 0
+                    && !server.hasPendingEvaluations()
+                    && counts.placedCount >= server.allocationCount();
         });
     }
 }
