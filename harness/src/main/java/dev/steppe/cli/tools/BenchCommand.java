@@ -61,7 +61,7 @@ public final class BenchCommand implements Callable<Integer> {
     @Mixin
     private SeedOption seed = new SeedOption(3L);
 
-    @Option(names = "--quick", description = "Smaller sizes and one run: about two minutes instead of eight.")
+    @Option(names = "--quick", description = "Smaller sizes and one run: about three minutes on two cores.")
     private boolean isQuick;
 
     @Option(
