@@ -2,6 +2,8 @@ package dev.steppe.load;
 
 import dev.steppe.agent.remote.RefusedByAgent;
 import dev.steppe.base.OperatingFault;
+import java.io.IOException;
+import java.net.http.HttpTimeoutException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -40,7 +42,7 @@ final class ApiConnections {
         try {
             for (int retryCount = 0; !isClosed; retryCount++) {
                 try {
-                    request.send();
+                    sendAgainIfLost(request);
                     return null;
                 } catch (RefusedByAgent refusal) {
                     if (!refusal.isBusy() || retryCount == RETRIES_MAX) {
@@ -57,6 +59,18 @@ final class ApiConnections {
             Thread.currentThread().interrupt();
         }
         return new OperatingFault("the run has ended");
+    }
+
+    /** A pooled connection may close under a request. One such loss does not end a run; the latency includes it. */
+    private static void sendAgainIfLost(Request request) throws OperatingFault, InterruptedException {
+        try {
+            request.send();
+        } catch (OperatingFault fault) {
+            if (!(fault.getCause() instanceof IOException) || fault.getCause() instanceof HttpTimeoutException) {
+                throw fault;
+            }
+            request.send();
+        }
     }
 
     /** Drops the requests that wait, and returns when those in flight have their responses or have timed out. */
