@@ -14,6 +14,7 @@ final class ArchitectureTest extends ArchitectureContract {
             client.files       | IO |
             client.link        | IO |
             client.template    | IO |
+            client.provider    | IO |
             download           | IO |
             client.archive     | IO | client.files
             client.fingerprint | IO | client.driver

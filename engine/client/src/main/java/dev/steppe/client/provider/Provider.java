@@ -1,0 +1,39 @@
+package dev.steppe.client.provider;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A system that lists services or holds data for templates: the region's catalog, Consul or Vault. No method blocks. A
+ * provider retries by itself, so its outage stops no running task.
+ */
+public interface Provider extends AutoCloseable {
+    /** The name in a job's {@code provider} field. */
+    String name();
+
+    /**
+     * Replaces everything that is registered for an allocation. Called on the client's thread.
+     *
+     * @param allocation without a task
+     * @param instances empty to deregister
+     */
+    void register(Workload allocation, List<ServiceInstance> instances);
+
+    /**
+     * Follows the result of a query, with the rights of {@code reader}. Any thread.
+     *
+     * @param listener receives the first result and each change, one at a time, on any thread; must not block
+     */
+    Watch watch(Workload reader, DataQuery query, Consumer<DataResult> listener);
+
+    /** Ends all watches. Registrations remain, as tasks outlive their client. */
+    @Override
+    void close();
+
+    /** A query that is being followed. */
+    interface Watch extends AutoCloseable {
+        /** Stops following; a result may still be on its way. */
+        @Override
+        void close();
+    }
+}
