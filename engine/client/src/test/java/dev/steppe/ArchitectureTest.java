@@ -13,8 +13,8 @@ final class ArchitectureTest extends ArchitectureContract {
             client.driver      | IO |
             client.files       | IO |
             client.link        | IO |
-            client.template    | IO |
             client.provider    | IO |
+            client.template    | IO | client.provider
             download           | IO |
             client.archive     | IO | client.files
             client.fingerprint | IO | client.driver
@@ -22,8 +22,8 @@ final class ArchitectureTest extends ArchitectureContract {
             client.process     | IO | client.driver client.files
             client.artifact    | IO | client.archive client.files download
             client.qemu        | IO | client.driver client.files client.process
-            client             | IO | client.archive client.artifact client.driver client.files client.fingerprint client.template download
-            client.session     | IO | client client.driver client.link download
+            client             | IO | client.archive client.artifact client.driver client.files client.fingerprint client.provider client.template download
+            client.session     | IO | client client.driver client.link client.provider download
             """);
     }
 }

@@ -65,19 +65,38 @@ record AllocationProgress(
      *
      * @param readHash of the values that it has read
      * @param textHash of what it wrote
-     * @param isWatching whether it is to be written again when variables change
-     * @param variables that it has set
-     * @param missing the variable for which it waits; null once it is written
+     * @param isWatching whether it is to be written again when variables of the servers change
+     * @param readsProviders whether it is to be written again when data of providers change
+     * @param variables that it has set; they may be secret, so only records of earlier releases have them
+     * @param missing not null while its file is yet to be written, or is lost
      */
     record WrittenTemplate(
             String readHash,
             String textHash,
             boolean isWatching,
+            boolean readsProviders,
             SortedMap<String, String> variables,
             @Nullable String missing) {
-        /** A template that waits for a variable. */
-        static WrittenTemplate waitingFor(String variable) {
-            return new WrittenTemplate("", "", true, new TreeMap<>(), variable);
+        /** A template that was never written. */
+        static final WrittenTemplate NONE = new WrittenTemplate("", "", false, false, new TreeMap<>(), "its file");
+
+        /** The same, whose file has to be written again. */
+        WrittenTemplate lost() {
+            return new WrittenTemplate(readHash, textHash, isWatching, readsProviders, NONE.variables, NONE.missing);
+        }
+
+        WrittenTemplate withVariables(SortedMap<String, String> newVariables) {
+            return new WrittenTemplate(readHash, textHash, isWatching, readsProviders, newVariables, missing);
+        }
+
+        WrittenTemplate withoutVariables() {
+            return withVariables(NONE.variables);
+        }
+
+        /** The same after a rendering that has failed; its sources may still make the next one succeed. */
+        WrittenTemplate alsoWatching(boolean ofServers, boolean ofProviders) {
+            return new WrittenTemplate(
+                    readHash, textHash, isWatching || ofServers, readsProviders || ofProviders, variables, missing);
         }
     }
 }

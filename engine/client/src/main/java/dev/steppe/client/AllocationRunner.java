@@ -205,12 +205,17 @@ final class AllocationRunner {
 
     /** Its tasks may read these variables now. */
     void variablesChanged(Map<String, Map<String, String>> items) {
-        tasks.values().forEach(task -> task.variablesChanged(items));
+        tasks.values().forEach(task -> task.prerequisites().templates().variablesChanged(items));
     }
 
     /** Whether a change of the variables matters to a task. */
     boolean isWatchingVariables() {
-        return any(TaskRunner::isWatchingVariables);
+        return any(task -> !task.isDead() && task.prerequisites().templates().areWatchingVariables());
+    }
+
+    /** The client has ended, and with it its thread. Tasks go on. */
+    void close() {
+        tasks.values().forEach(task -> task.prerequisites().close());
     }
 
     /** How much of each task's output is kept. */

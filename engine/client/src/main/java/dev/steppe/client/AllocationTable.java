@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -271,6 +272,19 @@ final class AllocationTable {
         if (runner != null) {
             runner.variablesChanged(items);
         }
+    }
+
+    /** Called when the client's thread has ended. */
+    void close() {
+        runners.values().forEach(AllocationRunner::close);
+    }
+
+    /** The ids, as users know them, of the allocations that have not ended. */
+    Set<String> livePublicIds() {
+        return runners.values().stream()
+                .filter(runner -> !runner.isDead())
+                .map(runner -> parts.publicId(runner.allocation().id()))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     void contacted() {

@@ -3,7 +3,10 @@ package dev.steppe.client;
 import dev.steppe.base.Api;
 import dev.steppe.base.Internal;
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.provider.Identities;
+import dev.steppe.client.provider.Provider;
 import dev.steppe.model.placement.AllocationId;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +35,19 @@ public interface ClientListener {
      */
     default CompletionStage<Map<String, Map<String, String>>> variables(AllocationId id, String path) {
         return variables(id);
+    }
+
+    /** The providers that the servers stand behind: the region's catalog. Called once; the client closes them. */
+    @Internal
+    default List<Provider> providers() {
+        return List.of();
+    }
+
+    /** Who signs workload identities. */
+    @Internal
+    default Identities identities() {
+        return (workload, name) ->
+                CompletableFuture.failedFuture(DriverFault.lasting("this client has no servers that sign identities"));
     }
 
     /** Who knows about the files of ended allocations. */

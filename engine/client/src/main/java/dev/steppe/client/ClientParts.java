@@ -3,6 +3,8 @@ package dev.steppe.client;
 import dev.steppe.client.artifact.ArtifactFetcher;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.TaskDriver;
+import dev.steppe.client.provider.Identities;
+import dev.steppe.client.provider.Providers;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.AllocationId;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkers for health checks, which may block as well and must not wait for downloads
  * @param volumes that tasks may mount
  * @param servers answer questions about allocations
+ * @param providers of services and template data
  * @param epochOffsetMs wall clock minus monotonic clock, when the client started
  */
 record ClientParts(
@@ -29,6 +32,7 @@ record ClientParts(
         NodeVolumes volumes,
         ArtifactFetcher artifacts,
         ClientListener servers,
+        Providers providers,
         long epochOffsetMs) {
     /** This machine as a node, with the metadata that it has now. */
     Node node() {
@@ -38,6 +42,11 @@ record ClientParts(
     /** The thread that owns the state. */
     EventLoop loop() {
         return machine.loop();
+    }
+
+    /** Signs workload identities. */
+    Identities identities() {
+        return servers.identities();
     }
 
     /** For what may block. */

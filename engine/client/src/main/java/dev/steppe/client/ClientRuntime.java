@@ -13,6 +13,9 @@ import dev.steppe.client.driver.TaskStats;
 import dev.steppe.client.fingerprint.MachineCounters;
 import dev.steppe.client.fingerprint.MissingAddressException;
 import dev.steppe.client.fingerprint.NodeFingerprint;
+import dev.steppe.client.provider.Provider;
+import dev.steppe.client.provider.ProviderConfig;
+import dev.steppe.client.provider.Providers;
 import dev.steppe.jobspec.NomadVersion;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
@@ -20,6 +23,7 @@ import dev.steppe.model.placement.AllocationId;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +54,7 @@ public final class ClientRuntime implements AutoCloseable {
     private final Node declared;
     private final NodeVolumes volumes;
     private final NodeMetaStore meta;
+    private final Providers providers;
     private final ClientMachine machine;
     private final EventLoop loop;
     private final UsageMeter usage;
@@ -73,8 +78,9 @@ public final class ClientRuntime implements AutoCloseable {
         this.machine = machine;
         volumes = new NodeVolumes(config, declared.equipment().volumes());
         meta = new NodeMetaStore(machine, config.directory(), declared.meta());
-        announcement = new Announcement(fingerprint(), 0);
         loop = machine.loop();
+        providers = openProviders(listener);
+        announcement = new Announcement(fingerprint(), 0);
         requests = machine.newPool("steppe-request");
         usage = new UsageMeter(
                 new Sampler.Threads(loop, machine.newPool("steppe-sample"), config.nanoClock(), config.epochClock()),
@@ -87,8 +93,21 @@ public final class ClientRuntime implements AutoCloseable {
                 volumes,
                 new ArtifactFetcher(config.settings().artifacts(), System.getenv()),
                 listener,
+                providers,
                 config.epochClock().time() - loop.nowMs());
         allocations = new AllocationTable(parts, new AllocationStore(machine.records()), listener);
+    }
+
+    private Providers openProviders(ClientListener listener) {
+        ProviderConfig.Context context = new ProviderConfig.Context(
+                config.directory(),
+                config.region(),
+                declared.id(),
+                listener.identities(),
+                () -> machine.loop().execute(this::announce));
+        List<Provider> all = new ArrayList<>(listener.providers());
+        config.settings().providers().forEach(provider -> all.add(provider.open(context)));
+        return new Providers(all);
     }
 
     private static Node withVersion(Node declared) {
@@ -139,6 +158,7 @@ public final class ClientRuntime implements AutoCloseable {
                     .values()
                     .forEach(driver -> new RunSweeper(runtime.parts, driver, runtime.allocations).start());
             runtime.lookLater();
+            runtime.providers.all().forEach(provider -> provider.start(runtime.allocations.livePublicIds()));
             runtime.loop.start();
             isOpen = true;
             return runtime;
@@ -420,9 +440,9 @@ public final class ClientRuntime implements AutoCloseable {
                 }));
     }
 
-    /** {@code node} with what operators have changed while the client ran. */
+    /** {@code node} with what operators and providers have changed while the client ran. */
     private Node published(Node node) {
-        return meta.publishedBy(volumes.publishedBy(node));
+        return providers.publishedBy(meta.publishedBy(volumes.publishedBy(node)));
     }
 
     private void announce() {
@@ -458,6 +478,8 @@ public final class ClientRuntime implements AutoCloseable {
     @Override
     public void close() {
         machine.close();
+        allocations.close();
+        providers.close();
         parts.artifacts().close();
     }
 }

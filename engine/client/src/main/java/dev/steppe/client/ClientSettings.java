@@ -4,7 +4,9 @@ import dev.steppe.base.Api;
 import dev.steppe.client.artifact.ArtifactLimits;
 import dev.steppe.client.driver.MachineView;
 import dev.steppe.client.fingerprint.MachineConfig;
+import dev.steppe.client.provider.ProviderConfig;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -16,6 +18,7 @@ import java.util.Set;
  * @param isRemoteExecDisabled whether {@code alloc exec} and job actions are refused
  * @param killTimeoutMaxMs the limit of each task's {@code kill_timeout}
  * @param view what isolated tasks see of the machine; the client's directory is hidden in any case
+ * @param providers those outside of the region, such as Consul; by default the client reaches none
  */
 @Api
 public record ClientSettings(
@@ -25,13 +28,15 @@ public record ClientSettings(
         long killTimeoutMaxMs,
         DiskConfig disk,
         ArtifactLimits artifacts,
-        MachineView view) {
+        MachineView view,
+        List<ProviderConfig> providers) {
     /** Those of an empty block. */
     public static final ClientSettings DEFAULT = builder().build();
 
     /** Takes a copy. */
     public ClientSettings {
         disabledDrivers = Set.copyOf(disabledDrivers);
+        providers = List.copyOf(providers);
     }
 
     /** A builder that starts with the defaults. */
@@ -48,6 +53,7 @@ public record ClientSettings(
         private DiskConfig disk = DiskConfig.DEFAULT;
         private ArtifactLimits artifacts = ArtifactLimits.DEFAULT;
         private MachineView view = MachineView.WHOLE;
+        private final List<ProviderConfig> providers = new ArrayList<>();
 
         private Builder() {}
 
@@ -92,9 +98,15 @@ public record ClientSettings(
             return this;
         }
 
+        /** Adds a provider. */
+        public Builder provider(ProviderConfig value) {
+            providers.add(value);
+            return this;
+        }
+
         public ClientSettings build() {
             return new ClientSettings(
-                    machine, disabledDrivers, isRemoteExecDisabled, killTimeoutMaxMs, disk, artifacts, view);
+                    machine, disabledDrivers, isRemoteExecDisabled, killTimeoutMaxMs, disk, artifacts, view, providers);
         }
     }
 }

@@ -7,10 +7,12 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Held;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,7 @@ final class TaskEnvironment {
 
     private final Node node;
     private final SortedMap<String, String> env = new TreeMap<>();
+    private final Set<String> added = new HashSet<>();
 
     /**
      * The variables of one task.
@@ -122,9 +125,15 @@ final class TaskEnvironment {
         }
     }
 
-    /** Adds variables that a template has written. */
+    /** Adds variables that a prerequisite or a template has set. */
     void add(Map<String, String> variables) {
         env.putAll(variables);
+        added.addAll(variables.keySet());
+    }
+
+    /** Whether a variable comes from {@link #add}, and may therefore be secret. */
+    boolean isAdded(String name) {
+        return added.contains(name);
     }
 
     /** The whole environment. */

@@ -1,8 +1,7 @@
 package dev.steppe.client;
 
-import dev.steppe.client.AllocationProgress.WrittenTemplate;
-import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the setup of a task's files on a worker. Owned by the client's thread. */
@@ -10,17 +9,17 @@ final class TaskPreparation {
     private @Nullable Transfer download;
 
     /** A setup with downloads gets a thread of its own, and can be cancelled. */
-    void begin(
-            ClientParts parts,
-            TaskRunner task,
-            Callable<List<WrittenTemplate>> setup,
-            ClientParts.Outcome<List<WrittenTemplate>> then) {
+    void begin(ClientParts parts, TaskRunner task, Consumer<@Nullable Exception> then) {
+        Callable<Boolean> setup = () -> {
+            task.setup().prepare();
+            return true;
+        };
         task.history().add("Task Setup", "Building Task Directory");
         if (task.settings().artifacts().isEmpty()) {
-            parts.offloadToHost(setup, List.of(), then);
+            parts.offloadToHost(setup, true, (done, fault) -> then.accept(fault));
         } else {
             task.history().add("Downloading Artifacts", "Client is downloading artifacts");
-            download = parts.transfer(setup, List.of(), then);
+            download = parts.transfer(setup, true, (done, fault) -> then.accept(fault));
         }
     }
 

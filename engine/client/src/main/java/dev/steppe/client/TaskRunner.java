@@ -2,12 +2,12 @@ package dev.steppe.client;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.AllocationProgress.TaskProgress;
-import dev.steppe.client.AllocationProgress.WrittenTemplate;
 import dev.steppe.client.TaskState.Phase;
 import dev.steppe.client.artifact.ArtifactFault;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskExit;
+import dev.steppe.client.provider.Workload;
 import dev.steppe.jobspec.GroupSettings;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.need.TaskLife;
@@ -44,15 +44,11 @@ final class TaskRunner {
     private Task task;
     private GroupSettings.Task settings;
     private Step step;
-    private int runCount;
-    /** The latest run that an earlier client started; 0 = none. Beyond {@code runCount} if its record is outdated. */
-    private int inheritedRun;
     /** By {@link ClientParts#steadyMs}. */
     private long startedMs;
 
-    private String handle;
     private boolean isPrepared;
-    private final TemplateUpdates templates;
+    private final TaskPrerequisites prerequisites;
     private @Nullable RunningTask running;
     private EventLoop.@Nullable Timer timer;
     private boolean wasPaused;
@@ -61,29 +57,6 @@ final class TaskRunner {
     private boolean isRewinding;
     /** Whether it has not run since it was rewound. */
     private boolean isRewound;
-
-    /** Whether the current run is to end, and what follows then. */
-    private enum Intent {
-        RUN,
-        /** The next run begins at once. */
-        RESTART,
-        /** The restart policy decides, as after a failure. */
-        RESTART_UNHEALTHY,
-        STOP,
-        /** Stops for good, as a task that has failed. */
-        FAIL
-    }
-
-    /** What the runner does now. */
-    private enum Step {
-        WAITING,
-        /** A worker prepares or starts the task, or finds it again. */
-        BUSY,
-        RUNNING,
-        /** Waits until it may start again. */
-        PAUSED,
-        DEAD
-    }
 
     /**
      * A task that is not started yet, or that an earlier client ran.
@@ -114,14 +87,11 @@ final class TaskRunner {
                 : new TaskProgress(TaskHistory.received(parts.epochMs()), 0, "", false, false, List.of(), List.of(), 0);
         history = new TaskHistory(parts, start.state());
         restarts = new RestartPolicy(start.restartsMs(), start.intervalStartMs(), parts.steadyMs());
-        runs = new TaskRuns(parts, allocation.id(), task);
+        runs = new TaskRuns(parts, allocation.id(), task, start);
         stopper = new TaskStopper(parts, this, runs);
-        runCount = start.runCount();
-        handle = start.handle();
-        inheritedRun = handle.isEmpty() ? 0 : runCount;
         startedMs = Math.min(start.state().startedAtMs(), parts.steadyMs());
         isPrepared = start.isPrepared();
-        templates = new TemplateUpdates(parts, this, start.templates());
+        prerequisites = new TaskPrerequisites(parts, this, start.templates());
         wasPaused = start.isPaused();
         step = history.phase() == Phase.DEAD ? Step.DEAD : Step.WAITING;
         intent = history.isRestartDue() ? Intent.RESTART : Intent.RUN;
@@ -131,11 +101,11 @@ final class TaskRunner {
     TaskProgress progress() {
         return new TaskProgress(
                 history.state(),
-                runCount,
-                handle,
+                runs.count(),
+                runs.handle(),
                 isPrepared,
                 step == Step.PAUSED || wasPaused,
-                templates.known(),
+                prerequisites.templates().known(),
                 restarts.restartsMs(),
                 restarts.intervalStartMs());
     }
@@ -185,7 +155,7 @@ final class TaskRunner {
 
     /** Whether the run of an earlier client is being looked for. */
     boolean isResuming() {
-        return step == Step.BUSY && inheritedRun > 0 && inheritedRun == runCount;
+        return step == Step.BUSY && runs.isInherited();
     }
 
     /** The time since its latest start. */
@@ -220,17 +190,17 @@ final class TaskRunner {
         } else if (wasPaused) {
             wasPaused = false;
             pause(restarts.leftMs(settings.restart(), history.state().lastRestartMs(), parts.steadyMs()));
-        } else if (runCount > 0) {
+        } else if (runs.count() > 0) {
             resume();
         } else {
             step = Step.BUSY;
-            preparation.begin(parts, this, () -> setup().prepare(), this::prepared);
+            preparation.begin(parts, this, this::prepared);
         }
     }
 
     /** A run that exists is always looked for. */
     private boolean isHeldBack() {
-        boolean isRunFound = inheritedRun > runCount || (inheritedRun > 0 && inheritedRun == runCount && !wasPaused);
+        boolean isRunFound = runs.hasUnrecorded() || (runs.isInherited() && !wasPaused);
         return !isRunFound && !gate.admits(life());
     }
 
@@ -238,34 +208,15 @@ final class TaskRunner {
         return new TaskSetup(parts, allocation, task, settings, directories);
     }
 
-    private void prepared(@Nullable List<WrittenTemplate> files, @Nullable Exception fault) {
+    private void prepared(@Nullable Exception fault) {
         if (isStopping()) {
             die(intent == Intent.FAIL);
-        } else if (files == null) {
-            failed(fault instanceof ArtifactFault ? "Failed Artifact Download" : "Setup Failure", fault);
+        } else if (fault != null) {
+            setupFailed(fault);
         } else {
-            templates.prepared(files);
-            step = Step.PAUSED;
-            if (templates.missing().isEmpty()) {
-                templatesEnded(null);
-            } else {
-                changed.run();
-                templates.write();
-            }
-        }
-    }
-
-    /** All templates are written for the first time, or {@code fault} prevents that. */
-    void templatesEnded(@Nullable Exception fault) {
-        if (step != Step.PAUSED) {
-            return;
-        }
-        cancelTimer();
-        isPrepared = fault == null;
-        if (isPrepared) {
+            isPrepared = true;
+            prerequisites.prepared();
             launch();
-        } else {
-            failed("Setup Failure", fault);
         }
     }
 
@@ -274,26 +225,37 @@ final class TaskRunner {
         if (!isPrepared) {
             step = Step.WAITING;
             start();
-            return;
-        }
-        if (inheritedRun <= runCount && !gate.admits(life())) { // The run before this one was found, not started.
+        } else if (!runs.hasUnrecorded() && !gate.admits(life())) { // The run before this one was found, not started.
             step = Step.WAITING;
             wasPaused = true;
             changed.run();
-            return;
+        } else if (prerequisites.areMet()) {
+            runs.next();
+            run();
+        } else {
+            awaitPrerequisites(this::launch);
         }
-        runCount = Math.max(runCount + 1, inheritedRun);
-        handle = "";
-        templates.starting();
-        run();
+    }
+
+    private void awaitPrerequisites(Runnable next) {
+        step = Step.PAUSED;
+        prerequisites.await(fault -> {
+            if (isStopping()) {
+                die(intent == Intent.FAIL);
+            } else if (fault != null) {
+                setupFailed(fault);
+            } else {
+                next.run();
+            }
+        });
+        changed.run();
     }
 
     private void run() {
         step = Step.BUSY;
+        SortedMap<String, String> variables = prerequisites.starting();
         changed.run();
-        int number = runCount;
-        SortedMap<String, String> variables = templates.variables();
-        runs.start(number, () -> setup().launch(runs.id(number), variables), this::driverEvent, this::started);
+        runs.start(runId -> setup().launch(runId, variables), this::driverEvent, this::started);
     }
 
     private void driverEvent(String message) {
@@ -304,18 +266,12 @@ final class TaskRunner {
 
     /** Whether the task runs this run, or may still take it over. */
     boolean needs(String runId) {
-        int number = runs.numberOf(runId);
-        return step != Step.DEAD && number >= runCount && number <= Math.max(runCount, inheritedRun);
+        return step != Step.DEAD && runs.needs(runId);
     }
 
-    /** Takes over a run that may go on: the latest one, or one that the record lacks. False for all others. */
+    /** See {@link TaskRuns#adopt}. */
     boolean adopt(String runId) {
-        int number = runs.numberOf(runId);
-        if (step == Step.DEAD || number < runCount) {
-            return false;
-        }
-        inheritedRun = Math.max(inheritedRun, number);
-        return true;
+        return step != Step.DEAD && runs.adopt(runId);
     }
 
     private void started(@Nullable RunningTask found, @Nullable Exception fault) {
@@ -327,7 +283,6 @@ final class TaskRunner {
             }
             return;
         }
-        handle = found.handle();
         isRewound = false;
         history.started();
         startedMs = parts.steadyMs();
@@ -337,7 +292,7 @@ final class TaskRunner {
     private void follow(RunningTask found) {
         step = Step.RUNNING;
         running = found;
-        int run = runCount;
+        int run = runs.count();
         found.exit()
                 .whenComplete((exit, fault) -> parts.loop()
                         .execute(() ->
@@ -346,7 +301,7 @@ final class TaskRunner {
             stopper.now(found);
         }
         changed.run();
-        templates.write();
+        prerequisites.follow();
     }
 
     /**
@@ -354,31 +309,33 @@ final class TaskRunner {
      * driver is out of reach, the task may be running, so nothing else is started.
      */
     private void resume() {
-        if (handle.isEmpty() && isStopping() && inheritedRun < runCount) {
+        if (runs.handle().isEmpty() && isStopping() && !runs.isAnyInherited()) {
             die(false); // No driver knows the run.
             return;
-        } else if (handle.isEmpty()) {
-            runCount = Math.max(runCount, inheritedRun); // An outdated record must not start an old run again.
+        } else if (runs.handle().isEmpty() && !isStopping() && !prerequisites.areMet()) {
+            awaitPrerequisites(this::resume);
+            return;
+        } else if (runs.handle().isEmpty()) {
+            runs.catchUp();
             run();
             return;
         }
         step = Step.BUSY;
-        String known = handle;
-        runs.call(() -> parts.driver(task.driver()).attach(known).orElse(null), (found, fault) -> {
+        runs.attach((found, fault) -> {
             if (found != null) {
                 follow(found);
             } else if (fault == null) {
                 step = Step.RUNNING;
-                ended(runCount, TaskExit.unseen("the driver knows nothing about it any more"));
+                ended(runs.count(), TaskExit.unseen("the driver knows nothing about it any more"));
             } else {
-                LOG.log(Level.WARNING, "{0} cannot be reached now: {1}", known, fault);
+                LOG.log(Level.WARNING, "{0} cannot be reached now: {1}", runs.handle(), fault);
                 timer = parts.loop().after(AGAIN_MS, this::resume);
             }
         });
     }
 
     private void ended(int run, TaskExit exit) {
-        if (run != runCount || step != Step.RUNNING) {
+        if (run != runs.count() || step != Step.RUNNING) {
             return;
         }
         cancelTimer();
@@ -408,7 +365,7 @@ final class TaskRunner {
 
     /** Whether the run ended with the machine, which is no failure of the task. */
     private boolean isInterruption(TaskExit exit) {
-        return runCount <= inheritedRun
+        return runs.isAnyInherited()
                 && intent != Intent.RESTART_UNHEALTHY
                 && (gate.isRebooted() || exit.exitCode() == TaskExit.UNKNOWN);
     }
@@ -430,7 +387,7 @@ final class TaskRunner {
         step = Step.PAUSED;
         timer = parts.loop().after(delayMs, this::launch);
         changed.run();
-        templates.write();
+        prerequisites.follow();
     }
 
     /** For people. */
@@ -438,6 +395,10 @@ final class TaskRunner {
         return fault instanceof OperatingFault known
                 ? String.valueOf(known.getMessage())
                 : "the client failed: " + fault;
+    }
+
+    private void setupFailed(Exception fault) {
+        failed(fault instanceof ArtifactFault ? "Failed Artifact Download" : "Setup Failure", fault);
     }
 
     private void failed(String type, @Nullable Exception fault) {
@@ -456,9 +417,10 @@ final class TaskRunner {
         step = Step.DEAD;
         isRewinding = false;
         history.died(isFailure);
-        handle = "";
+        prerequisites.close();
+        runs.forgetHandle();
         changed.run();
-        runs.removeLater(Math.max(runCount, inheritedRun));
+        runs.removeLater();
     }
 
     /** Ends a task that cannot run here, before anything of it has started. */
@@ -481,9 +443,9 @@ final class TaskRunner {
         intent = ending;
         runs.abandonStart();
         preparation.cancel();
-        if (step == Step.WAITING && runCount > 0 && !wasPaused) {
+        if (step == Step.WAITING && runs.count() > 0 && !wasPaused) {
             resume();
-        } else if (step == Step.WAITING || step == Step.PAUSED) {
+        } else if (step == Step.WAITING || (step == Step.PAUSED && !prerequisites.isRestoringSecrets())) {
             cancelTimer();
             die(false);
         } else if (step == Step.RUNNING) {
@@ -503,7 +465,7 @@ final class TaskRunner {
 
     /** Stops the task if it runs, and lets it wait for {@link #start} again, also if it has ended. */
     void rewind(String message) {
-        if (isStopping() || isRewinding || runCount == 0) {
+        if (isStopping() || isRewinding || runs.count() == 0) {
             return;
         }
         history.restartSignalled(message);
@@ -556,14 +518,18 @@ final class TaskRunner {
         }
     }
 
-    /** The task may read these variables now. */
-    void variablesChanged(Map<String, Map<String, String>> items) {
-        templates.changed(items);
+    TaskPrerequisites prerequisites() {
+        return prerequisites;
     }
 
-    /** Whether a change of the variables matters to the task. */
-    boolean isWatchingVariables() {
-        return step != Step.DEAD && templates.areWatching();
+    /** As it was when this client learnt of it. */
+    AssignedAllocation allocation() {
+        return allocation;
+    }
+
+    /** On whose behalf providers act. */
+    Workload workload() {
+        return new Workload(allocation.id(), parts.publicId(allocation.id()), allocation.job(), task.name());
     }
 
     GroupSettings.Task settings() {
@@ -572,9 +538,7 @@ final class TaskRunner {
 
     /** Whether its files are there, and no start has begun to read them. */
     boolean hasFiles() {
-        return (isPrepared || templates.missing().isPresent())
-                && !isStopping()
-                && (step == Step.RUNNING || step == Step.PAUSED);
+        return isPrepared && !isStopping() && (step == Step.RUNNING || step == Step.PAUSED);
     }
 
     /** Adds an event that people may want to know of. */
@@ -596,5 +560,6 @@ final class TaskRunner {
     private void cancelTimer() {
         parts.loop().cancel(timer);
         timer = null;
+        prerequisites.abandonWait();
     }
 }

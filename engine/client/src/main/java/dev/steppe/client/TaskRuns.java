@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.client.AllocationProgress.TaskProgress;
 import dev.steppe.client.ClientParts.Outcome;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.RunningTask;
@@ -25,24 +26,93 @@ final class TaskRuns {
     private final ClientParts parts;
     private final String driverName;
     private final String prefix;
+    /** How many runs were begun; the current one is numbered by it. */
+    private int count;
+    /** The latest run that an earlier client started; 0 = none. Beyond {@code count} if its record is outdated. */
+    private int inherited;
+    /** Of the current run; empty if it has not started, or is gone. */
+    private String handle;
+
     private @Nullable Future<?> fetching;
     /** The latest run, if it was started here and is not removed. The driver knows no earlier one. */
     private @Nullable Started latest;
 
     private record Started(int number, RunningTask task) {}
 
-    TaskRuns(ClientParts parts, AllocationId allocation, Task task) {
+    /** Describes a run for its driver; may block. */
+    interface Launcher {
+        TaskLaunch launch(String runId) throws Exception;
+    }
+
+    TaskRuns(ClientParts parts, AllocationId allocation, Task task, TaskProgress start) {
         this.parts = parts;
+        count = start.runCount();
+        handle = start.handle();
+        inherited = handle.isEmpty() ? 0 : count;
         driverName = task.driver();
         prefix = allocation + "." + TaskFileNames.inRunId(task.name()) + ".";
     }
 
-    String id(int number) {
+    int count() {
+        return count;
+    }
+
+    String handle() {
+        return handle;
+    }
+
+    /** Whether an earlier client started the current run. */
+    boolean isInherited() {
+        return inherited > 0 && inherited == count;
+    }
+
+    /** Whether an earlier client started a run that its record lacks. */
+    boolean hasUnrecorded() {
+        return inherited > count;
+    }
+
+    /** Whether an earlier client started the current run or a later one. */
+    boolean isAnyInherited() {
+        return inherited >= count;
+    }
+
+    /** Makes the next run the current one. */
+    void next() {
+        count = Math.max(count + 1, inherited);
+        handle = "";
+    }
+
+    void forgetHandle() {
+        handle = "";
+    }
+
+    /** Keeps the current run, unless its record is outdated: an old run must not start again. */
+    void catchUp() {
+        count = Math.max(count, inherited);
+    }
+
+    /** Whether this run is the current one, or may still be taken over. */
+    boolean needs(String runId) {
+        int number = numberOf(runId);
+        return number >= count && number <= Math.max(count, inherited);
+    }
+
+    /** Takes over a run that may go on: the latest one, or one that the record lacks. False for all others. */
+    boolean adopt(String runId) {
+        int number = numberOf(runId);
+        if (number < count) {
+            return false;
+        }
+        inherited = Math.max(inherited, number);
+        return true;
+    }
+
+    private String id(int number) {
         return prefix + number;
     }
 
     /** The number of one of this task's runs; -1 for others. */
-    int numberOf(String runId) {
+    private int numberOf(String runId) {
         String number = runId.startsWith(prefix) ? runId.substring(prefix.length()) : "";
         boolean isNumber = !number.isEmpty()
                 && number.length() < RUN_DIGITS
@@ -65,14 +135,15 @@ final class TaskRuns {
     }
 
     /**
-     * Lets a worker remove the earlier runs, fetch what this one needs, and start it.
+     * Lets a worker remove the earlier runs, fetch what the current one needs, and start it.
      *
      * @param events receives the driver's messages, on the client's thread
      */
-    void start(int number, Callable<TaskLaunch> launch, Consumer<String> events, Outcome<RunningTask> then) {
+    void start(Launcher launcher, Consumer<String> events, Outcome<RunningTask> then) {
+        int number = count;
         FutureTask<TaskLaunch> fetch = new FutureTask<>(() -> {
             remove(number - 1); // Also a run whose start failed while its driver was out of reach.
-            TaskLaunch fetched = launch.call();
+            TaskLaunch fetched = launcher.launch(id(number));
             parts.driver(driverName).fetch(fetched, event -> parts.loop().execute(() -> events.accept(event)));
             return fetched;
         });
@@ -81,8 +152,15 @@ final class TaskRuns {
         call(() -> startOrRemove(number, resultOf(fetch)), (started, fault) -> {
             fetching = null;
             latest = started == null ? null : new Started(number, started);
+            handle = started == null ? handle : started.handle();
             then.accept(started, fault);
         });
+    }
+
+    /** Lets a worker find the current run; the result is null if the driver no longer knows it. */
+    void attach(Outcome<RunningTask> then) {
+        String known = handle;
+        call(() -> parts.driver(driverName).attach(known).orElse(null), then);
     }
 
     /** A start that seems to fail may have succeeded, and its task must not run on unseen. */
@@ -129,8 +207,9 @@ final class TaskRuns {
         });
     }
 
-    /** Lets a worker {@link #remove} them. */
-    void removeLater(int lastNumber) {
+    /** Lets a worker {@link #remove} all runs. */
+    void removeLater() {
+        int lastNumber = Math.max(count, inherited);
         Started known = latest;
         latest = null;
         parts.machine().workersOf(driverName).execute(() -> {

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Brings a task to the point where its driver can start it. Owned by one worker. */
 final class TaskSetup {
@@ -95,8 +94,8 @@ final class TaskSetup {
         directories.create(task.name());
     }
 
-    /** Creates the directories, writes the payload and templates, and downloads artifacts. */
-    List<WrittenTemplate> prepare() throws IOException, DriverFault, ArtifactFault {
+    /** Creates the directories, writes the payload, and downloads artifacts. */
+    void prepare() throws IOException, DriverFault, ArtifactFault {
         createDirectories();
         driver.prepareDirectories(describe("prepare", Map.of()));
         mountSecrets();
@@ -108,7 +107,6 @@ final class TaskSetup {
             for (Artifact artifact : settings.artifacts()) {
                 parts.artifacts().fetch(TaskRules.download(artifact, onMachine), files);
             }
-            return templates(files, null).write(settings.templates(), List.of());
         } catch (EscapingPathException e) {
             throw DriverFault.lasting(String.valueOf(e.getMessage()));
         }
@@ -125,10 +123,10 @@ final class TaskSetup {
         return true;
     }
 
-    /** Fills {@code secrets/} again if a reboot has emptied it. */
-    private void restoreSecrets() throws IOException, DriverFault, ArtifactFault {
-        if (!mountSecrets()) {
-            return;
+    /** Mounts {@code secrets/} again and downloads its artifacts, if a reboot has emptied it. False if none has. */
+    boolean restoreSecrets() throws IOException, DriverFault, ArtifactFault {
+        if (!(driver.hasOwnFiles() || driver.hasOwnRoot()) || !mountSecrets()) {
+            return false;
         }
         boolean isFilled = false;
         try (TaskFiles files = files()) {
@@ -138,8 +136,8 @@ final class TaskSetup {
                     parts.artifacts().fetch(TaskRules.download(artifact, onMachine), files);
                 }
             }
-            templates(files, null).write(settings.templates(), List.of());
             isFilled = true;
+            return true;
         } finally {
             if (!isFilled) {
                 directories.secrets(task.name()).unmount(); // The next attempt begins anew.
@@ -180,36 +178,47 @@ final class TaskSetup {
         return path.startsWith(SHARED) || path.startsWith("./" + SHARED);
     }
 
-    private TemplateFiles templates(TaskFiles files, @Nullable Map<String, Map<String, String>> own)
-            throws DriverFault {
-        return new TemplateFiles(
-                files,
-                driver.hasOwnFiles(),
-                variables(false),
-                variables(true),
-                new TemplateVariables(parts.servers(), allocation, task.name(), own));
+    private TemplateFiles templates(TaskFiles files) throws DriverFault {
+        return new TemplateFiles(files, driver.hasOwnFiles(), variables(false), variables(true));
     }
 
-    /**
-     * Writes the templates again that read something else now.
-     *
-     * @param items of each variable that the task may read, by its path
-     * @param before what was written earlier
-     */
-    List<WrittenTemplate> writeAgain(Map<String, Map<String, String>> items, List<WrittenTemplate> before)
-            throws IOException, DriverFault {
+    /** Whether a reboot has taken {@code secrets/}. Nothing may reach the disk; the next start writes all files. */
+    private boolean lacksSecrets() throws IOException {
         SecretsDirectory secrets = directories.secrets(task.name());
-        if (secrets.isReserved() && !secrets.isMounted()) {
-            return before; // Nothing may reach the disk; the next start writes all templates.
+        return secrets.isReserved() && !secrets.isMounted();
+    }
+
+    /** See {@link TemplateFiles#write}. */
+    TemplateFiles.Outcome writeTemplates(TemplateInputs inputs, List<WrittenTemplate> before)
+            throws IOException, DriverFault {
+        if (lacksSecrets()) {
+            return new TemplateFiles.Outcome(before, false, "", null);
         }
-        if (!driver.hasOwnFiles()) {
+        if (!driver.hasOwnFiles() && before.stream().anyMatch(file -> file.missing() == null)) {
             // Earlier releases kept the task's directory for the client; new files would then be the client's too.
             driver.prepareDirectories(describe("prepare", Map.of()));
         }
         try (TaskFiles files = files()) {
-            return templates(files, items).write(settings.templates(), before);
-        } catch (EscapingPathException e) {
-            throw DriverFault.lasting(String.valueOf(e.getMessage()));
+            return templates(files).write(settings.templates(), before, inputs);
+        }
+    }
+
+    /** See {@link TemplateFiles#verify}. */
+    List<WrittenTemplate> verify(List<WrittenTemplate> recorded) throws IOException, DriverFault {
+        try (TaskFiles files = files()) {
+            return templates(files).verify(settings.templates(), recorded);
+        }
+    }
+
+    /** Writes the files of a prerequisite. */
+    void write(List<Prerequisite.File> supplied) throws IOException, DriverFault {
+        if (supplied.isEmpty() || lacksSecrets()) {
+            return;
+        }
+        try (TaskFiles files = files()) {
+            for (Prerequisite.File file : supplied) {
+                templates(files).store(file);
+            }
         }
     }
 
@@ -224,17 +233,14 @@ final class TaskSetup {
     }
 
     /** The task as its driver gets it for a run. May block, since a reboot takes the secrets with it. */
-    TaskLaunch launch(String runId, Map<String, String> variablesOfTemplates)
-            throws IOException, DriverFault, ArtifactFault {
-        if (driver.hasOwnFiles() || driver.hasOwnRoot()) {
-            restoreSecrets();
-        }
-        return describe(runId, variablesOfTemplates);
+    TaskLaunch launch(String runId, Map<String, String> added) throws IOException, DriverFault, ArtifactFault {
+        restoreSecrets();
+        return describe(runId, added);
     }
 
-    private TaskLaunch describe(String runId, Map<String, String> variablesOfTemplates) throws DriverFault {
+    private TaskLaunch describe(String runId, Map<String, String> added) throws DriverFault {
         TaskEnvironment variables = variables(true);
-        variables.add(variablesOfTemplates);
+        variables.add(added);
         return new TaskLaunch(
                 runId,
                 allocation.id().toString(),

@@ -7,10 +7,7 @@ import dev.steppe.client.template.TemplateFault;
 import dev.steppe.client.template.TemplateUses;
 import dev.steppe.jobspec.Jackson;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A file with values of the task's environment and of variables, such as <code>port = {{ env "NOMAD_PORT_http" }}
@@ -49,36 +46,10 @@ final class TaskTemplate {
         return template.uses();
     }
 
-    /** Reads the items of the variables that the servers keep. */
-    interface VariableItems {
-        /** Null if there is no variable under {@code path}. */
-        @Nullable
-        Map<String, String> of(String path) throws DriverFault;
-    }
-
-    /** The text with the values of the task's environment, null where it has none, and of variables. */
-    String render(Function<String, @Nullable String> environment, VariableItems items) throws DriverFault {
+    /** The text with the values of its actions. */
+    String render(Template.Variables variables) throws DriverFault {
         try {
-            return template.render(new Template.Variables() {
-                @Override
-                public String valueOf(String name) {
-                    return Objects.requireNonNullElse(environment.apply(name), "");
-                }
-
-                @Override
-                public boolean isSet(String name) {
-                    return environment.apply(name) != null;
-                }
-
-                @Override
-                public @Nullable Map<String, String> items(String path) throws TemplateFault {
-                    try {
-                        return items.of(path);
-                    } catch (DriverFault e) {
-                        throw new TemplateFault(e);
-                    }
-                }
-            });
+            return template.render(variables);
         } catch (TemplateFault e) {
             throw refused(file, e);
         }

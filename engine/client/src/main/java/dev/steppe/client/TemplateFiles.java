@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import dev.steppe.client.AllocationProgress.WrittenTemplate;
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.files.EscapingPathException;
 import dev.steppe.client.files.Owner;
 import dev.steppe.client.files.TaskFiles;
 import dev.steppe.jobspec.GroupSettings.Template;
@@ -22,12 +23,27 @@ import org.jspecify.annotations.Nullable;
 /** Writes the files of a task's templates. Owned by one worker. */
 final class TemplateFiles {
     private static final int SOURCE_MAX_BYTES = 1 << 20;
+    /** Of the longest text that a template writes. */
+    private static final int TEXT_MAX_BYTES = 3 << 20;
 
     private final TaskFiles files;
     private final boolean isInPlace;
     private final TaskEnvironment onMachine;
     private final TaskEnvironment inTask;
-    private final TaskTemplate.VariableItems items;
+
+    /**
+     * What became of the templates.
+     *
+     * @param files in the order of the templates; those after the first missing one are as they were
+     * @param isComplete whether every template was rendered to its end
+     * @param lack the first data that a template lacks; empty if there are none, or a response is on its way
+     * @param fault the first one of another kind
+     */
+    record Outcome(
+            List<WrittenTemplate> files,
+            boolean isComplete,
+            String lack,
+            @Nullable Exception fault) {}
 
     /**
      * The templates of one task.
@@ -35,72 +51,84 @@ final class TemplateFiles {
      * @param isInPlace whether files keep their inodes, because a container may mount them singly
      * @param onMachine for paths
      * @param inTask for texts; receives what templates set
-     * @param items of the variables that the task may read
      */
-    TemplateFiles(
-            TaskFiles files,
-            boolean isInPlace,
-            TaskEnvironment onMachine,
-            TaskEnvironment inTask,
-            TaskTemplate.VariableItems items) {
+    TemplateFiles(TaskFiles files, boolean isInPlace, TaskEnvironment onMachine, TaskEnvironment inTask) {
         this.files = files;
         this.isInPlace = isInPlace;
         this.onMachine = onMachine;
         this.inTask = inTask;
-        this.items = items;
-    }
-
-    /** What a template reads, in the order of reading: it is rendered again only if that is something else. */
-    private final class Reading implements TaskTemplate.VariableItems {
-        private final StringBuilder values = new StringBuilder();
-        private boolean hasItems;
-        /** The latest variable that was read, if it does not exist. */
-        private @Nullable String absent;
-
-        private @Nullable String valueOf(String name) {
-            String value = inTask.valueOf(name);
-            values.append(name).append('=').append(value).append('\0');
-            return inTask.has(name) ? value : null;
-        }
-
-        @Override
-        public @Nullable Map<String, String> of(String path) throws DriverFault {
-            absent = null;
-            Map<String, String> found = items.of(path);
-            absent = found == null ? path : null;
-            values.append(path).append(found).append('\0');
-            hasItems = true;
-            return found;
-        }
     }
 
     /**
-     * Writes the files whose text is another one than before.
+     * Writes the files whose text is another one than before. A template that cannot be rendered keeps its file.
      *
      * @param before what was written earlier, in the order of the templates; empty for the first time
-     * @return what is written now, in the same order; it ends with the first template that waits for a variable
      */
-    List<WrittenTemplate> write(List<Template> templates, List<WrittenTemplate> before)
-            throws IOException, DriverFault {
+    Outcome write(List<Template> templates, List<WrittenTemplate> before, TemplateInputs inputs) {
+        inTask.add(inputs.supplied());
         List<WrittenTemplate> written = new ArrayList<>();
-        for (int i = 0; i < templates.size(); i++) {
-            Template template = templates.get(i);
-            WrittenTemplate known = i < before.size() && before.get(i).missing() == null ? before.get(i) : null;
-            WrittenTemplate now = known != null && template.isOnce() ? known : write(template, known);
+        boolean isComplete = true;
+        String lack = "";
+        Exception fault = null;
+        for (Template template : templates) {
+            WrittenTemplate now = written.size() < before.size() ? before.get(written.size()) : WrittenTemplate.NONE;
+            TemplateReading reading = new TemplateReading(inTask, inputs);
+            try {
+                now = now.missing() == null && template.isOnce() ? now : write(template, now, reading);
+            } catch (IOException | DriverFault e) {
+                isComplete = false;
+                now = now.alsoWatching(reading.readsVariables(), reading.readsProviders());
+                boolean isTransient = e instanceof DriverFault unread && !unread.isLasting();
+                if (isTransient && reading.lack() != null) {
+                    lack = lack.isEmpty() ? reading.lack() : lack;
+                } else if (fault == null && !reading.lacksSupply()) {
+                    fault = e instanceof EscapingPathException
+                            ? DriverFault.lasting(String.valueOf(e.getMessage()))
+                            : e;
+                }
+            }
             inTask.add(now.variables());
             written.add(now);
-            if (now.missing() != null) {
-                return written;
+            if (now.missing() != null) { // Later templates may need its file or its variables.
+                written.addAll(before.subList(Math.min(written.size(), before.size()), before.size()));
+                break;
             }
         }
-        return written;
+        return new Outcome(written, isComplete, lack, fault);
     }
 
-    private String source(String path) throws IOException {
+    /**
+     * Compares the record of an earlier client with the files: marks those that are gone, and reads the variables that
+     * the others set. A file that the task has changed sets none, since variables reach the driver's config.
+     */
+    List<WrittenTemplate> verify(List<Template> templates, List<WrittenTemplate> recorded) {
+        List<WrittenTemplate> verified = new ArrayList<>();
+        for (int i = 0; i < Math.min(templates.size(), recorded.size()); i++) {
+            try {
+                verified.add(verify(templates.get(i), recorded.get(i)));
+            } catch (IOException | DriverFault unreadable) {
+                verified.add(recorded.get(i).lost());
+            }
+        }
+        return verified;
+    }
+
+    private WrittenTemplate verify(Template template, WrittenTemplate recorded) throws IOException, DriverFault {
+        String path = onMachine.replaced(template.destination());
+        if (!template.isEnvironment() || !recorded.variables().isEmpty()) {
+            return files.isTaken(files.resolve(path)) ? recorded : recorded.lost();
+        }
+        String text = text(path, TEXT_MAX_BYTES);
+        return hash(text).equals(recorded.textHash())
+                ? recorded.withVariables(new TreeMap<>(TaskTemplate.variables(template.destination(), text)))
+                : recorded.lost();
+    }
+
+    private String text(String path, int maxBytes) throws IOException {
         try (InputStream in = files.read(files.resolve(path))) {
-            byte[] bytes = in.readNBytes(SOURCE_MAX_BYTES + 1);
-            if (bytes.length > SOURCE_MAX_BYTES) {
-                throw new IOException(path + " has more than " + SOURCE_MAX_BYTES + " bytes: split the template");
+            byte[] bytes = in.readNBytes(maxBytes + 1);
+            if (bytes.length > maxBytes) {
+                throw new IOException(path + " has more than " + maxBytes + " bytes: split the template");
             }
             return StandardCharsets.UTF_8
                     .newDecoder()
@@ -109,41 +137,48 @@ final class TemplateFiles {
         }
     }
 
-    private void store(Template template, byte[] content) throws IOException, DriverFault {
-        Path path = files.resolve(onMachine.replaced(template.destination()));
-        Owner owner = new Owner(template.uid(), template.gid());
+    /** Writes a file of a prerequisite. */
+    void store(Prerequisite.File file) throws IOException {
+        store(file.path(), file.mode(), Owner.NONE, file.text());
+    }
+
+    private void store(String name, int mode, Owner owner, String text) throws IOException {
+        Path path = files.resolve(onMachine.replaced(name));
+        byte[] content = text.getBytes(StandardCharsets.UTF_8);
         if (isInPlace) {
-            files.overwrite(path, mode(template), owner, content);
+            files.overwrite(path, mode, owner, content);
         } else {
-            files.write(path, mode(template), owner, out -> out.write(content));
+            files.write(path, mode, owner, out -> out.write(content));
         }
     }
 
-    private WrittenTemplate write(Template template, @Nullable WrittenTemplate known) throws IOException, DriverFault {
-        String source =
-                template.sourcePath().isEmpty() ? template.text() : source(onMachine.replaced(template.sourcePath()));
-        Reading reading = new Reading();
-        String text;
-        try {
-            text = parsed(template, source).render(reading::valueOf, reading);
-        } catch (DriverFault fault) {
-            if (known == null && reading.absent != null && !fault.isLasting()) {
-                return WrittenTemplate.waitingFor(reading.absent);
-            }
-            throw fault;
+    private WrittenTemplate write(Template template, WrittenTemplate before, TemplateReading reading)
+            throws IOException, DriverFault {
+        String source = template.sourcePath().isEmpty()
+                ? template.text()
+                : text(onMachine.replaced(template.sourcePath()), SOURCE_MAX_BYTES);
+        String text = parsed(template, source).render(reading);
+        if (reading.lacksSupply()) {
+            throw DriverFault.passing("the task's environment is incomplete");
         }
-        String readHash = hash(reading.values.toString());
-        if (known != null && known.readHash().equals(readHash)) {
-            return known; // It would only have another time.
-        }
-        String textHash = hash(text);
-        if (known == null || !known.textHash().equals(textHash)) {
-            store(template, text.getBytes(StandardCharsets.UTF_8));
+        boolean isThere = before.missing() == null;
+        String readHash = hash(reading.values());
+        if (isThere && before.readHash().equals(readHash)) {
+            return before; // It would only have another time.
         }
         Map<String, String> variables =
                 template.isEnvironment() ? TaskTemplate.variables(template.destination(), text) : Map.of();
+        String textHash = hash(text);
+        if (!isThere || !before.textHash().equals(textHash)) {
+            store(template.destination(), mode(template), new Owner(template.uid(), template.gid()), text);
+        }
         return new WrittenTemplate(
-                readHash, textHash, reading.hasItems && !template.isOnce(), new TreeMap<>(variables), null);
+                readHash,
+                textHash,
+                reading.readsVariables() && !template.isOnce(),
+                reading.readsProviders() && !template.isOnce(),
+                new TreeMap<>(variables),
+                null);
     }
 
     private static String hash(String text) {

@@ -2,176 +2,293 @@ package dev.steppe.client;
 
 import dev.steppe.client.AllocationProgress.WrittenTemplate;
 import dev.steppe.client.driver.DriverFault;
-import dev.steppe.client.driver.RunningTask;
 import dev.steppe.jobspec.GroupSettings.Change;
 import dev.steppe.jobspec.GroupSettings.Settling;
 import dev.steppe.jobspec.GroupSettings.Template;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the templates of one task again when variables have changed, and lets the task know as its job wants. Owned by
- * the client's thread.
+ * Writes the templates of one task before its first start and whenever their data change, and notifies the task. A
+ * template whose data are unavailable keeps its file. Owned by the client's thread.
  *
- * <p>Only what the task knows of is stored. A client that ends in between finds the difference again.
+ * <p>Only hashes of what the task knows of are stored. A client that ends in between finds the difference again.
  */
-final class TemplateUpdates {
+final class TemplateUpdates implements TemplateQueries.Listener {
     private static final long RETRY_MS = 10_000;
 
     private final ClientParts parts;
     private final TaskRunner task;
+    private final TaskPrerequisites prerequisites;
+    private final TaskNotifier notifier;
+    private final TemplateQueries queries;
     private List<WrittenTemplate> written;
     /** What the running task knows of. */
     private List<WrittenTemplate> known;
+    /** Null until a rendering or the servers provide them. */
+    private @Nullable TemplateVariables variables;
 
-    /** Variables that were not written yet; null if there are none. */
-    private @Nullable Map<String, Map<String, String>> news;
+    /** Whether {@code written} has been compared with the files, and has the variables that they set. */
+    private boolean isVerified;
+    /** Whether there are data that were not rendered yet. */
+    private boolean isDue;
 
     private boolean isWriting;
+    /** Whether files have changed, and it is yet to be decided what the task learns of that. */
+    private boolean isUntold;
+    /** Grows with each {@link #close}; the outcome of earlier work is discarded. */
+    private int generation;
+
     private EventLoop.@Nullable Timer splay;
-    /** Runs while changes settle, or until a failed write is repeated. */
+    /** Runs while changes settle. */
     private EventLoop.@Nullable Timer pause;
+
+    private EventLoop.@Nullable Timer retry;
     /** When the changes that settle are written at the latest. */
     private long settledMs;
 
-    private String latestFault = "";
+    private String latestEvent = "";
 
     /** @param known what an earlier client wrote */
-    TemplateUpdates(ClientParts parts, TaskRunner task, List<WrittenTemplate> known) {
+    TemplateUpdates(
+            ClientParts parts,
+            TaskRunner task,
+            TaskPrerequisites prerequisites,
+            TaskNotifier notifier,
+            List<WrittenTemplate> known) {
         this.parts = parts;
         this.task = task;
+        this.prerequisites = prerequisites;
+        this.notifier = notifier;
         this.known = known;
         written = known;
+        queries = new TemplateQueries(parts, task, this);
     }
 
-    /** The files were written for a task that does not run yet. */
-    void prepared(List<WrittenTemplate> files) {
-        written = files;
-        known = files;
-        missing().ifPresent(this::recordMissing);
+    private List<Template> templates() {
+        return task.settings().templates();
     }
 
-    /** The variable for which the task waits before its first start. */
-    Optional<String> missing() {
-        return written.stream()
-                .map(WrittenTemplate::missing)
-                .filter(Objects::nonNull)
-                .findFirst();
+    /** The task's directory is new. */
+    void forget() {
+        written = List.of();
+        known = written;
     }
 
-    private void recordMissing(String variable) {
-        task.history().add("Template", "Missing: the variable " + variable + "; the task starts when it exists");
+    /** Begins to follow the data. */
+    void open() {
+        isVerified = written.isEmpty();
+        isDue |= written.stream().anyMatch(WrittenTemplate::readsProviders);
+        retry();
+    }
+
+    /** Ends all watches and timers. */
+    void close() {
+        generation++;
+        queries.close();
+        parts.loop().cancel(splay);
+        parts.loop().cancel(pause);
+        parts.loop().cancel(retry);
+        splay = null;
+        pause = null;
+        variables = null;
+        latestEvent = "";
+    }
+
+    /** Whether the task would find all files, and their variables are known. */
+    boolean areWritten() {
+        return isVerified && !isAnyMissing();
+    }
+
+    private boolean isAnyMissing() {
+        return written.size() < templates().size() || written.stream().anyMatch(file -> file.missing() != null);
     }
 
     /** What a later client must know. */
     List<WrittenTemplate> known() {
-        return known;
+        return known.stream().map(WrittenTemplate::withoutVariables).toList();
     }
 
-    /** Whether a change of a variable matters. */
-    boolean areWatching() {
+    /** Whether a change of a variable of the servers matters. */
+    boolean areWatchingVariables() {
         return written.stream().anyMatch(WrittenTemplate::isWatching);
     }
 
-    /** The variables that the templates set. */
-    SortedMap<String, String> variables() {
+    /** The task starts, and finds all files as they are. Returns the variables that they set. */
+    SortedMap<String, String> starting() {
+        parts.loop().cancel(splay);
+        splay = null;
+        known = written;
         SortedMap<String, String> all = new TreeMap<>();
         written.forEach(template -> all.putAll(template.variables()));
         return all;
     }
 
-    /** The task starts, and finds all files as they are. */
-    void starting() {
-        parts.loop().cancel(splay);
-        splay = null;
-        known = written;
+    /** The task may read these variables of the servers now. */
+    void variablesChanged(Map<String, Map<String, String>> items) {
+        variables = new TemplateVariables(parts.servers(), task.allocation(), task.name(), items);
+        if (areWatchingVariables() || isAnyMissing()) {
+            settle();
+        }
     }
 
-    /** The task may read these variables now. */
-    void changed(Map<String, Map<String, String>> items) {
-        news = items;
-        long minMs = longest(Settling::minMs);
+    /** A prerequisite has set variables. */
+    void environmentChanged() {
+        isDue = !templates().isEmpty();
+    }
+
+    @Override
+    public void resultChanged(boolean isFirst) {
+        if (isFirst) {
+            isDue = true;
+            prerequisites.advance();
+        } else {
+            settle();
+        }
+    }
+
+    @Override
+    public void stale(String message) {
+        if (!isAnyMissing()) {
+            recordStale(message);
+        }
+    }
+
+    /** Renders the templates again if one of them is missing. */
+    void retry() {
+        if (isAnyMissing() && !isWriting) {
+            isDue = true;
+            parts.loop().execute(prerequisites::advance);
+        }
+    }
+
+    private void settle() {
+        isDue = true;
         long nowMs = parts.loop().nowMs();
         settledMs = pause == null ? nowMs + longest(Settling::maxMs) : settledMs;
-        writeAfter(missing().isPresent() ? 0 : Math.min(minMs, settledMs - nowMs));
+        pause(isAnyMissing() ? 0 : Math.min(longest(Settling::minMs), settledMs - nowMs));
     }
 
     private long longest(ToLongFunction<Settling> time) {
-        return task.settings().templates().stream()
+        return templates().stream()
                 .map(Template::settling)
                 .mapToLong(time)
                 .max()
                 .orElse(0);
     }
 
-    private void writeAfter(long delayMs) {
+    private void pause(long delayMs) {
         parts.loop().cancel(pause);
-        pause = delayMs <= 0 ? null : parts.loop().after(delayMs, () -> writeAfter(0));
-        write();
+        pause = delayMs <= 0 ? null : parts.loop().after(delayMs, () -> pause(0));
+        prerequisites.advance();
     }
 
-    /** Writes what has changed, unless the task is being prepared or started. */
+    /** Does the next step. Called only while the task's files may be written. */
     void write() {
-        Map<String, Map<String, String>> items = news;
-        if (items == null || isWriting || pause != null || !areWatching() || !task.hasFiles()) {
+        if (isUntold) {
+            tellLater();
+        }
+        if (isWriting) {
             return;
         }
-        news = null;
-        isWriting = true;
         List<WrittenTemplate> before = written;
-        parts.offload(() -> task.setup().writeAgain(items, before), (now, fault) -> {
-            isWriting = false;
-            if (now == null) {
-                failed(items, fault);
-            } else if (!now.equals(before)) {
-                update(now);
+        if (!isVerified && (isDue || prerequisites.isAwaited())) {
+            work(() -> task.setup().verify(before), this::verified);
+        } else if (isDue
+                && (pause == null || isAnyMissing())
+                && (prerequisites.areSupplied() || task.history().hasStarted())) {
+            isDue = false;
+            if (variables == null) {
+                variables = new TemplateVariables(parts.servers(), task.allocation(), task.name(), null);
             }
-            write();
+            TemplateInputs inputs = new TemplateInputs(
+                    parts.providers(),
+                    queries.results(),
+                    variables,
+                    prerequisites.supplied(),
+                    prerequisites.areSupplied());
+            work(() -> task.setup().writeTemplates(inputs, before), outcome -> rendered(inputs, outcome));
+        }
+    }
+
+    private <T> void work(Callable<T> work, Consumer<T> then) {
+        int begunIn = generation;
+        isWriting = true;
+        parts.offload(work, (result, fault) -> {
+            isWriting = false;
+            if (begunIn != generation) {
+                isDue = true;
+            } else if (result != null) {
+                then.accept(result);
+            } else if (fault != null) {
+                isDue = false;
+                failed(fault);
+            }
+            prerequisites.advance();
         });
     }
 
-    /** The servers may have been out of reach, and will not announce the same change again. */
-    private void failed(Map<String, Map<String, String>> items, @Nullable Exception fault) {
-        String message = TaskRunner.message(fault);
-        boolean isPermanent = fault instanceof DriverFault driver && driver.isLasting();
-        if (isPermanent && missing().isPresent()) {
-            task.templatesEnded(fault);
-            return;
-        }
-        if (!message.equals(latestFault)) {
-            latestFault = message;
-            task.record("Template", "The templates stay as they are: " + message);
-        }
-        if (!isPermanent && news == null) {
-            news = items;
-            writeAfter(RETRY_MS);
+    private void verified(List<WrittenTemplate> files) {
+        written = files;
+        isVerified = true;
+        isDue |= isAnyMissing();
+    }
+
+    private void rendered(TemplateInputs inputs, TemplateFiles.Outcome outcome) {
+        queries.follow(inputs.read(), outcome.isComplete());
+        isUntold |= !outcome.files().equals(written);
+        written = outcome.files();
+        if (outcome.fault() != null) {
+            failed(outcome.fault());
+        } else if (outcome.isComplete()) {
+            latestEvent = "";
+        } else if (!outcome.lack().isEmpty() && isAnyMissing() && task.running().isEmpty()) {
+            record("Missing: " + outcome.lack() + "; the task starts when it exists");
+        } else if (!outcome.lack().isEmpty()) {
+            recordStale("missing is " + outcome.lack());
         }
     }
 
-    private void update(List<WrittenTemplate> files) {
-        latestFault = "";
-        if (missing().isEmpty()) {
-            written = files;
-            tellLater();
-        } else {
-            prepared(files);
-            if (missing().isEmpty()) {
-                task.templatesEnded(null);
-            }
-            task.changed();
+    /** The servers may have been out of reach, and will not announce the same change again. */
+    private void failed(Exception fault) {
+        boolean isPermanent = fault instanceof DriverFault driver && driver.isLasting();
+        boolean hasWaited = !latestEvent.isEmpty();
+        if (prerequisites.isAwaited() && !areWritten() && (isPermanent || !hasWaited)) {
+            prerequisites.fail(fault);
+            return;
+        }
+        recordStale(TaskRunner.message(fault));
+        if (!isPermanent) {
+            parts.loop().cancel(retry);
+            retry = parts.loop().after(RETRY_MS, () -> {
+                isDue = true;
+                prerequisites.advance();
+            });
+        }
+    }
+
+    private void recordStale(String reason) {
+        record("The templates stay as they are: " + reason);
+    }
+
+    private void record(String message) {
+        if (!message.equals(latestEvent) && !task.isEnding()) {
+            latestEvent = message;
+            task.record("Template", message);
         }
     }
 
     /** Tells the task after a random time: others of its job may have changed as well. */
     private void tellLater() {
+        isUntold = false;
         List<Change> changes = changes();
         if (changes.isEmpty() || task.running().isEmpty()) {
             known = written;
@@ -184,14 +301,13 @@ final class TemplateUpdates {
 
     /** What the task should learn. */
     private List<Change> changes() {
-        List<Template> templates = task.settings().templates();
         List<Change> changes = new ArrayList<>();
-        for (int i = 0; i < Math.min(templates.size(), written.size()); i++) {
-            Change change = templates.get(i).change();
+        for (int i = 0; i < Math.min(templates().size(), written.size()); i++) {
+            Template template = templates().get(i);
             boolean isSame = i < known.size()
                     && known.get(i).textHash().equals(written.get(i).textHash());
-            if (!isSame && !change.mode().equals("noop")) {
-                changes.add(change);
+            if (!isSame && !template.isOnce() && !template.change().mode().equals("noop")) {
+                changes.add(template.change());
             }
         }
         return changes;
@@ -200,45 +316,12 @@ final class TemplateUpdates {
     private void tell() {
         splay = null;
         List<Change> changes = changes();
-        RunningTask running = task.running().orElse(null);
-        if (running != null && changes.stream().anyMatch(change -> change.mode().equals("restart"))) {
-            task.restart("Template with change_mode restart re-rendered"); // It knows when it starts.
+        if (TaskNotifier.restarts(changes) && task.running().isPresent()) {
+            notifier.notify(changes, "Template with change_mode restart re-rendered"); // It knows when it starts.
             return;
         }
         known = written;
-        if (running != null) {
-            changes.stream().distinct().forEach(change -> tell(change, running));
-        }
+        notifier.notify(changes, "Template re-rendered");
         task.changed();
-    }
-
-    private void tell(Change change, RunningTask running) {
-        if (change.mode().equals("signal")) {
-            task.record("Signaling", "Template re-rendered: sending " + change.signal());
-            parts.offload(
-                    () -> {
-                        running.signal(change.signal());
-                        return "";
-                    },
-                    (done, fault) -> {
-                        if (fault != null) {
-                            task.record("Signaling", "The signal was not sent: " + TaskRunner.message(fault));
-                        }
-                    });
-            return;
-        }
-        parts.offload(
-                () -> HealthProbe.script(task.setup().replaced(change.command()), change.timeoutMs(), running),
-                (response, fault) -> {
-                    boolean passes = response != null && response.passes();
-                    String reason = response == null ? TaskRunner.message(fault) : response.output();
-                    String message = "Template re-rendered: the script "
-                            + change.command().get(0) + (passes ? " has run" : " failed: " + reason);
-                    if (!passes && change.isVital()) {
-                        task.fail(message);
-                    } else {
-                        task.record("Template", message);
-                    }
-                });
     }
 }

@@ -20,10 +20,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The variables that the templates of one task read while they are written once. Those of the job come in one request,
- * and every other path in a request of its own. Owned by one worker.
+ * The variables that the templates of one task read until the servers announce a change. Those of the job come in one
+ * request, and every other path in a request of its own. Used by one worker at a time.
  */
-public final class TemplateVariables implements TaskTemplate.VariableItems {
+public final class TemplateVariables {
     /** Most paths outside of its job's that an allocation reads. */
     public static final int PATHS_MAX = 1_000;
 
@@ -95,9 +95,9 @@ public final class TemplateVariables implements TaskTemplate.VariableItems {
         return name.path();
     }
 
-    /** May wait for the servers. */
-    @Override
-    public @Nullable Map<String, String> of(String written) throws DriverFault {
+    /** Null if there is no such variable. May wait for the servers. */
+    @Nullable
+    Map<String, String> of(String written) throws DriverFault {
         String path = path(allocation.job(), written);
         if (ownPaths.contains(path)) {
             own = own == null ? await(servers.variables(allocation.id())) : own;

@@ -62,7 +62,7 @@ final class JobCheckTest {
             UNSUPPORTED | no option "imgae" | '' | driver = "docker"; config {; image = "a:1"; imgae = "b"; }
             UNSUPPORTED | the port "http" | '' | driver = "docker"; config {; image = "a:1"; ports = ["http"]; }
             UNSUPPORTED | the template of a | '' | template {; destination = "a"; data = "{{ if }}"; }
-            UNSUPPORTED | the template of a | '' | template {; destination = "a"; data = "{{ key `k` }}"; }
+            UNSUPPORTED | the template of a | '' | template {; destination = "a"; data = "{{ plugin `k` }}"; }
             UNSUPPORTED | leads out | '' | template { destination = "${NOMAD_ALLOC_DIR}/logs/a" }
             UNSUPPORTED | reads the variable db@other | '' | template {; destination = "a"; data = "{{ nomadVar `db@other` }}"; }
             UNSUPPORTED | cannot be fetched | '' | artifact { source = "git::file:///srv/a" }

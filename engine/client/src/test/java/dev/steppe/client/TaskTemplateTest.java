@@ -9,12 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.template.Template;
 import dev.steppe.client.template.VariableName;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,10 +43,22 @@ final class TaskTemplateTest {
                 "",
                 "JSON",
                 "{\"l\": [\"x\", \"y\"], \"a\": {\"b\": true}}");
-        return TaskTemplate.parse("local/x", text, "{{", "}}")
-                .render(
-                        variables::get,
-                        name -> VARIABLES.get(VariableName.parse(name).path()));
+        return TaskTemplate.parse("local/x", text, "{{", "}}").render(new Template.Variables() {
+            @Override
+            public String valueOf(String name) {
+                return variables.getOrDefault(name, "");
+            }
+
+            @Override
+            public boolean isSet(String name) {
+                return variables.containsKey(name);
+            }
+
+            @Override
+            public @Nullable Map<String, String> items(String name) {
+                return VARIABLES.get(VariableName.parse(name).path());
+            }
+        });
     }
 
     @ParameterizedTest
@@ -83,7 +97,7 @@ final class TaskTemplateTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{{ key \"a\" }}", "{{ range service \"x\" }}{{ end }}", "{{ env \"A\" | sha }}"})
+    @ValueSource(strings = {"{{ plugin \"a\" }}", "{{ range connect \"x\" }}{{ end }}", "{{ env \"A\" | sha }}"})
     void functionsThatNeedOtherServicesAreRefused(String template) {
         String refusal =
                 assertThrows(DriverFault.class, () -> rendered(template)).getMessage();

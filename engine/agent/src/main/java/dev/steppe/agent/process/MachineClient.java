@@ -7,12 +7,15 @@ import dev.steppe.client.ClientConfig;
 import dev.steppe.client.ClientListener;
 import dev.steppe.client.ClientRuntime;
 import dev.steppe.client.DiskPeers;
+import dev.steppe.client.provider.Identities;
+import dev.steppe.client.provider.Provider;
 import dev.steppe.client.session.ClientSession;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.AllocationId;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -84,6 +87,16 @@ public final class MachineClient implements ClientListener, NodeClient, AutoClos
     @Override
     public CompletionStage<Map<String, Map<String, String>>> variables(AllocationId id) {
         return session.variables(id);
+    }
+
+    @Override
+    public List<Provider> providers() {
+        return session.providers();
+    }
+
+    @Override
+    public Identities identities() {
+        return session.identities();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package dev.steppe.client.provider;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -10,6 +12,18 @@ import java.util.function.Consumer;
 public interface Provider extends AutoCloseable {
     /** The name in a job's {@code provider} field. */
     String name();
+
+    /**
+     * Begins its work, before any registration or watch.
+     *
+     * @param restored the public IDs of the allocations that an earlier client left alive; their registrations follow
+     */
+    default void start(Set<String> restored) {}
+
+    /** What the node has because of this provider, such as {@code consul.version}. Any thread. */
+    default Map<String, String> attributes() {
+        return Map.of();
+    }
 
     /**
      * Replaces everything that is registered for an allocation. Called on the client's thread.

@@ -64,7 +64,7 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
     int small(int position) throws TemplateFault {
         long number = whole(position);
         if (number < 0 || number > SMALL_MAX) {
-            throw new TemplateFault("gives " + function + " " + number + "; it takes 0 to " + SMALL_MAX);
+            throw TemplateFault.quoting("gives " + function + " " + number + "; it takes 0 to " + SMALL_MAX);
         }
         return (int) number;
     }
@@ -167,6 +167,19 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
         return get(whole) instanceof List<?> list && list.contains(get(element));
     }
 
+    /** How many elements of the first list are in the second. */
+    long sharedCount() throws TemplateFault {
+        List<?> wanted = list(0);
+        List<?> present = list(1);
+        long count = 0;
+        for (Object element : wanted) {
+            budget.spend(
+                    (long) present.size() * (1 + Values.text(element, budget).length()));
+            count += present.contains(element) ? 1 : 0;
+        }
+        return count;
+    }
+
     /** The third text, with the second one for each occurrence of the first. */
     String replaced() throws TemplateFault {
         return budget.replace(text(2), text(0), text(1));
@@ -213,7 +226,7 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
         try {
             return parser.apply(text(position).isEmpty() ? "0" : text(position));
         } catch (NumberFormatException e) {
-            throw new TemplateFault("reads \"" + text(position) + "\" as a number");
+            throw TemplateFault.quoting("reads \"" + text(position) + "\" as a number");
         }
     }
 
@@ -224,7 +237,7 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
         } else if (List.of("", "false", "False", "FALSE", "f", "F", "0").contains(text)) {
             return false;
         }
-        throw new TemplateFault("reads \"" + text + "\" as true or false");
+        throw TemplateFault.quoting("reads \"" + text + "\" as true or false");
     }
 
     Object computed(LongBinaryOperator whole, DoubleBinaryOperator other) throws TemplateFault {

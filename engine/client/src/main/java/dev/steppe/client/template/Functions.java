@@ -76,12 +76,19 @@ final class Functions {
         if (known == null) {
             throw new TemplateFault("calls " + name + ", which is no function");
         }
-        return known.body.apply(new Arguments(name, arguments, budget, scratch), variables);
+        try {
+            return known.body.apply(new Arguments(name, arguments, budget, scratch), variables);
+        } catch (TemplateFault fault) {
+            throw fault.quotesValue() && variables.hasSecrets()
+                    ? new TemplateFault("fails in " + name + " with a value that is not shown, as it may be secret")
+                    : fault;
+        }
     }
 
     private static Map<String, Known> byName() {
         Map<String, Known> all = new TreeMap<>();
         all.putAll(environment());
+        all.putAll(ProviderFunctions.all());
         all.putAll(logic());
         all.putAll(texts());
         all.putAll(maps());
@@ -217,6 +224,10 @@ final class Functions {
                 entry("join", new Known(2, 2, (given, names) -> given.joined(given.text(0), given.list(1)))),
                 entry("contains", new Known(2, 2, (given, names) -> given.isIn(0, 1))),
                 entry("in", new Known(2, 2, (given, names) -> given.isIn(1, 0))),
+                entry("containsAll", new Known(2, 2, (given, names) -> given.sharedCount() == given.length(0))),
+                entry("containsNotAll", new Known(2, 2, (given, names) -> given.sharedCount() < given.length(0))),
+                entry("containsAny", new Known(2, 2, (given, names) -> given.sharedCount() > 0)),
+                entry("containsNone", new Known(2, 2, (given, names) -> given.sharedCount() == 0)),
                 entry("slice", new Known(1, 3, (given, names) -> given.sliced())),
                 entry(
                         "loop",

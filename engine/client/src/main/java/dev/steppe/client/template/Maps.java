@@ -49,7 +49,8 @@ final class Maps {
             for (String step : steps.subList(0, steps.size() - 1)) {
                 budget.spend(4L * WorkBudget.VALUE_STEPS);
                 if (!(level.computeIfAbsent(step, absent -> new TreeMap<>()) instanceof Map<?, ?> inner)) {
-                    throw new TemplateFault("gives explodeMap the key " + step + " both with a value and as a folder");
+                    throw TemplateFault.quoting(
+                            "gives explodeMap the key " + step + " both with a value and as a folder");
                 }
                 level = changeable(inner);
             }

@@ -19,7 +19,7 @@ final class Patterns {
     Patterns(String expression, String text, WorkBudget budget) throws TemplateFault {
         MeteredPattern pattern = MeteredPattern.of(expression, budget);
         if (pattern == null) {
-            throw new TemplateFault("has a malformed pattern: it " + PatternLimits.violation(expression));
+            throw TemplateFault.quoting("has a malformed pattern: it " + PatternLimits.violation(expression));
         }
         this.text = text;
         this.budget = budget;

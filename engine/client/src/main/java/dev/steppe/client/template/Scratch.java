@@ -44,7 +44,7 @@ final class Scratch {
     /** Returns the empty text that the action writes. */
     String setInMap(String key, String field, @Nullable Object value, boolean replaces) throws TemplateFault {
         if (values.containsKey(key)) {
-            throw new TemplateFault(
+            throw TemplateFault.quoting(
                     "uses \"" + key + "\" of scratch as a map, but it is " + Values.kind(values.get(key)));
         }
         Map<String, @Nullable Object> map = maps.computeIfAbsent(key, absent -> new TreeMap<>());

@@ -83,7 +83,7 @@ final class SprigFunctions {
         define("kindOf", 1, 1, given -> Values.goKind(given.get(0)));
         define("kindIs", 2, 2, given -> Values.goKind(given.get(1)).equals(given.text(0)));
         define("fail", 1, 1, given -> {
-            throw new TemplateFault("fails: " + given.text(0));
+            throw TemplateFault.quoting("fails: " + given.text(0));
         });
         define("ternary", 3, 3, given -> given.get(Values.isTrue(given.get(2)) ? 0 : 1));
     }

@@ -1,6 +1,7 @@
 package dev.steppe.client.template;
 
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.client.provider.DataQuery;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,16 @@ public final class Template {
         /** The items of the variable that the servers keep under {@code path}; null if there is none. */
         default @Nullable Map<String, String> items(String path) throws TemplateFault {
             return null;
+        }
+
+        /** The result of a query to a provider; null if the provider has no such data. */
+        default @Nullable Object data(String provider, DataQuery query) throws TemplateFault {
+            return null;
+        }
+
+        /** Whether a secret has been read, so that no message may quote a value. */
+        default boolean hasSecrets() {
+            return false;
         }
     }
 

@@ -7,6 +7,8 @@ public final class TemplateFault extends OperatingFault {
     private static final long serialVersionUID = 1L;
 
     private final boolean isTransient;
+    /** Whether the message contains a value that the template has computed. */
+    private boolean quotesValue;
 
     TemplateFault(String message) {
         super(message);
@@ -27,6 +29,17 @@ public final class TemplateFault extends OperatingFault {
 
     static TemplateFault transientFault(String message) {
         return new TemplateFault(message, true);
+    }
+
+    /** A fault whose message contains a value, which may be secret. */
+    static TemplateFault quoting(String message) {
+        TemplateFault fault = new TemplateFault(message);
+        fault.quotesValue = true;
+        return fault;
+    }
+
+    boolean quotesValue() {
+        return quotesValue;
     }
 
     /** Whether the same template may be rendered later. */

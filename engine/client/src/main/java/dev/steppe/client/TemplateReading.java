@@ -1,0 +1,121 @@
+package dev.steppe.client;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import dev.steppe.client.TemplateQueries.Query;
+import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.provider.DataQuery;
+import dev.steppe.client.provider.DataResult;
+import dev.steppe.client.provider.Providers;
+import dev.steppe.client.template.Template;
+import dev.steppe.client.template.TemplateFault;
+import dev.steppe.jobspec.Jackson;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one template reads, in the order of reading: its file is written again only if that is something else. Owned by
+ * one worker.
+ */
+final class TemplateReading implements Template.Variables {
+    /** A later client must get the same text for the same value. */
+    private static final ObjectWriter ORDERED = Jackson.MAPPER.writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
+
+    private final TaskEnvironment environment;
+    private final TemplateInputs inputs;
+    private final StringBuilder values = new StringBuilder();
+    private boolean readsVariables;
+    private boolean readsProviders;
+    private boolean hasSecrets;
+    private boolean lacksSupply;
+    private @Nullable String lack;
+
+    TemplateReading(TaskEnvironment environment, TemplateInputs inputs) {
+        this.environment = environment;
+        this.inputs = inputs;
+    }
+
+    @Override
+    public String valueOf(String name) {
+        String value = environment.valueOf(name);
+        values.append(name).append('=').append(value).append('\0');
+        lacksSupply |= !inputs.isSupplied() && !environment.has(name);
+        hasSecrets |= environment.isAdded(name);
+        return value;
+    }
+
+    @Override
+    public boolean isSet(String name) {
+        return !valueOf(name).isEmpty() || environment.has(name);
+    }
+
+    @Override
+    public @Nullable Map<String, String> items(String path) throws TemplateFault {
+        lack = null;
+        readsVariables = true;
+        try {
+            Map<String, String> found = inputs.variables().of(path);
+            lack = found == null ? "the variable " + path : null;
+            hasSecrets |= found != null;
+            values.append(path).append(found).append('\0');
+            return found;
+        } catch (DriverFault e) {
+            throw new TemplateFault(e);
+        }
+    }
+
+    @Override
+    public @Nullable Object data(String provider, DataQuery data) throws TemplateFault {
+        lack = null;
+        readsProviders = true;
+        Query query = new Query(provider, data);
+        try {
+            DataResult result = inputs.resultOf(query);
+            Object value = result instanceof DataResult.Present present ? present.value() : null;
+            if (result == null || result instanceof DataResult.Failed) {
+                lack = result instanceof DataResult.Failed failed ? query + " (" + failed.message() + ")" : "";
+                throw DriverFault.passing("the result of " + query + " is not known");
+            }
+            lack = query.toString(); // Even with a result, the function may find nothing in it.
+            hasSecrets |= provider.equals(Providers.VAULT);
+            values.append(data).append(ORDERED.writeValueAsString(value)).append('\0');
+            return value;
+        } catch (DriverFault e) {
+            throw new TemplateFault(e);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException(provider + " has returned a value that templates do not know", e);
+        }
+    }
+
+    @Override
+    public boolean hasSecrets() {
+        return hasSecrets;
+    }
+
+    String values() {
+        return values.toString();
+    }
+
+    boolean readsVariables() {
+        return readsVariables;
+    }
+
+    boolean readsProviders() {
+        return readsProviders;
+    }
+
+    /** Whether it has read a variable that a prerequisite may yet set, so that its text does not count. */
+    boolean lacksSupply() {
+        return lacksSupply;
+    }
+
+    /**
+     * What the template lacks if it has stopped with a transient fault: empty if a response is on its way, and null if
+     * the fault has another cause.
+     */
+    @Nullable
+    String lack() {
+        return lack;
+    }
+}

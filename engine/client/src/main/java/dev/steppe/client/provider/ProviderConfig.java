@@ -1,0 +1,22 @@
+package dev.steppe.client.provider;
+
+import dev.steppe.base.Api;
+import dev.steppe.base.Internal;
+import java.nio.file.Path;
+
+/** What an operator sets for a provider outside of the region, such as Consul. */
+@Api
+public interface ProviderConfig {
+    /** Creates the provider, which does nothing before {@link Provider#start}. */
+    @Internal
+    Provider open(Context context);
+
+    /**
+     * What a provider knows of its client.
+     *
+     * @param directory the client's own
+     * @param attributesChanged to be called, on any thread, when {@link Provider#attributes} has changed
+     */
+    @Internal
+    record Context(Path directory, String region, String nodeId, Identities identities, Runnable attributesChanged) {}
+}
