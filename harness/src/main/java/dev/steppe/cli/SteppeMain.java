@@ -69,6 +69,7 @@ public final class SteppeMain implements Runnable {
             CommandGroup.Nodes.class,
             CommandGroup.Namespaces.class,
             CommandGroup.Quotas.class,
+            CommandGroup.Autoscaling.class,
             CommandGroup.Volumes.class,
             CommandGroup.Allocations.class,
             CommandGroup.Deployments.class,

@@ -136,8 +136,8 @@ final class AclMatrixTest {
                     allocation.path("DeploymentID").asText(),
                     ":node",
                     allocation.path("NodeID").asText(),
-                    ":id",
-                    "00000000-0000-0000-0000-000000000007",
+                    ":id", // of a scaling policy, and of nothing else
+                    region.manage("GET", "/v1/scaling/policies", "").at("/0/ID").asText(),
                     ":job",
                     AclRegion.job("default", "J"));
             Map<String, String> secrets = new LinkedHashMap<>();

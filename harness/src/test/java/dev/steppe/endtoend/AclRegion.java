@@ -18,7 +18,7 @@ final class AclRegion implements AutoCloseable {
 
     /** Has a quiet task; a test that needs lines follows another stream. */
     private static final String JOB = """
-        {'Job': {'ID': '%s', 'Namespace': '%s', 'TaskGroups': [{'Name': 'g',
+        {'Job': {'ID': '%s', 'Namespace': '%s', 'TaskGroups': [{'Name': 'g', 'Scaling': {'Min': 1, 'Max': 100},
           'Tasks': [{'Name': 't', 'Driver': 'raw_exec', 'Resources': {'CPU': 20, 'MemoryMB': 16},
             'Config': {'command': 'sh', 'args': ['-c', 'echo started; exec sleep 600']}}]}]}}
         """;

@@ -96,6 +96,7 @@ final class AclVisibilityTest {
                 "allocations",
                 "evaluations",
                 "deployments",
+                "scaling/policies",
                 "vars",
                 "namespaces",
                 "node/pools",
@@ -110,6 +111,10 @@ final class AclVisibilityTest {
             assertTrue(region.manage("GET", path, "").toString().contains("hidden"), path);
             region.send(403, "unknown", "GET", path, "");
         }
+        String policy = region.manage("GET", "/v1/scaling/policies?namespace=hidden", "")
+                .at("/0/ID")
+                .asText();
+        region.send(403, secret, "GET", "/v1/scaling/policy/" + policy + "?namespace=shop", "");
         region.policy("lists", "namespace 'hidden' { policy = 'read' }");
         assertFalse(region.send(200, secret, "GET", "/v1/jobs?namespace=*", "")
                 .text()

@@ -47,6 +47,9 @@ final class GroupReader {
         int leastCount = scalingBlock == null ? 1 : scalingBlock.count("Min", 1);
         int count = group.count("Count", leastCount);
         Scaling scaling = Policies.scaling(scalingBlock, count);
+        if (scalingBlock != null) {
+            scalingBlock.drop("ID", "Target", "CreateIndex", "ModifyIndex"); // Servers add them when they show a job.
+        }
         ObjectReader disk = group.part("EphemeralDisk");
         int diskMb = disk.count("SizeMB", DISK_DEFAULT_MB);
         boolean isSticky = disk.flag("Sticky", false);

@@ -101,8 +101,7 @@ public final class GroupSettingsReader {
         long shutdownDelayMs = fields.timeMs("ShutdownDelay", 0);
         List<Service> services = services(fields);
         Dns dns = dns(blocks(fields, "Networks"));
-        // Clients read nothing in it. Opening it names its fields in the findings, not only the block.
-        fields.part("Scaling");
+        fields.part("Scaling").drop("Policy", "Type"); // Autoscalers read them.
         finish(fields);
         TreeMap<String, GroupSettings.Task> tasks = new TreeMap<>();
         for (Task spec : group.tasks()) {

@@ -1,9 +1,11 @@
 package dev.steppe.jobspec;
 
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.refusal.IdFormat;
 import dev.steppe.model.time.Timeline;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.UUID;
@@ -86,6 +88,13 @@ public final class PublicIds implements IdFormat {
         }
         long high = hash(nodeId, key);
         return text(new Bits(high, hash(nodeId, high)));
+    }
+
+    /** The text of the scaling policy of a group. It depends on names only, so all versions of a job share it. */
+    public String scalingPolicyText(JobKey job, String group) {
+        // A digest, as the author of one job must not be able to choose the identifier of another job's policy.
+        String names = key + " " + job.namespace() + " " + job.id() + " " + group;
+        return UUID.nameUUIDFromBytes(names.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
     /**

@@ -7,7 +7,6 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.base.OperatingFault;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /** Finds rows by what people type: a job by its id, other rows by the first digits of theirs. */
 public final class RowLookup {
@@ -22,32 +21,37 @@ public final class RowLookup {
 
     /** Rows whose ids are looked up by their first digits. */
     public enum Kind {
-        ALLOCATION("job status JOB"),
-        DEPLOYMENT("deployment status"),
-        EVALUATION("eval list"),
-        NODE("node status");
+        ALLOCATION("allocation", "allocations", "job status JOB"),
+        DEPLOYMENT("deployment", "deployments", "deployment status"),
+        EVALUATION("evaluation", "evaluations", "eval list"),
+        NODE("node", "nodes", "node status"),
+        SCALING_POLICY("scaling policy", "scaling policies", "scaling policy list");
 
+        private final String singular;
+        private final String plural;
         private final String listing;
 
-        Kind(String listing) {
+        Kind(String singular, String plural, String listing) {
+            this.singular = singular;
+            this.plural = plural;
             this.listing = listing;
         }
     }
 
     /** The whole row whose id begins with {@code digits}. */
     public JsonNode row(Kind kind, String digits) throws OperatingFault, InterruptedException {
-        String name = kind.name().toLowerCase(Locale.ROOT);
-        List<String> ids =
-                digits.isEmpty() ? List.of() : ids("/v1/" + name + "s?prefix=" + AgentClient.encoded(digits));
+        String name = kind.singular;
+        String list = "/v1/" + kind.plural.replace(' ', '/');
+        List<String> ids = digits.isEmpty() ? List.of() : ids(list + "?prefix=" + AgentClient.encoded(digits));
         if (ids.isEmpty()) {
             throw new OperatingFault("no " + name + " has an id that begins with \"" + digits + "\": steppe "
                     + kind.listing + " lists them");
         }
         if (ids.size() > 1 && !ids.contains(digits)) {
-            throw new OperatingFault(ids.size() + " " + name + "s have ids that begin with " + digits + " (" + some(ids)
-                    + "): write more digits");
+            throw new OperatingFault(ids.size() + " " + kind.plural + " have ids that begin with " + digits + " ("
+                    + some(ids) + "): write more digits");
         }
-        return agent.read("/v1/" + name + "/" + (ids.size() > 1 ? digits : ids.get(0)));
+        return agent.read("/v1/" + name.replace(' ', '/') + "/" + (ids.size() > 1 ? digits : ids.get(0)));
     }
 
     /** The deployment whose id begins with {@code digits}, which must not have ended. */

@@ -100,6 +100,17 @@ public abstract class CommandGroup implements Runnable {
             })
     public static final class Quotas extends CommandGroup {}
 
+    /** {@code steppe scaling} */
+    @Command(name = "scaling", description = "Shows what autoscalers read.", subcommands = ScalingPolicies.class)
+    public static final class Autoscaling extends CommandGroup {}
+
+    /** {@code steppe scaling policy} */
+    @Command(
+            name = "policy",
+            description = "Shows the scaling blocks of jobs.",
+            subcommands = {ScalingPolicyCommands.All.class, ScalingPolicyCommands.Info.class})
+    static final class ScalingPolicies extends CommandGroup {}
+
     /** {@code steppe volume} */
     @Command(
             name = "volume",

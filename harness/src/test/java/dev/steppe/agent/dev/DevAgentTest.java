@@ -448,6 +448,8 @@ final class DevAgentTest {
         client.write(
                 "/v1/quota",
                 "{\"Name\": \"form\", \"Limits\": [{\"Region\": \"east\", \"RegionLimit\": {\"CPU\": 1}}]}");
+        client.write(
+                "/v1/jobs", ApiJobs.batch("x-scaled", "").replace("\"Tasks\"", "\"Scaling\": {\"Max\": 2}, \"Tasks\""));
         client.write("/v1/var/x/form", "{\"Items\": {\"name\": \"value\"}}");
         String node = client.read("/v1/nodes").at("/0/ID").asText();
         client.write(
@@ -461,6 +463,7 @@ final class DevAgentTest {
         rows.put("/v1/deployment", "/v1/deployments");
         rows.put("/v1/node", "/v1/nodes");
         rows.put("/v1/job", "/v1/jobs");
+        rows.put("/v1/scaling/policy", "/v1/scaling/policies");
         rows.put("/v1/var", "/v1/vars");
         rows.put("/v1/namespace", "/v1/namespaces");
         rows.put("/v1/quota", "/v1/quotas");

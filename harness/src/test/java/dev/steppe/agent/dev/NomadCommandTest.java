@@ -192,6 +192,10 @@ final class NomadCommandTest {
             0 job inspect -hcl web
             0 job scale web app 3
             0 job scaling-events web
+            0 job run -detach scaled.nomad.hcl
+            0 scaling policy list -job scaled -type horizontal
+            0 scaling policy info $POLICY
+            1 scaling policy info 00000000
             0 job history -full web
             0 job stop web
             0 job start web
@@ -251,7 +255,7 @@ final class NomadCommandTest {
     }
 
     private void copyJobs() throws IOException, URISyntaxException {
-        for (String name : List.of("web", "batch", "parameterized", "payload", "periodic", "bad")) {
+        for (String name : List.of("web", "batch", "parameterized", "payload", "periodic", "scaled", "bad")) {
             copy("", name + ".nomad.hcl");
         }
         copy("/dev/steppe/cli/", "namespace.nomad.hcl");
@@ -294,6 +298,8 @@ final class NomadCommandTest {
                                 "type = \"host\"\nname = \"fresh\"\nplugin_id = \"mkdir\"\n")
                         .toString();
             case "$VOLUME" -> client.read("/v1/volumes").at("/0/ID").asText();
+            case "$POLICY" ->
+                client.read("/v1/scaling/policies").at("/0/ID").asText().substring(0, 8);
             case "$SERVER" ->
                 client.read("/v1/operator/raft/configuration")
                         .at("/Servers/0/ID")

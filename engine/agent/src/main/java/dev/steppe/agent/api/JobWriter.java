@@ -110,7 +110,9 @@ public final class JobWriter {
                 row.submitTimeMs() * Times.NANOS_PER_MILLI,
                 row.tag().isEmpty() ? null : ApiJob.Tag.of(row.tag(), TagDetails.of(rows.view(), row)),
                 ApiJob.Indexes.of(row.indexes()));
-        return specification(row.spec()).setAll((ObjectNode) ApiJson.tree(state));
+        ObjectNode job = specification(row.spec());
+        new ScalingPolicyWriter(rows).complete(job, row);
+        return job.setAll((ObjectNode) ApiJson.tree(state));
     }
 
     private String status(JobVersion row, JobProgress progress) {

@@ -76,6 +76,7 @@ final class ApiRoutes {
         routes.addAll(OperatorRoutes.routes());
         routes.addAll(new VariableRoutes(wallClock).routes());
         routes.addAll(new ScalingRoutes(wallClock).routes());
+        routes.addAll(ScalingPolicyRoutes.routes());
         routes.add(SubmissionRoutes.route());
         routes.addAll(new SnapshotRoutes(wallClock).routes());
         routes.add(new MetricsRoute(wallClock, certificates, http).route());

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.api.IdPrefix;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiScalingPolicy;
 import dev.steppe.agent.object.SearchResult;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
@@ -43,7 +44,7 @@ final class SearchRoutes {
     private static final List<String> KINDS = List.of("jobs", "allocs", "evals", "deployment", "nodes");
     /** Searched only in their own context. */
     private static final List<String> NAMED_KINDS =
-            List.of("namespaces", "node_pools", "quotas", "vars", "volumes", "host_volumes");
+            List.of("namespaces", "node_pools", "quotas", "scaling_policy", "vars", "volumes", "host_volumes");
 
     static final Field ALLOW_STALE = Field.inert("AllowStale", "the server that takes a search answers it");
 
@@ -131,6 +132,7 @@ final class SearchRoutes {
                 NodePoolRoutes.pools(state.view()).keySet().stream()
                         .filter(name -> rights.allows(Capability.NODE_POOL_READ, name));
             case "quotas" -> Quota.TABLE.keys(state.view()).stream();
+            case "scaling_policy" -> ScalingPolicyRoutes.listed(call, state).map(ApiScalingPolicy::id);
             case "vars" ->
                 state.view().keyValues(VariablePath.TABLE, "", Integer.MAX_VALUE).stream()
                         .map(row -> VariablePath.ofKey(row.key()))

@@ -31,7 +31,6 @@ final class UnservedRoutes {
             new Family("/v1/volume", "this request for a volume"),
             new Family("/v1/plugin", "this request for a plugin"),
             new Family("/v1/service", SERVICES),
-            new Family("/v1/scaling/", "scaling policies"),
             new Family("/v1/acl/", "auth methods, binding rules and workload identities"),
             new Family("/v1/sentinel/", "Sentinel policies"),
             new Family("/v1/recommendation", "recommendations"),

@@ -54,6 +54,9 @@ public record Found(
     /** The value under one key of the key-value table. */
     record OfKey(String key) implements Interest {}
 
+    /** Any scaling policy. */
+    record OfScalingPolicies() implements Interest {}
+
     /** A list over these tables. */
     public static Found list(RegionState state, Supplier<Body> body, Table first, Table... others) {
         Set<Table> tables = EnumSet.of(first, others);
@@ -78,6 +81,11 @@ public record Found(
     /** An object that is stored under a key, and changed last at {@code index}. */
     public static Found ofKey(String key, long index, Supplier<?> body) {
         return new Found(OK, Math.max(1, index), new OfKey(key), () -> new Body(body.get(), ""));
+    }
+
+    /** Scaling policies, which changed last at {@code index}. */
+    public static Found ofScalingPolicies(long index, Supplier<Body> body) {
+        return new Found(OK, Math.max(1, index), new OfScalingPolicies(), body);
     }
 
     /** Nothing; it may appear in {@code table}. */

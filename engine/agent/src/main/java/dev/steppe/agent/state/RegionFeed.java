@@ -54,6 +54,7 @@ public final class RegionFeed {
     private final Queue<Awaited> awaited = new ConcurrentLinkedQueue<>();
     private final AtomicLong writtenIndex = new AtomicLong();
     private final NodeAllocations nodeAllocations = new NodeAllocations();
+    private final ScalingPolicies scalingPolicies = new ScalingPolicies();
     private volatile RegionState state;
 
     private record Awaited(long index, Consumer<RegionState> action) {}
@@ -79,6 +80,11 @@ public final class RegionFeed {
     /** The allocations of a node in one of the feed's states, ended ones included. Any thread. */
     public List<Allocation> allocationsOn(String nodeId, RegionState shown) {
         return nodeAllocations.on(nodeId, shown.view());
+    }
+
+    /** The scaling policies in the feed's states. Any thread. */
+    public ScalingPolicies scalingPolicies() {
+        return scalingPolicies;
     }
 
     /** The newest entry that somebody has written here and may expect to read. Any thread. */
@@ -154,6 +160,7 @@ public final class RegionFeed {
         Changes changes = isNext ? before.changes().next(before.view(), view) : Changes.allAt(view.index());
         RegionRows rows = before.rows();
         RegionState next = new RegionState(new RegionRows(rows.region(), view, rows.ids(), rows.times()), changes);
+        scalingPolicies.onState(next);
         state = next;
         blockingQueries.onState(next, isNext && blockingQueries.hasRowReads() ? touched(view) : null);
         followers.forEach(follower -> follower.accept(view));
@@ -178,6 +185,9 @@ public final class RegionFeed {
         }
         Set<Interest> touched = new HashSet<>();
         journal.jobs().forEach(job -> touched.add(new Found.OfJob(job)));
+        if (journal.hasJobs()) {
+            touched.add(new Found.OfScalingPolicies());
+        }
         for (int ordinal : journal.nodeOrdinals()) {
             touched.add(new Found.OfNode(view.nodeAt(ordinal).node().id()));
         }
