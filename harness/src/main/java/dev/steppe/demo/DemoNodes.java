@@ -6,6 +6,8 @@ import dev.steppe.model.node.Node;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The simulated nodes of the demo, in three alternating sizes. */
@@ -24,6 +26,15 @@ public final class DemoNodes {
         for (int i = 0; i < count; i++) {
             nodes.add(node(region, i, datacenters.get(i % datacenters.size())));
         }
+        return nodes;
+    }
+
+    /** The same for each region of the job's {@code multiregion} block. */
+    public static SortedMap<String, List<Node>> byRegion(Job job, int count) {
+        SortedMap<String, List<Node>> nodes = new TreeMap<>();
+        Objects.requireNonNull(job.multiregion())
+                .regionNames()
+                .forEach(region -> nodes.put(region, of(job, region, count)));
         return nodes;
     }
 

@@ -3,6 +3,7 @@ package dev.steppe.demo;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.sim.region.Rehearsal;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -65,6 +66,11 @@ public record DemoReport(
             Counts counts,
             SortedMap<String, GroupCounts> groups,
             Times times) {
+        /** Describes a region of a rehearsal. */
+        public static Region of(Rehearsal.Part part) {
+            return of(part.region(), part.deployment(), part.current(), part.revert(), Times.of(part.firstSeen()));
+        }
+
         /** Describes {@code deployment}; {@code current} is null if the job does not exist there. */
         public static Region of(
                 String name,

@@ -12,6 +12,7 @@ import dev.steppe.client.link.GatewayClient;
 import dev.steppe.cluster.Federation;
 import dev.steppe.cluster.FederationConfig;
 import dev.steppe.cluster.SimulatedFleet;
+import dev.steppe.model.node.Node;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.runtime.AgentHost;
 import dev.steppe.runtime.IdleChoice;
@@ -27,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 import org.agrona.concurrent.Agent;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +56,12 @@ public final class DevAgent implements AutoCloseable {
 
     /** Starts everything; returns when every region can take requests. */
     public static DevAgent start(DevOptions options, ServerWorld world) throws OperatingFault {
+        return start(options, world, UnaryOperator.identity());
+    }
+
+    /** The same with simulated nodes that {@code variant} has changed, for instance to give them devices. */
+    public static DevAgent start(DevOptions options, ServerWorld world, UnaryOperator<Node> variant)
+            throws OperatingFault {
         FederationConfig config = FederationConfig.ofAgents(
                 options.regions(), 1, options.directory(), ServerDefaults.work(ServerDefaults.planners()));
         ViewRelay views = new ViewRelay();
@@ -64,7 +72,7 @@ public final class DevAgent implements AutoCloseable {
                         views::onView),
                 world);
         try {
-            agent.open(options, views);
+            agent.open(options, views, variant);
             return agent;
         } catch (OperatingFault | RuntimeException fault) {
             agent.close();
@@ -77,7 +85,7 @@ public final class DevAgent implements AutoCloseable {
         return VariableKeys.own(options.directory().resolve(VariableKeys.FILE_NAME));
     }
 
-    private void open(DevOptions options, ViewRelay views) throws OperatingFault {
+    private void open(DevOptions options, ViewRelay views, UnaryOperator<Node> variant) throws OperatingFault {
         List<Agent> clients = new ArrayList<>();
         AtomicInteger registeredCount = new AtomicInteger();
         List<RegionAccess> regions = new ArrayList<>();
@@ -95,7 +103,9 @@ public final class DevAgent implements AutoCloseable {
             if (options.nodeCount() > 0) {
                 clients.add(new SimulatedFleet(
                         client,
-                        SimulatedNodes.of(region, options.nodeCount()),
+                        SimulatedNodes.of(region, options.nodeCount()).stream()
+                                .map(variant)
+                                .toList(),
                         new SimulatedFleet.Pace(SYNC_MS, BEAT_MS),
                         world.clock(),
                         registeredCount::incrementAndGet,

@@ -12,8 +12,8 @@ import dev.steppe.demo.DemoReport;
 import dev.steppe.demo.DemoRun;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Multiregion;
-import dev.steppe.model.node.Node;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.sim.QuietLog;
 import dev.steppe.sim.region.Rehearsal;
 import dev.steppe.sim.region.Rehearsal.Fault;
 import dev.steppe.sim.region.Rehearsal.Planned;
@@ -22,7 +22,6 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -91,11 +90,9 @@ public final class RehearseCommand implements Callable<Integer> {
         failing.forEach(text -> faults.add(planned("--fail", Fault.FAIL, text, multiregion)));
         cut.forEach(text -> faults.add(planned("--cut", Fault.CUT, text, multiregion)));
         leaderless.forEach(text -> faults.add(planned("--kill-leader", Fault.KILL_LEADER, text, multiregion)));
-        TreeMap<String, List<Node>> fleet = new TreeMap<>();
-        multiregion.regionNames().forEach(region -> fleet.put(region, DemoNodes.of(job, region, nodes)));
         long seedUsed = seed.choose();
         long startNs = System.nanoTime();
-        Rehearsal.Result result = new Rehearsal(job, fleet, faults, seedUsed).run();
+        Rehearsal.Result result = runQuietly(new Rehearsal(job, DemoNodes.byRegion(job, nodes), faults, seedUsed));
         long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
         output.print(() -> document(result, seedUsed, elapsedMs), out -> print(out, result));
         return 0;
@@ -121,17 +118,13 @@ public final class RehearseCommand implements Callable<Integer> {
         return new ParameterException(spec.commandLine(), message);
     }
 
-    private static DemoReport.Region region(Rehearsal.Part part) {
-        return DemoReport.Region.of(
-                part.region(), part.deployment(), part.current(), part.revert(), DemoReport.Times.of(part.firstSeen()));
-    }
-
-    private static String outcome(Rehearsal.Result result) {
-        List<DeploymentStatus> statuses =
-                result.parts().stream().map(part -> part.deployment().status()).toList();
-        boolean isSuccessful = statuses.stream().allMatch(DeploymentStatus.SUCCESSFUL::equals);
-        boolean isOver = statuses.stream().allMatch(DeploymentStatus::isTerminal);
-        return isSuccessful ? "successful" : isOver ? "failed" : "held";
+    private static Rehearsal.Result runQuietly(Rehearsal rehearsal) throws OperatingFault {
+        QuietLog quiet = new QuietLog();
+        try {
+            return rehearsal.run(() -> false);
+        } finally {
+            quiet.restore();
+        }
     }
 
     private static String document(Rehearsal.Result result, long seed, long elapsedMs) {
@@ -140,9 +133,9 @@ public final class RehearseCommand implements Callable<Integer> {
         root.put("seed", seed);
         root.put("elapsedMs", elapsedMs);
         root.put("virtualElapsedMs", result.elapsedMs());
-        root.put("outcome", outcome(result));
+        root.put("outcome", result.outcome());
         for (Rehearsal.Part part : result.parts()) {
-            DemoDocument.region(root.withArrayProperty("regions").addObject(), region(part));
+            DemoDocument.region(root.withArrayProperty("regions").addObject(), DemoReport.Region.of(part));
         }
         for (Rehearsal.Event event : result.events()) {
             root.withArrayProperty("events")
@@ -165,9 +158,9 @@ public final class RehearseCommand implements Callable<Integer> {
                     event.event(),
                     event.detail());
         }
-        out.printf(Locale.ROOT, "%n%s after %.0f s%n", outcome(result), result.elapsedMs() / 1000.0);
+        out.printf(Locale.ROOT, "%n%s after %.0f s%n", result.outcome(), result.elapsedMs() / 1000.0);
         for (Rehearsal.Part part : result.parts()) {
-            DemoScreen.print(out, region(part));
+            DemoScreen.print(out, DemoReport.Region.of(part));
         }
     }
 }

@@ -324,7 +324,8 @@ final class DevAgentTest {
 
         JsonNode next = client.write("/v1/jobs", ApiJobs.service("world", 0, 2, regions.formatted("unhealthy")));
         assertNotEquals("", next.path("EvalID").asText(), "the first region starts with the submission");
-        west.await("/v1/job/world/deployment", row -> isStatus(row, "failed"));
+        // The rollback soon becomes the latest deployment.
+        west.await("/v1/job/world/deployments", rows -> rows.valueStream().anyMatch(row -> isStatus(row, "failed")));
         JsonNode blocked = client.await("/v1/job/world/deployment", row -> isStatus(row, "blocked"));
         String unblock = "/v1/deployment/unblock/" + blocked.path("ID").asText();
         assertEquals(500, west.send("PUT", unblock, "").status(), "the deployment is not of this region");

@@ -42,11 +42,17 @@ public final class PlanWriter {
     /**
      * What the request adds to a plan.
      *
+     * @param explanation writes the reasons by node; null if they are not wanted
      * @param nowMs the wall clock, for the next launch of a periodic job
      * @param namespaces those whose preempted allocations are shown
      */
     public record Options(
-            boolean withDiff, String warnings, long checkIndex, long nowMs, Predicate<String> namespaces) {}
+            boolean withDiff,
+            @Nullable PlacementWriter explanation,
+            String warnings,
+            long checkIndex,
+            long nowMs,
+            Predicate<String> namespaces) {}
 
     /**
      * The response to a plan.
@@ -74,6 +80,7 @@ public final class PlanWriter {
                 new JobPlan.Annotations(updates, preempted(run, options.namespaces())),
                 failures.isEmpty() ? null : failures,
                 place == null ? null : ApiQueue.Place.of(place),
+                options.explanation() == null ? null : options.explanation().unplaced(run),
                 nextLaunch(job, options.nowMs()),
                 options.warnings(),
                 rows.view().index(),

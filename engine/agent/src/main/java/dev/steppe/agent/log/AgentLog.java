@@ -19,6 +19,7 @@ public final class AgentLog {
     private static final Logger ALL = Logger.getLogger("dev.steppe");
 
     private static final List<Reader> READERS = new CopyOnWriteArrayList<>();
+    private static final ThreadLocal<Boolean> IS_MUTED = ThreadLocal.withInitial(() -> false);
     private static final int STACK_LINES_MAX = 30;
     private static @Nullable Reader shown;
 
@@ -56,6 +57,11 @@ public final class AgentLog {
         Reader added = new Reader(least, reader);
         add(added);
         return () -> remove(added);
+    }
+
+    /** Drops the lines of the calling thread from now on, or ends that. */
+    public static void mute(boolean isMuted) {
+        IS_MUTED.set(isMuted);
     }
 
     private static synchronized void add(Reader reader) {
@@ -139,7 +145,7 @@ public final class AgentLog {
         @Override
         public void publish(LogRecord entry) {
             Level level = levelOf(entry);
-            if (level.getSeverity() >= least.getSeverity()) {
+            if (level.getSeverity() >= least.getSeverity() && !IS_MUTED.get()) {
                 lines.accept(lineOf(entry, level));
             }
         }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
@@ -45,6 +46,8 @@ final class ApiRoutes {
         routes.addAll(JobReads.routes());
         routes.addAll(new JobWrites(wallClock, options.strategyDefaults()).routes());
         routes.add(ParseRoute.route());
+        Rehearser rehearser = ServiceLoader.load(Rehearser.class).findFirst().orElse(null);
+        routes.addAll(new RehearsalRoutes(rehearser, options.strategyDefaults()).routes());
         routes.addAll(DeploymentRoutes.routes());
         routes.addAll(new RolloutRoutes(wallClock).routes());
         routes.addAll(EvaluationRoutes.routes());

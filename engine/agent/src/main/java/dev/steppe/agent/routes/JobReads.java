@@ -42,11 +42,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Routes that read jobs. */
@@ -84,7 +88,7 @@ final class JobReads {
                                 "lists allocations",
                                 ApiAllocation.Stub[].class,
                                 JobReads::allocations)
-                        .with("all"),
+                        .with("all", "per_page", "next_token"),
                 jobRead("/v1/job/{job}/evaluations", "lists evaluations", ApiEvaluation[].class, JobReads::evaluations),
                 jobRead("/v1/job/{job}/deployments", "lists deployments", ApiDeployment[].class, JobReads::deployments)
                         .with("all"),
@@ -105,7 +109,7 @@ final class JobReads {
     private static Route listing(String path, String summary) {
         return Route.read(path, summary, ApiJob.Stub[].class, JobReads::list)
                 .shared()
-                .with("prefix", "filter", "per_page", "next_token", "reverse", "meta");
+                .with("prefix", "search", "filter", "per_page", "next_token", "reverse", "meta");
     }
 
     private static JobWriter writer(RegionState state) {
@@ -128,7 +132,7 @@ final class JobReads {
                                     row -> readable.test(row.key().namespace())
                                             ? writer.job(row)
                                             : writer.stub(row, children, true))
-                            .write(jobs(call, state).stream(), call.query());
+                            .write(jobs(call, state), call.query());
                 },
                 Table.JOBS,
                 Table.ALLOCATIONS,
@@ -139,24 +143,33 @@ final class JobReads {
         return key.namespace() + " " + key.id(); // No name has a space.
     }
 
-    /** The jobs that a request for a list names, ordered by namespace and id. */
-    private static List<JobVersion> jobs(Call call, RegionState state) {
+    /**
+     * The jobs that a request for a list names, ordered by namespace and id. A heap orders them on demand, so a page
+     * costs one pass over the keys.
+     */
+    private static Stream<JobVersion> jobs(Call call, RegionState state) {
         Predicate<String> namespaces = call.namespaces(Capability.LIST_JOBS);
         String prefix = call.query().text("prefix");
+        String search = call.query().text("search").toLowerCase(Locale.ROOT);
+        String from = call.query().flag("reverse") ? "" : call.query().text("next_token");
         String pool = call.path("pool");
-        JobWriter writer = writer(state);
         StateContent content = state.view().content();
-        List<JobVersion> rows = new ArrayList<>();
+        List<JobKey> keys = new ArrayList<>();
         for (int at = content.jobFrom(0); at != StateContent.NONE; at = content.jobFrom(at + 1)) {
             JobKey key = content.jobKeyAt(at);
-            boolean isNamed = namespaces.test(key.namespace());
-            JobVersion row = isNamed && key.id().startsWith(prefix) ? writer.newest(key) : null;
-            if (row != null && (pool.isEmpty() || pool.equals(row.spec().nodePool()))) {
-                rows.add(row);
+            if (namespaces.test(key.namespace())
+                    && key.id().startsWith(prefix)
+                    && (search.isEmpty() || key.id().toLowerCase(Locale.ROOT).contains(search))
+                    && (from.isEmpty() || place(key).compareTo(from) >= 0)) {
+                keys.add(key);
             }
         }
-        rows.sort(Comparator.comparing(JobVersion::key));
-        return rows;
+        PriorityQueue<JobKey> heap = new PriorityQueue<>(keys);
+        return Stream.generate(heap::remove)
+                .limit(keys.size())
+                .map(writer(state)::newest)
+                .filter(Objects::nonNull)
+                .filter(row -> pool.isEmpty() || pool.equals(row.spec().nodePool()));
     }
 
     /** Reads the job that the path names. */
@@ -255,7 +268,22 @@ final class JobReads {
                 .cursorOfJob(call.job())
                 .records(row -> isAll || row.origin().jobCreateIndex() == incarnation);
         AllocationWriter writer = new AllocationWriter(state.rows());
-        return rows(call, state, Table.ALLOCATIONS, rows, writer::modifyIndex, writer::stub);
+        if (rows.isEmpty() || !(call.query().has("per_page") || call.query().has("next_token"))) {
+            return rows(call, state, Table.ALLOCATIONS, rows, writer::modifyIndex, writer::stub);
+        }
+        Listing<Allocation> listing = Listing.of(ApiAllocation.Stub.class, JobReads::place, writer::stub);
+        return Found.pageOfJob(
+                call.job(),
+                last(rows, writer::modifyIndex),
+                () -> listing.write(
+                        rows.stream()
+                                .sorted(Comparator.comparing(Allocation::id).reversed()),
+                        call.query()));
+    }
+
+    /** Newest first. */
+    private static String place(Allocation row) {
+        return Listing.place(~row.id().term()) + Listing.place(~row.id().sequence());
     }
 
     private static Found evaluations(Call call, RegionState state) {

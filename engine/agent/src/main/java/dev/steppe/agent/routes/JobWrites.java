@@ -5,6 +5,7 @@ import static dev.steppe.agent.http.HttpStatus.ERROR;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.api.JobWriter;
+import dev.steppe.agent.api.PlacementWriter;
 import dev.steppe.agent.api.PlanWriter;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiJob;
@@ -132,7 +133,7 @@ final class JobWrites {
                         .needs(submitting(Capability.PLAN_JOB))
                         .reading(JOB_FIELDS)
                         .reading(PRESERVATION_FIELDS)
-                        .reading(Field.flag("Diff"), POLICY_OVERRIDE, UNSTORED_SOURCE),
+                        .reading(Field.flag("Diff"), Field.flag("Explain"), POLICY_OVERRIDE, UNSTORED_SOURCE),
                 Route.write(
                                 "PUT",
                                 "/v1/validate/job",
@@ -453,6 +454,9 @@ final class JobWrites {
         job = current == null ? job : Interpolation.successor(current.spec(), job);
         PlanWriter.Options added = new PlanWriter.Options(
                 options.path("Diff").asBoolean(true),
+                options.path("Explain").asBoolean()
+                        ? new PlacementWriter(state.rows(), submitted.rights().allows(Capability.NODE_READ))
+                        : null,
                 submitted.verdict().warningText(),
                 checkIndex(state.view(), job.key()),
                 wallClock.getAsLong(),

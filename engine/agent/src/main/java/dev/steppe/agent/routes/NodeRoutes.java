@@ -4,11 +4,13 @@ import static dev.steppe.agent.http.HttpStatus.ERROR;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.api.AllocationWriter;
+import dev.steppe.agent.api.FleetWriter;
 import dev.steppe.agent.api.IdPrefix;
 import dev.steppe.agent.api.NodeWriter;
 import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiAllocation;
+import dev.steppe.agent.object.ApiFleet;
 import dev.steppe.agent.object.ApiNode;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
@@ -43,6 +45,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Routes of nodes. */
@@ -65,6 +69,10 @@ final class NodeRoutes {
                         .needs(Rule.of(Capability.NODE_READ).and(Rule.of(Capability.NODE_POOL_READ)))
                         .sharedWhile(Table.NODES)
                         .with("prefix", "os", "resources", "filter", "per_page", "next_token", "reverse"),
+                Route.read("/v1/fleet", "shows what is allocated on every node", ApiFleet.class, NodeRoutes::fleet)
+                        .needs(Capability.NODE_READ)
+                        .sharedWhile(Table.NODES, Table.ALLOCATIONS)
+                        .with("nodes_index", "node_id"),
                 Route.read("/v1/node/{id}", "shows a node", ApiNode.class, NodeRoutes::show)
                         .needs(Capability.NODE_READ),
                 Route.read(
@@ -134,6 +142,26 @@ final class NodeRoutes {
                             .write(rows.stream(), call.query());
                 },
                 Table.NODES);
+    }
+
+    private static Found fleet(Call call, RegionState state) {
+        long nodesIndex = state.changes().nodes();
+        boolean isKnown = call.query().number("nodes_index", 0, "nodes_index must be a log index") == nodesIndex;
+        return Found.of(
+                state,
+                () -> new FleetWriter(state.rows(), nodes(call.query().text("node_id"), state))
+                        .fleet(nodesIndex, !isKnown),
+                Table.NODES,
+                Table.ALLOCATIONS);
+    }
+
+    /** The node with this public id, if any; all nodes if the id is empty. */
+    private static List<NodeRow> nodes(String id, RegionState state) {
+        return id.isEmpty()
+                ? IntStream.range(0, state.view().nodeCount())
+                        .mapToObj(state.view()::nodeAt)
+                        .toList()
+                : Stream.ofNullable(named(id, state)).toList();
     }
 
     /** The node with this public id; null if there is none. */

@@ -1,24 +1,32 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.ERROR;
 import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.steppe.agent.api.PlacementWriter;
+import dev.steppe.agent.api.RegionRows;
 import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
+import dev.steppe.agent.object.ApiPlacement;
 import dev.steppe.agent.object.ApiQueue;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess;
+import dev.steppe.api.DryRun;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Interpolation;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.state.StateView;
 import java.util.List;
+import java.util.Objects;
 
 /** Routes of the queue. The leader answers them, as only it knows which nodes are reserved. */
 final class QueueRoutes {
@@ -41,6 +49,12 @@ final class QueueRoutes {
                                 "shows the place of a job in the queue; null if it does not wait",
                                 ApiQueue.WaitingJob.class,
                                 QueueRoutes::ofJob)
+                        .needs(Capability.READ_JOB),
+                Route.report(
+                                "/v1/job/{job}/placement",
+                                "tells why allocations of a job find no node, and which change would help",
+                                ApiPlacement.class,
+                                QueueRoutes::placement)
                         .needs(Capability.READ_JOB));
     }
 
@@ -75,6 +89,37 @@ final class QueueRoutes {
         return job == null
                 ? JsonNodeFactory.instance.nullNode()
                 : ApiQueue.WaitingJob.of(job, call.region().ids());
+    }
+
+    /** Plans the job again, but only if it has found no node before. */
+    private static ApiPlacement placement(Call call) {
+        RegionRows rows = call.region().feed().state().rows();
+        JobVersion job = rows.view().job(call.job());
+        if (job == null) {
+            throw new RequestRefused(NOT_FOUND, "job not found");
+        }
+        if (job.stopped() || !lacksNodes(rows.view().evaluationsOfJob(job.key()))) {
+            return new ApiPlacement(rows.view().index(), null, List.of());
+        }
+        RegionAccess leader = ofLeader(call);
+        // From a region's copy, a group that was scaled to 0 would get the region's count again.
+        DryRun run = leader.explain(Objects.requireNonNullElse(Interpolation.submissionOf(job.spec()), job.spec()));
+        if (!run.refusal().isEmpty()) {
+            throw new RequestRefused(ERROR, "the job cannot be planned again: " + run.refusal());
+        }
+        return new ApiPlacement(
+                run.index(),
+                leader.waiting(job.key())
+                        .map(waiting -> ApiQueue.WaitingJob.of(waiting, rows.ids()))
+                        .orElse(null),
+                new PlacementWriter(rows, call.rights().allows(Capability.NODE_READ)).unplaced(run));
+    }
+
+    /** A job that runs on every node has failures without a blocked evaluation. */
+    private static boolean lacksNodes(List<Evaluation> evaluations) {
+        return evaluations.stream()
+                .anyMatch(row -> row.status() == Evaluation.Status.BLOCKED
+                        || (row.type().isOnEveryNode() && !row.failures().isEmpty()));
     }
 
     private static RegionAccess ofLeader(Call call) {

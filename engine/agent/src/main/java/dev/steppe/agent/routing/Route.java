@@ -36,8 +36,13 @@ public record Route(
         Endpoint endpoint,
         @Nullable Rule rule) {
     /** Their method is PUT only because they have a body. */
-    private static final Set<String> READS_WITH_BODY =
-            Set.of("/v1/search", "/v1/search/fuzzy", "/v1/jobs/parse", "/v1/validate/job", "/v1/job/{job}/plan");
+    private static final Set<String> READS_WITH_BODY = Set.of(
+            "/v1/search",
+            "/v1/search/fuzzy",
+            "/v1/jobs/parse",
+            "/v1/validate/job",
+            "/v1/job/{job}/plan",
+            "/v1/rehearsal");
 
     /** A route that reads {@code parameters} of the query, and no body. */
     public Route(

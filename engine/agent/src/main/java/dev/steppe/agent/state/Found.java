@@ -73,6 +73,11 @@ public record Found(
         return new Found(OK, Math.max(1, index), new OfJob(job), () -> new Body(body.get(), ""));
     }
 
+    /** The same for a page of a list. */
+    public static Found pageOfJob(JobKey job, long index, Supplier<Body> body) {
+        return new Found(OK, Math.max(1, index), new OfJob(job), body);
+    }
+
     /** An object that belongs to a node, and changed last at {@code index}. */
     public static Found ofNode(String nodeId, long index, Supplier<?> body) {
         return new Found(OK, Math.max(1, index), new OfNode(nodeId), () -> new Body(body.get(), ""));

@@ -15,7 +15,6 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.sim.Course;
-import dev.steppe.sim.QuietLog;
 import dev.steppe.sim.Trace;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +55,8 @@ public final class Rehearsal {
     /** Whether version 1 rolls out. */
     private boolean isRehearsed;
 
+    private BooleanSupplier isOverdue = () -> false;
+
     /** What goes wrong in a region. */
     public enum Fault {
         /** The new version is unhealthy there. */
@@ -73,8 +75,18 @@ public final class Rehearsal {
      *
      * @param atMs simulated time since the submission
      * @param event a transition ({@code engine/docs/measure/demo.md#rehearse}), or a fault in lower case
+     * @param status after a transition; null for a fault
      */
-    public record Event(long atMs, String region, String event, String detail) {}
+    public record Event(
+            long atMs,
+            String region,
+            String event,
+            String detail,
+            @Nullable DeploymentStatus status) {
+        Event(long atMs, String region, String fault, String detail) {
+            this(atMs, region, fault, detail, null);
+        }
+    }
 
     /**
      * What a region came to.
@@ -96,7 +108,16 @@ public final class Rehearsal {
      *
      * @param elapsedMs simulated time from the submission until nothing moved any more
      */
-    public record Result(long elapsedMs, List<Part> parts, List<Event> events) {}
+    public record Result(long elapsedMs, List<Part> parts, List<Event> events) {
+        /** {@code successful} in all regions, {@code held} if some have not ended, or else {@code failed}. */
+        public String outcome() {
+            List<DeploymentStatus> statuses =
+                    parts.stream().map(part -> part.deployment().status()).toList();
+            boolean isSuccessful = statuses.stream().allMatch(DeploymentStatus.SUCCESSFUL::equals);
+            boolean isOver = statuses.stream().allMatch(DeploymentStatus::isTerminal);
+            return isSuccessful ? "successful" : isOver ? "failed" : "held";
+        }
+    }
 
     /**
      * A rehearsal of {@code job}, which names its regions.
@@ -138,9 +159,14 @@ public final class Rehearsal {
         return longestMs + MARGIN_MS;
     }
 
-    /** Rolls out version 0, then version 1 with the faults; a fault states why that was not possible. */
-    public Result run() throws OperatingFault {
-        QuietLog quiet = new QuietLog();
+    /**
+     * Rolls out version 0, then version 1 with the faults; a fault states why that was not possible. The simulated
+     * servers and clients log on the calling thread.
+     *
+     * @param newIsOverdue is polled, and ends the rehearsal with a fault
+     */
+    public Result run(BooleanSupplier newIsOverdue) throws OperatingFault {
+        isOverdue = newIsOverdue;
         try {
             world.regions().forEach(SimRegion::start);
             world.run(SETTLE_MS, () -> false);
@@ -148,7 +174,7 @@ public final class Rehearsal {
             if (!seen.values().stream().allMatch(deployment -> deployment.status() == DeploymentStatus.SUCCESSFUL)) {
                 throw new OperatingFault("version 0 does not become healthy everywhere, it ends "
                         + seen.values().iterator().next().status().text()
-                        + ": give the regions more --nodes, or the job less to ask for");
+                        + ": give the regions more nodes, or the job less to ask for");
             }
             seen.clear();
             firstSeen.clear();
@@ -160,8 +186,6 @@ public final class Rehearsal {
                     "the rollout breaks rule " + violation.invariant() + ", which is a fault of Steppe: "
                             + violation.detail(),
                     violation);
-        } finally {
-            quiet.restore();
         }
         return new Result(changedMs - startMs, parts(), List.copyOf(events));
     }
@@ -190,6 +214,9 @@ public final class Rehearsal {
         if (!refusal.isEmpty()) {
             throw new OperatingFault("the job was not accepted: " + refusal);
         }
+        if (isOverdue.getAsBoolean()) {
+            throw new OperatingFault("the rehearsal takes too long: use steppe rehearse on your own machine");
+        }
         if (!hasEnded || seen.size() < world.regions().size()) {
             throw new OperatingFault("the rollout did not come to an end within a simulated day");
         }
@@ -197,7 +224,7 @@ public final class Rehearsal {
 
     /** Called whenever time has passed: records what has changed, and lets the planned faults happen. */
     private boolean hasEnded() {
-        if (!refusal.isEmpty()) {
+        if (!refusal.isEmpty() || isOverdue.getAsBoolean()) {
             return true;
         }
         boolean isOpen = seen.size() < world.regions().size();
@@ -237,7 +264,7 @@ public final class Rehearsal {
                 .putIfAbsent(now.status(), atMs);
         String detail =
                 now.description().isEmpty() ? now.status().text() : now.status().text() + ": " + now.description();
-        events.add(new Event(atMs, region.name(), transition(from, now.status()), detail));
+        events.add(new Event(atMs, region.name(), transition(from, now.status()), detail, now.status()));
         if (!isRehearsed) {
             return;
         }
