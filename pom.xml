@@ -70,6 +70,7 @@
     <cron-utils.version>9.2.1</cron-utils.version>
     <fastcsv.version>4.3.0</fastcsv.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <htm.version>3.1.1</htm.version>
     <jackson.version>2.22.4</jackson.version>
     <!-- Has no patch releases. -->
     <jackson-annotations.version>2.22</jackson-annotations.version>
@@ -257,6 +258,11 @@
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
         <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm</groupId>
+        <artifactId>htm</artifactId>
+        <version>${htm.version}</version>
       </dependency>
       <dependency>
         <groupId>de.siegmar</groupId>
@@ -560,6 +566,12 @@
                   <exclude>module-info.class</exclude>
                   <exclude>META-INF/versions/*/module-info.class</exclude>
                 </excludes>
+              </filter>
+              <filter>
+                <artifact>org.mvnpm:htm</artifact>
+                <includes>
+                  <include>**/preact/standalone.module.js</include>
+                </includes>
               </filter>
             </filters>
             <transformers>

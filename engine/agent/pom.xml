@@ -80,6 +80,12 @@
       <artifactId>vertx-codegen-json</artifactId>
     </dependency>
     <dependency>
+      <!-- For the page: its standalone module has htm, Preact and Preact's hooks. -->
+      <groupId>org.mvnpm</groupId>
+      <artifactId>htm</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.steppe</groupId>
       <artifactId>hcl</artifactId>
       <type>test-jar</type>

@@ -27,7 +27,8 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.routing  | IO | agent.api agent.filter agent.http agent.object agent.state
             agent.audit    | IO | agent.config agent.http agent.log agent.routing agent.state
             agent.metrics  | IO | agent.api agent.http agent.object
-            agent.routes   | IO | agent.api agent.audit agent.config agent.filter agent.http agent.log agent.metrics agent.object agent.routing agent.snapshot agent.state agent.tls agent.variable
+            agent.ui       | IO | agent.config agent.http
+            agent.routes   | IO | agent.api agent.audit agent.config agent.filter agent.http agent.log agent.metrics agent.object agent.routing agent.snapshot agent.state agent.tls agent.ui agent.variable
             agent.process  | IO | agent.audit agent.config agent.log agent.routes agent.state agent.tls agent.variable
             """);
     }

@@ -243,7 +243,7 @@ final class MetricsTest {
                 61, values(server, "steppe_stage_seconds_bucket", "stage=total").size());
         assertFalse(text.contains("steppe_nodes") || text.contains("nomad_"));
         assertEquals(
-                "scope must be all or stages",
+                "scope must be all or process or stages",
                 region.send(400, "", "GET", PATH + "&scope=jobs", "").text());
     }
 

@@ -42,6 +42,7 @@ public record AgentConfig(
         AclConfig acl,
         ClientCertificates clientCertificates,
         @Nullable AuditConfig audit,
+        UiConfig ui,
         System.Logger.Level logLevel) {
 
     /** The same with another log level. */
@@ -60,6 +61,7 @@ public record AgentConfig(
                 acl,
                 clientCertificates,
                 audit,
+                ui,
                 newLevel);
     }
 

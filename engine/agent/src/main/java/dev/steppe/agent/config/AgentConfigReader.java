@@ -153,6 +153,7 @@ public final class AgentConfigReader {
         }
         ClientCertificates clientCertificates = clientCertificates(root.section("tls"), acl);
         AuditConfig audit = AuditConfig.read(root.section("audit"), Path.of(directory));
+        UiConfig ui = UiConfig.read(root.section("ui"));
         System.Logger.Level logLevel = logLevel();
         for (String service : List.of("rpc", "serf")) {
             root.section("advertise")
@@ -175,6 +176,7 @@ public final class AgentConfigReader {
                         acl,
                         clientCertificates,
                         audit,
+                        ui,
                         logLevel)
                 : null;
     }

@@ -103,8 +103,6 @@ final class NomadSettings {
                             + " circonus_broker_id circonus_broker_select_tag",
                     "metrics are always at /v1/metrics, and are sent nowhere"),
             new IgnoredBlock(
-                    "ui", "enabled show_cli_hints content_security_policy consul vault label", "Steppe has no web UI"),
-            new IgnoredBlock(
                     "vault",
                     "name enabled address allow_unauthenticated ca_file ca_path cert_file key_file create_from_role"
                             + " default_identity jwt_auth_backend_path namespace task_token_ttl tls_server_name"

@@ -203,6 +203,9 @@ final class Attempt {
                 headers.put(name, value);
             }
         });
+        // The peer chooses the type. No browser may run its content with the origin, and so the token, of our page.
+        headers.put("Content-Security-Policy", "sandbox");
+        headers.put("X-Content-Type-Options", "nosniff");
         String length = response.getHeader("Content-Length");
         if (response.statusCode() != OK || (length != null && Long.parseLong(length) <= WHOLE_MAX_BYTES)) {
             collect(response, type, headers);

@@ -97,6 +97,11 @@ public interface HttpServer extends AutoCloseable {
             return "";
         }
 
+        /** The header {@code If-None-Match}; empty if there is none. */
+        default String knownEntityTags() {
+            return "";
+        }
+
         /** The subject of the sender's certificate; empty if it has shown none. */
         default String certificateSubject() {
             return "";

@@ -240,6 +240,11 @@ final class VertxExchange implements Exchange, Stream {
         return String.valueOf(request.remoteAddress().hostAddress());
     }
 
+    @Override
+    public String knownEntityTags() {
+        return String.join(",", request.headers().getAll("If-None-Match"));
+    }
+
     /** Before the request is handled. */
     void sentBy(Principal sender) {
         client = sender;

@@ -34,9 +34,7 @@ public record AgentSelf(
 
     /** The web interface. */
     public record Ui(
-            boolean enabled, @JsonProperty("ShowCLIHints") boolean showsHints) {
-        public static final Ui NONE = new Ui(false, false);
-    }
+            boolean enabled, @JsonProperty("ShowCLIHints") boolean showsHints) {}
 
     /** The server of the agent. */
     public record Server(boolean enabled, int numSchedulers) {}

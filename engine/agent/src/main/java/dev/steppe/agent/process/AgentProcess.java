@@ -77,6 +77,7 @@ public final class AgentProcess implements AutoCloseable {
                 started.acl(),
                 started.clientCertificates(),
                 audit,
+                started.ui(),
                 own == null
                         ? StrategyFields.NONE
                         : StrategyFields.defaultsIn(own.watcher().settings()));

@@ -2,6 +2,7 @@ package dev.steppe.agent.routes;
 
 import dev.steppe.agent.audit.AuditLog;
 import dev.steppe.agent.config.AclConfig;
+import dev.steppe.agent.config.UiConfig;
 import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.agent.tls.ClientCertificates;
 import dev.steppe.model.job.StrategyFields;
@@ -26,6 +27,7 @@ public record ApiOptions(
         AclConfig acl,
         ClientCertificates clientCertificates,
         @Nullable AuditLog audit,
+        UiConfig ui,
         StrategyFields strategyDefaults) {
     /** Plaintext, with 20,000 connections, half of them from one address. */
     public static final ApiOptions DEFAULT = plaintext(AclConfig.DEFAULT);
@@ -42,6 +44,7 @@ public record ApiOptions(
                 acl,
                 ClientCertificates.OF_OPERATORS,
                 null,
+                UiConfig.DEFAULT,
                 StrategyFields.NONE);
     }
 }

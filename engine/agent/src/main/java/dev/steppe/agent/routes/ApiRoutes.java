@@ -73,7 +73,7 @@ final class ApiRoutes {
         routes.addAll(VolumeDirectories.routes());
         routes.addAll(SearchRoutes.routes());
         routes.add(FuzzySearch.route());
-        routes.addAll(new ServerRoutes(new HealthRoute(regions, certificates, executor)).routes());
+        routes.addAll(new ServerRoutes(new HealthRoute(regions, certificates, executor), options.ui()).routes());
         routes.add(new MonitorRoute(executor).route());
         routes.addAll(JoinRoutes.routes());
         routes.addAll(OperatorRoutes.routes());

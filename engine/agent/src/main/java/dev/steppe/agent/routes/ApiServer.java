@@ -44,6 +44,7 @@ import dev.steppe.agent.state.ServerAddresses;
 import dev.steppe.agent.state.StatePoller;
 import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.agent.tls.ClientCertificates;
+import dev.steppe.agent.ui.UiHandler;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.download.ResponseStream;
 import dev.steppe.gateway.Predecessor;
@@ -109,6 +110,7 @@ public final class ApiServer implements AutoCloseable {
     private final TokenCheck tokens;
     private final @Nullable AuditTrail audit;
     private final ClientCertificateCheck certificateCheck;
+    private final UiHandler ui;
     private final Map<String, VertxHttpServer> servers = new TreeMap<>();
 
     /** Follows the regions; nothing listens yet. {@code wallClock} in Unix milliseconds. */
@@ -121,6 +123,7 @@ public final class ApiServer implements AutoCloseable {
         tls = options.tls() == null ? null : new HttpTls(options.tls(), options.clientCertificates());
         certificateCheck = new ClientCertificateCheck(options.clientCertificates());
         certificates = options.certificates();
+        ui = new UiHandler(options.ui(), wallClock);
         connections = new OpenConnections(options.connectionsMax(), options.connectionsPerAddressMax());
         forwarder = Forwarder.start(loops, tls);
         forwarding = new Forwarding(
@@ -206,6 +209,10 @@ public final class ApiServer implements AutoCloseable {
                         exchange.respond(readiness(own).response());
                         return;
                     }
+                    if (UiHandler.serves(request.path())) {
+                        compute(workers, List.of(exchange), () -> servePage(own, request, exchange));
+                        return;
+                    }
                     Rights rights = tokens.rights(own, request.secret());
                     Response known = isAllowed(request) && certificateCheck.admits(request, rights)
                             ? ReadDispatcher.known(own, request, rights)
@@ -268,8 +275,21 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
+    private void servePage(Region own, Request request, Exchange exchange) {
+        try {
+            requireAllowed(request);
+            exchange.respond(ui.respond(request, own.name(), exchange.knownEntityTags()));
+        } catch (RuntimeException fault) {
+            exchange.respond(Responses.refusal(fault));
+        }
+    }
+
+    /** A browser shows its certificate for the requests of any page, so only the agent's own page may send some. */
     private boolean isAllowed(Request request) {
-        return tls == null ? LoopbackGuard.isAllowed(request) : request.origin() == null;
+        String origin = request.origin();
+        return tls == null
+                ? LoopbackGuard.isAllowed(request)
+                : origin == null || origin.equalsIgnoreCase("https://" + request.host());
     }
 
     private void requireAllowed(Request request) {
@@ -278,7 +298,7 @@ public final class ApiServer implements AutoCloseable {
                     FORBIDDEN,
                     tls == null
                             ? "only programs on this machine may use this address"
-                            : "web pages may not use this address");
+                            : "web pages of other origins may not use this address");
         }
     }
 

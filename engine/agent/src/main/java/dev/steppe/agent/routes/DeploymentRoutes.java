@@ -62,7 +62,7 @@ final class DeploymentRoutes {
                 Route.read("/v1/deployments", "lists deployments", ApiDeployment[].class, DeploymentRoutes::list)
                         .needs(Rule.listing(Capability.READ_JOB))
                         .shared()
-                        .with("prefix", "filter", "per_page", "next_token", "reverse"),
+                        .with("prefix", "active", "multiregion", "filter", "per_page", "next_token", "reverse"),
                 Route.read("/v1/deployment/{id}", "shows a deployment", ApiDeployment.class, DeploymentRoutes::show)
                         .needs(READ)
                         .shared(),
@@ -104,6 +104,11 @@ final class DeploymentRoutes {
 
     private static Found list(Call call, RegionState state) {
         IdPrefix prefix = Prefixes.of(call);
+        // Unlike a filter, these select rows before they are written.
+        boolean wantsActive = call.query().flag("active");
+        boolean wantsRollouts = call.query().flag("multiregion");
+        Predicate<Deployment> isWanted =
+                row -> !(wantsActive && row.status().isTerminal()) && !(wantsRollouts && row.membership() == null);
         return Found.list(
                 state,
                 () -> {
@@ -114,7 +119,9 @@ final class DeploymentRoutes {
                             at != StateContent.NONE;
                             at = content.deploymentFrom(at + 1)) {
                         Deployment row = content.deploymentAt(at);
-                        if (namespaces.test(row.job().namespace()) && prefix.matchesDeployment(row.id())) {
+                        if (isWanted.test(row)
+                                && namespaces.test(row.job().namespace())
+                                && prefix.matchesDeployment(row.id())) {
                             rows.add(row);
                         }
                     }

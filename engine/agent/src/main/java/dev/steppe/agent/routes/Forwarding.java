@@ -85,7 +85,9 @@ final class Forwarding {
     static void requireHere(Route route, Call call) {
         Destination other = route.path().startsWith(ApiPaths.CLIENT)
                 ? TaskRoutes.destination(call)
-                : route.path().equals(ApiPaths.MONITOR) ? MonitorRoute.destination(call) : null;
+                : route.path().equals(ApiPaths.MONITOR) || route.path().equals(MetricsRoute.PATH)
+                        ? MonitorRoute.destination(call)
+                        : null;
         if (other != null) {
             throw new ServedElsewhere(other);
         }

@@ -39,7 +39,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/** The metrics of this agent. {@code scope=stages} is for benchmarks: it reads no rows, and has the finest buckets. */
+/**
+ * The metrics of this agent, or of the server {@code server_id}. {@code scope=process} reads no rows; neither does
+ * {@code scope=stages}, which has the finest buckets, for benchmarks.
+ */
 final class MetricsRoute {
     static final String PATH = "/v1/metrics";
 
@@ -61,7 +64,7 @@ final class MetricsRoute {
                         "GET",
                         PATH,
                         "shows numbers about a region; as text with format=prometheus",
-                        List.of("format", "scope"),
+                        List.of("format", "scope", "server_id"),
                         Metrics.class,
                         new Route.Later(this::response))
                 .needs(Rule.ANYONE);
@@ -69,9 +72,10 @@ final class MetricsRoute {
 
     private CompletionStage<HttpServer.Response> response(Call call) {
         boolean isText = call.query().choice("format", "json", "prometheus").equals("prometheus");
-        boolean isOfStages = call.query().choice("scope", "all", "stages").equals("stages");
-        Scrape scrape = ofProcess(call.region(), isOfStages ? Scrape.Resolution.FINE : Scrape.Resolution.COARSE);
-        if (isOfStages) {
+        String scope = call.query().choice("scope", "all", "process", "stages");
+        Scrape scrape =
+                ofProcess(call.region(), scope.equals("stages") ? Scrape.Resolution.FINE : Scrape.Resolution.COARSE);
+        if (!scope.equals("all")) {
             return CompletableFuture.completedFuture(written(scrape, isText, call));
         }
         addRows(scrape, call);

@@ -1,5 +1,6 @@
 package dev.steppe.agent.routes;
 
+import dev.steppe.agent.config.UiConfig;
 import dev.steppe.agent.object.AgentSelf;
 import dev.steppe.agent.object.Member;
 import dev.steppe.agent.routing.Call;
@@ -30,11 +31,13 @@ final class ServerRoutes {
             .toList();
 
     private final HealthRoute health;
+    private final UiConfig ui;
     private final ServerMembers members = new ServerMembers();
     private final Instant started;
 
-    ServerRoutes(HealthRoute health) {
+    ServerRoutes(HealthRoute health, UiConfig ui) {
         this.health = health;
+        this.ui = ui;
         started = Instant.ofEpochMilli(ProcessHandle.current()
                 .info()
                 .startInstant()
@@ -131,7 +134,7 @@ final class ServerRoutes {
                 places.name().isEmpty() ? "server-" + region.access().status().memberId() : places.name(),
                 new AgentSelf.Version(NomadVersion.API_VERSION),
                 /* acl= */ new AgentSelf.Feature(call.rights().status() != Rights.Status.DISABLED),
-                AgentSelf.Ui.NONE,
+                new AgentSelf.Ui(ui.isEnabled(), ui.showsHints()),
                 new AgentSelf.Server(isServer, region.access().planners()),
                 /* client= */ new AgentSelf.Feature(!clients.isEmpty()));
         AgentSelf.ClientStats client = clients.isEmpty()

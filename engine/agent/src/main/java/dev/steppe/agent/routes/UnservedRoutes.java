@@ -36,8 +36,7 @@ final class UnservedRoutes {
             new Family("/v1/recommendation", "recommendations"),
             new Family("/v1/agent/", "this request to an agent"),
             new Family("/v1/operator/", "this request of operators"),
-            new Family("/.well-known/", "workload identities"),
-            new Family("/ui", "a web interface"));
+            new Family("/.well-known/", "workload identities"));
 
     private UnservedRoutes() {}
 

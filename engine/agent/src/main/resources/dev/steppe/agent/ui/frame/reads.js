@@ -1,0 +1,154 @@
+// The reads that views show, and when each is repeated. The pace is what keeps open pages cheap for a server.
+import { exchange } from './api.js';
+import { nowMs, visible } from './clock.js';
+import { Store } from './store.js';
+
+const IN_FLIGHT_MAX = 2;
+const TIMEOUT_MS = 15_000;
+const RETRY_MS = 2_000;
+const PAUSE_MIN_MS = 1_000;
+const PAUSE_MAX_MS = 30_000;
+/** The pause after a response grows with its size, and with the time that it took. */
+const CHARS_PER_PAUSE_MS = 50;
+const PAUSE_PER_DURATION = 20;
+
+const reads = new Map();
+let timer;
+
+/** One address that is being shown. Its `state` is `{ data, error, loading, nextToken, readAtMs }`. */
+class Read {
+  state = new Store({ loading: true });
+  /** The options of each component that shows it. */
+  users = new Set();
+  isOutdated = true;
+  controller = null;
+  #endedAtMs = -Infinity;
+  #pauseMs = 0;
+  #durationMs = 0;
+  #text;
+
+  constructor(url, options) {
+    this.url = url;
+    this.options = options;
+  }
+
+  get topics() {
+    return [...this.users].flatMap((user) => user.topics);
+  }
+
+  get #everyMs() {
+    return Math.min(...[...this.users].map((user) => user.everyMs ?? Infinity));
+  }
+
+  /** On the scale of `performance.now()`. */
+  get dueMs() {
+    return this.#endedAtMs + Math.max(this.#pauseMs, this.isOutdated ? 0 : this.#everyMs);
+  }
+
+  refresh = () => {
+    this.isOutdated = true;
+    this.#pauseMs = 0;
+    schedule();
+  };
+
+  async run() {
+    const startedAtMs = performance.now();
+    this.isOutdated = false;
+    this.controller = new AbortController();
+    const signal = AbortSignal.any([this.controller.signal, AbortSignal.timeout(TIMEOUT_MS)]);
+    this.#pauseMs = PAUSE_MAX_MS;
+    let pauseMs = RETRY_MS;
+    try {
+      const { text, headers } = await exchange('GET', this.url, { signal, accepts: this.options.accepts });
+      this.#onResponse(text, headers);
+      pauseMs = this.#pauseAfter(text.length, performance.now() - startedAtMs);
+    } catch (error) {
+      this.isOutdated ||= Boolean(error.isTransient);
+      this.state.set({ ...(error.isTransient && this.state.value), error, loading: false });
+    }
+    this.#pauseMs = Math.min(this.#pauseMs, pauseMs); // 0 if `refresh` was called meanwhile
+    this.#endedAtMs = performance.now();
+    this.controller = null;
+    schedule();
+  }
+
+  /** An unchanged response keeps the identity of `data`, so that views can memoize. */
+  #onResponse(text, headers) {
+    let { data } = this.state.value;
+    if (data === undefined || text !== this.#text) data = this.options.text ? text : JSON.parse(text || 'null');
+    this.#text = text;
+    this.state.set({ data, loading: false, nextToken: headers.get('X-Nomad-NextToken') ?? '', readAtMs: nowMs() });
+  }
+
+  /** One slow response is chance. Polled reads wait for other machines, which costs the server nothing. */
+  #pauseAfter(chars, durationMs) {
+    const typicalMs = this.#everyMs === Infinity ? Math.min(durationMs, this.#durationMs) : 0;
+    this.#durationMs = durationMs;
+    return Math.max(PAUSE_MIN_MS, chars / CHARS_PER_PAUSE_MS, typicalMs * PAUSE_PER_DURATION);
+  }
+}
+
+/** Starts the reads that are due, longest due first, and sets the timer for the next. */
+function schedule() {
+  clearTimeout(timer);
+  const idle = [...reads.values()].filter((read) => !read.controller && read.users.size > 0);
+  const inFlightCount = [...reads.values()].filter((read) => read.controller).length;
+  const next = idle.reduce((first, read) => (first && first.dueMs <= read.dueMs ? first : read), null);
+  if (!visible.value || inFlightCount >= IN_FLIGHT_MAX || !next || next.dueMs === Infinity) return;
+  const waitMs = next.dueMs - performance.now();
+  if (waitMs > 0) {
+    timer = setTimeout(schedule, waitMs);
+  } else {
+    next.run();
+    schedule();
+  }
+}
+
+visible.subscribe(schedule);
+
+/** The topics of all reads, sorted and joined by newlines, so that equal sets compare equal. */
+export const wantedTopics = new Store('');
+
+function onUsersChanged() {
+  // After the render: a view that replaces another one often wants the same reads and topics.
+  queueMicrotask(() => {
+    for (const [url, read] of reads) {
+      if (read.users.size === 0) {
+        reads.delete(url);
+        read.controller?.abort();
+      }
+    }
+    wantedTopics.set([...new Set([...reads.values()].flatMap((read) => read.topics))].sort().join('\n'));
+    schedule();
+  });
+}
+
+/** The shared read of `url`. It runs while somebody has `use`d it. */
+export function readOf(url, options) {
+  if (!reads.has(url)) reads.set(url, new Read(url, options));
+  return reads.get(url);
+}
+
+/** Returns the function that ends the use. */
+export function use(read, user) {
+  reads.set(read.url, read);
+  read.users.add(user);
+  onUsersChanged();
+  return () => {
+    read.users.delete(user);
+    onUsersChanged();
+  };
+}
+
+/** Marks the reads as outdated that have a topic for which `isAffected`; they run at their pace. */
+export function outdate(isAffected) {
+  for (const read of reads.values()) {
+    read.isOutdated ||= read.topics.some(isAffected);
+  }
+  schedule();
+}
+
+/** Repeats every read at once, as after a write. */
+export function refreshAll() {
+  reads.forEach((read) => read.refresh());
+}

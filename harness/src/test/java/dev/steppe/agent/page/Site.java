@@ -1,0 +1,84 @@
+package dev.steppe.agent.page;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.agent.dev.DevAgent;
+import dev.steppe.agent.dev.DevOptions;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.runtime.HaltSwitch;
+import dev.steppe.server.ServerWorld;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A development agent in this JVM, whose first region serves the page. With ACLs, it is bootstrapped. */
+final class Site implements AutoCloseable {
+    private final HaltSwitch.Recorder halts = new HaltSwitch.Recorder();
+    private final Map<String, ApiClient> apis = new LinkedHashMap<>();
+    private final DevAgent agent;
+    private final String firstRegion;
+    private String managementSecret = "";
+    private int policyCount;
+
+    private Site(DevOptions options) throws OperatingFault {
+        agent = DevAgent.start(options, ServerWorld.real().with(halts));
+        agent.addresses().forEach((region, address) -> apis.put(region, new ApiClient(address)));
+        firstRegion = options.regions().get(0);
+    }
+
+    static Site start(DevOptions options) throws OperatingFault, IOException, InterruptedException {
+        Site site = new Site(options);
+        if (options.hasAcls()) {
+            site.managementSecret =
+                    site.write("/v1/acl/bootstrap", "").path("SecretID").asText();
+        }
+        return site;
+    }
+
+    String url(String path) {
+        return agent.addresses().get(firstRegion) + path;
+    }
+
+    /** Without a token. */
+    ApiClient api() {
+        return api(firstRegion);
+    }
+
+    ApiClient api(String region) {
+        return apis.get(region);
+    }
+
+    String managementSecret() {
+        return managementSecret;
+    }
+
+    /** A write with all rights, which must succeed. */
+    JsonNode write(String path, String body) throws IOException, InterruptedException {
+        ApiClient.Reply reply = api().send("PUT", path, body, "X-Nomad-Token", managementSecret);
+        assertEquals(200, reply.status(), path + ": " + reply.text());
+        return reply.json();
+    }
+
+    /** Parses and submits a job file. */
+    JsonNode run(String hcl) throws IOException, InterruptedException {
+        JsonNode job = write("/v1/jobs/parse", "{\"JobHCL\": " + Page.quoted(hcl) + "}");
+        return write("/v1/jobs", "{\"Job\": " + job + "}");
+    }
+
+    /** The secret of a new token with one policy. */
+    String token(String rules) throws IOException, InterruptedException {
+        String name = "policy-" + ++policyCount;
+        write("/v1/acl/policy/" + name, "{\"Name\": \"%s\", \"Rules\": %s}".formatted(name, Page.quoted(rules)));
+        String token = "{\"Name\": \"tester\", \"Type\": \"client\", \"Policies\": [\"%s\"]}".formatted(name);
+        return write("/v1/acl/token", token).path("SecretID").asText();
+    }
+
+    @Override
+    public void close() {
+        agent.close();
+        assertEquals(List.of(), halts.halts());
+    }
+}
