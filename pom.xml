@@ -82,6 +82,7 @@
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>5.14.4</junit.version>
     <netty.version>4.2.20.Final</netty.version>
+    <nimbus.version>10.10</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <re2j.version>1.9</re2j.version>
@@ -322,6 +323,11 @@
         <groupId>net.java.dev.jna</groupId>
         <artifactId>jna</artifactId>
         <version>5.19.1</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

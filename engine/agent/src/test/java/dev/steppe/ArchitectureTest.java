@@ -7,7 +7,7 @@ final class ArchitectureTest extends ArchitectureContract {
     @Override
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
-            access api budget client client.artifact client.driver client.fingerprint client.link
+            access api budget client client.artifact client.driver client.fingerprint client.link client.provider
             client.session command der download fsm gateway hcl ip jobfile jobspec keyvalue metrics model.config
             model.acl model.job model.job.need model.job.policy model.keyvalue model.node model.placement model.quota
             model.refusal model.rollout model.time model.timetable model.volume pattern queue raft.api
@@ -24,11 +24,12 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.http     | IO | agent.log agent.tls
             agent.filter   | IO | agent.http agent.object
             agent.state    | IO | agent.api agent.http agent.object agent.variable
+            agent.identity | IO | agent.config agent.http agent.state agent.variable
             agent.routing  | IO | agent.api agent.filter agent.http agent.object agent.state
             agent.audit    | IO | agent.config agent.http agent.log agent.routing agent.state
             agent.metrics  | IO | agent.api agent.http agent.object
             agent.ui       | IO | agent.config agent.http
-            agent.routes   | IO | agent.api agent.audit agent.config agent.filter agent.http agent.log agent.metrics agent.object agent.routing agent.snapshot agent.state agent.tls agent.ui agent.variable
+            agent.routes   | IO | agent.api agent.audit agent.config agent.filter agent.http agent.identity agent.log agent.metrics agent.object agent.routing agent.snapshot agent.state agent.tls agent.ui agent.variable
             agent.process  | IO | agent.audit agent.config agent.log agent.routes agent.state agent.tls agent.variable
             """);
     }

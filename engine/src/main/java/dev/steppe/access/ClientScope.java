@@ -45,7 +45,7 @@ record ClientScope(Principal principal, Object request, StateView view, Set<Long
         return row == null ? null : checkNode(row.nodeId());
     }
 
-    /** The variables of an allocation are for the owner of its node only, also where open nodes are accepted. */
+    /** Variables and identities are for the owner of the node only, also where open nodes are accepted. */
     @Nullable
     Refusal checkSecrets(AllocationId id) {
         Allocation row = view.allocation(id);

@@ -6,6 +6,8 @@ import dev.steppe.keyvalue.AclTables;
 import dev.steppe.model.acl.AclPolicy;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Rights;
+import dev.steppe.model.acl.Secrets;
+import dev.steppe.model.acl.WorkloadIdentity;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.state.StateView;
 import java.util.List;
@@ -25,17 +27,31 @@ public final class RightsTransfer {
         Rights rights = request.secretHash().isEmpty()
                 ? AclTables.anonymousRights(view)
                 : AclTables.rightsOfHash(view, request.secretHash());
-        AclToken token = rights.token();
+        return respond(request.requestId(), rights, view, hasAcls, copiesTokens);
+    }
+
+    /** The same for rights that were found already, such as those of a workload identity. */
+    public static TokenRights respond(
+            long requestId, Rights rights, StateView view, boolean hasAcls, boolean copiesTokens) {
         return new TokenRights(
-                request.requestId(),
+                requestId,
                 hasAcls,
                 copiesTokens,
-                token == null ? Opaque.NONE : AclTables.TOKENS.values().encode(token),
+                holderOf(rights),
                 AclTables.existing(AclTables.POLICIES, view, rights.policies()).stream()
                         .map(policy -> AclTables.POLICIES
                                 .values()
                                 .encode(new AclPolicy(policy.name(), "", "", policy.rules())))
                         .toList());
+    }
+
+    private static Opaque holderOf(Rights rights) {
+        AclToken token = rights.token();
+        WorkloadIdentity workload = rights.workload();
+        if (workload != null) {
+            return AclTables.WORKLOADS.encode(workload);
+        }
+        return token == null ? Opaque.NONE : AclTables.TOKENS.values().encode(token);
     }
 
     /** The rights in the response for {@code secretHash}, regardless of expiry. An unreadable row leaves none. */
@@ -46,9 +62,11 @@ public final class RightsTransfer {
                     .toList();
             if (secretHash.isEmpty()) {
                 return Rights.anonymous(policies);
+            } else if (response.token().lengthBytes() == 0) {
+                return Rights.UNKNOWN;
             }
-            return response.token().lengthBytes() == 0
-                    ? Rights.UNKNOWN
+            return Secrets.isJwt(secretHash)
+                    ? Rights.ofWorkload(AclTables.WORKLOADS.decode(response.token()), policies)
                     : Rights.of(AclTables.TOKENS.values().decode(response.token()), policies);
         } catch (IllegalArgumentException unreadable) {
             return Rights.UNKNOWN;

@@ -419,7 +419,7 @@ public final class GatewayCodec {
             case READ_ALLOCATION_STATES -> new ReadAllocationStates(requestId, reader.text());
             case READ_PREDECESSORS ->
                 new GatewayMessage.ReadPredecessors(requestId, BasicCodecs.ALLOCATION_ID.take(reader));
-            case RightsCodecs.READ_RIGHTS -> new GatewayMessage.ReadRights(requestId, reader.text());
+            case RightsCodecs.READ_RIGHTS, RightsCodecs.SIGN_IDENTITY -> RightsCodecs.request(kind, requestId, reader);
             case READ_DISKS -> DiskCodecs.request(requestId, reader);
             case RELAYED ->
                 new GatewayMessage.Relayed(
@@ -521,7 +521,8 @@ public final class GatewayCodec {
             case ALLOCATION_STATES ->
                 new AllocationStates(requestId, STATES.take(reader), STOPPED_IDS.take(reader), reader.flag());
             case PREDECESSORS -> new GatewayMessage.Predecessors(requestId, DiskCodecs.PREDECESSORS.take(reader));
-            case RightsCodecs.TOKEN_RIGHTS -> RightsCodecs.response(requestId, reader);
+            case RightsCodecs.TOKEN_RIGHTS, RightsCodecs.SIGNED_IDENTITY ->
+                RightsCodecs.response(kind, requestId, reader);
             case DISKS -> DiskCodecs.response(requestId, reader);
             case CONDITION_FAILED -> new ConditionFailed(requestId, reader.i64(), reader.text(), reader.i64());
             case SPEC -> new Spec(requestId, reader.i64(), reader.i64(), job(buffer));

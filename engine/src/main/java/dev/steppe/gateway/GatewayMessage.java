@@ -257,13 +257,34 @@ public sealed interface GatewayMessage {
      * Requests the rights of a token, for the API of a client's agent. Answered {@link TokenRights}; older servers
      * refuse it.
      *
-     * @param secretHash empty for the rights of a request without a token
+     * @param secretHash empty for a request without a token; a workload identity has no row, and is sent whole
      */
     @Internal
-    record ReadRights(long requestId, String secretHash) implements Ask {}
+    record ReadRights(long requestId, String secretHash) implements Ask {
+        @Override
+        public String toString() {
+            return "ReadRights[requestId=" + requestId + "]";
+        }
+    }
 
     /**
-     * The encoded rows of a token, empty if there is none, and of the policies that apply.
+     * Requests a new token for the identity {@code name} of a task. Answered {@link SignedIdentity}; refused unless the
+     * allocation is live and on the machine of the client, and by older servers.
+     */
+    @Internal
+    record SignIdentity(long requestId, AllocationId allocation, String task, String name) implements Ask {}
+
+    /** {@code expirationTimeMs} is by the wall clock of the server; 0 = never. */
+    @Internal
+    record SignedIdentity(long requestId, String jwt, long expirationTimeMs) implements Answer {
+        @Override
+        public String toString() {
+            return "SignedIdentity[requestId=" + requestId + "]";
+        }
+    }
+
+    /**
+     * The encoded token or workload identity, empty if there is none, and the rows of the policies that apply.
      *
      * @param copiesTokens whether a missing token may be on its way from the authoritative region
      */

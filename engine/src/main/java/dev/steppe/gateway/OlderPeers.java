@@ -34,9 +34,10 @@ final class OlderPeers {
         return response;
     }
 
-    /** Whether the request is for the rights of a token, and the peer knows no tokens. */
+    /** Whether the request is about a token or workload identity, and the peer knows neither. */
     static boolean lacksTokens(Ask request, int peerLevel) {
-        return request instanceof ReadRights && !ApplyRule.KEEPS_ACLS.holdsAt(peerLevel);
+        return (request instanceof ReadRights || request instanceof GatewayMessage.SignIdentity)
+                && !ApplyRule.KEEPS_ACLS.holdsAt(peerLevel);
     }
 
     /** Whether the request is of a non-voting server, and the peer knows no such servers. */

@@ -5,8 +5,10 @@ import dev.steppe.model.acl.AclRole;
 import dev.steppe.model.acl.AclRule;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Capability.Scope;
+import dev.steppe.model.acl.JobAcl;
 import dev.steppe.model.acl.OneTimeToken;
 import dev.steppe.model.acl.Rights;
+import dev.steppe.model.acl.WorkloadIdentity;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
@@ -58,6 +60,9 @@ public final class AclTables {
     /** One row without a value: the region uses ACLs. Only apply writes it, with every other key of {@link #PREFIX}. */
     public static final KeyValueTable<String, Opaque> ENABLED = table("enabled", KeyCodec.SINGLE, RowCodec.BYTES);
 
+    /** How the agent of a client receives a verified identity. No row has this form. */
+    public static final RowCodec<WorkloadIdentity> WORKLOADS = RowCodec.json(1, AclTables::fields, AclTables::workload);
+
     /** Built once, as every request reads it. */
     private static final String ENABLED_KEY = ENABLED.storedKey("");
 
@@ -100,6 +105,13 @@ public final class AclTables {
         } catch (UnreadableRow unreadable) {
             return Rights.anonymous(List.of());
         }
+    }
+
+    /** The policies that are attached to tasks; decodes all policies. Throws {@link UnreadableRow}. */
+    public static List<AclPolicy> attachedPolicies(StateReads state) {
+        return existing(POLICIES, state, POLICIES.keys(state)).stream()
+                .filter(policy -> !policy.jobAcl().equals(JobAcl.NONE))
+                .toList();
     }
 
     /** Why an operator may not store the role; empty if all its policies exist. A copy needs no such check. */
@@ -152,12 +164,13 @@ public final class AclTables {
     }
 
     private static JsonFields fields(AclPolicy policy) {
-        return new JsonFields()
+        JsonFields fields = new JsonFields()
                 .put("Name", policy.name())
                 .put("Description", policy.description())
                 .put("Source", policy.source())
                 .putObjects(
                         "Rules", policy.rules().stream().map(AclTables::fields).toList());
+        return policy.jobAcl().equals(JobAcl.NONE) ? fields : fields.put("JobACL", fields(policy.jobAcl()));
     }
 
     private static AclPolicy policy(JsonFields fields) {
@@ -165,7 +178,37 @@ public final class AclTables {
                 fields.text("Name"),
                 fields.text("Description"),
                 fields.text("Source"),
-                fields.objects("Rules").stream().map(AclTables::rule).toList());
+                fields.objects("Rules").stream().map(AclTables::rule).toList(),
+                jobAcl(fields.object("JobACL")));
+    }
+
+    private static JsonFields fields(JobAcl tasks) {
+        return new JsonFields()
+                .put("Namespace", tasks.namespace())
+                .put("JobID", tasks.jobId())
+                .put("Group", tasks.group())
+                .put("Task", tasks.task());
+    }
+
+    private static JobAcl jobAcl(JsonFields fields) {
+        return new JobAcl(fields.text("Namespace"), fields.text("JobID"), fields.text("Group"), fields.text("Task"));
+    }
+
+    private static JsonFields fields(WorkloadIdentity workload) {
+        return fields(new JobAcl(workload.namespace(), workload.jobId(), workload.group(), workload.task()))
+                .put("AllocationID", workload.allocationId())
+                .put("ExpirationTimeMs", workload.expirationTimeMs());
+    }
+
+    private static WorkloadIdentity workload(JsonFields fields) {
+        JobAcl task = jobAcl(fields);
+        return new WorkloadIdentity(
+                task.namespace(),
+                task.jobId(),
+                task.group(),
+                task.task(),
+                fields.text("AllocationID"),
+                fields.number("ExpirationTimeMs"));
     }
 
     private static JsonFields fields(AclRule rule) {

@@ -13,6 +13,10 @@ public final class Tables {
     public static final KeyValueTable<NamespacedName, Opaque> VARIABLES =
             new KeyValueTable<>("variable/", NamespacedName.CODEC, RowCodec.BYTES, KeyValueTable.Owner.none());
 
+    /** The keys that sign workload identities, by id. The agent encodes them, and encrypts their private part. */
+    public static final KeyValueTable<String, Opaque> SIGNING_KEYS =
+            new KeyValueTable<>("signing-key/", KeyCodec.NAME, RowCodec.BYTES, KeyValueTable.Owner.none());
+
     /**
      * Where each server has its HTTP API, {@code HOST:PORT} by member id. Members are not part of the state, so it is
      * the leader's autopilot that removes the row of a former member.
@@ -52,6 +56,7 @@ public final class Tables {
             NodePoolDetails.TABLE,
             VolumeDetails.TABLE,
             VARIABLES,
+            SIGNING_KEYS,
             VariableLock.TABLE,
             JobSource.TABLE,
             TagDetails.TABLE,

@@ -8,10 +8,12 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.gateway.IdentityIssuer;
 import dev.steppe.gateway.LeaderRequests;
 import dev.steppe.gateway.LinkEvent;
 import dev.steppe.gateway.VariableReader;
 import dev.steppe.keyvalue.Tables;
+import dev.steppe.model.acl.Secrets;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
@@ -63,6 +65,7 @@ public final class LeaderAgent implements WakeableAgent {
     private final Autopilot autopilot;
     private Authorizer authorizer = new Authorizer();
     private VariableRequests variables;
+    private final IdentityRequests identities;
     private @Nullable EpochStarter epochs;
     private @Nullable NamespaceDeclaration namespaces;
     private MemberLinks members = MemberLinks.NONE;
@@ -120,6 +123,7 @@ public final class LeaderAgent implements WakeableAgent {
                 raft, null, (request, onResponse) -> toLeader.ask(request.apply(0), onResponse));
         autopilot = new Autopilot(group, proposals);
         variables = new VariableRequests(VariableReader.NONE, inbox);
+        identities = new IdentityRequests(inbox);
         seen = published.get();
     }
 
@@ -144,6 +148,11 @@ public final class LeaderAgent implements WakeableAgent {
     /** Sets who reads variables for tasks. Call it before the agent runs. */
     public void connect(VariableReader reader) {
         variables = new VariableRequests(reader, inbox);
+    }
+
+    /** Sets who signs and verifies workload identities. Any thread, at any time. */
+    public void issueIdentities(IdentityIssuer issuer) {
+        identities.connect(issuer);
     }
 
     /** Lets this server begin epochs, which give the state wall-clock times. Call it before the agent runs. */
@@ -278,6 +287,10 @@ public final class LeaderAgent implements WakeableAgent {
             nodeWatches.add(watch, onResponse, seen, raft.entryTimeMs());
         } else if (request.message() instanceof GatewayMessage.WatchVariables watch) {
             variables.watches().add(watch, onResponse, seen, raft.entryTimeMs());
+        } else if (request.message() instanceof GatewayMessage.SignIdentity sign) {
+            identities.sign(sign, onResponse);
+        } else if (request.message() instanceof GatewayMessage.ReadRights read && Secrets.isJwt(read.secretHash())) {
+            identities.verify(read, onResponse, published.get(), replication);
         } else if (request.message() instanceof GatewayMessage.ReadRights read) {
             StateView view = published.get();
             onResponse.accept(

@@ -10,6 +10,7 @@ import dev.steppe.base.Required;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.gateway.IdentityIssuer;
 import dev.steppe.leader.HeartbeatConfig;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.leader.PendingRegistrations;
@@ -205,6 +206,12 @@ public final class RegionServer implements AutoCloseable {
     @Nullable
     QueueView queueView() {
         return parts.leader().queueView();
+    }
+
+    /** Lets {@code issuer} sign and verify workload identities whenever this server leads. Any thread. */
+    @Internal
+    public void issueIdentities(IdentityIssuer issuer) {
+        parts.leader().issueIdentities(issuer);
     }
 
     /** How many planners this server runs while it leads. */

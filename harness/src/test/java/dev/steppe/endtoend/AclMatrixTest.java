@@ -236,6 +236,8 @@ final class AclMatrixTest {
         }
         assertEquals(
                 new TreeSet<>(Set.of(
+                        "/.well-known/jwks.json",
+                        "/.well-known/openid-configuration",
                         "/v1/acl/bootstrap",
                         "/v1/agent/health",
                         "/v1/metrics",

@@ -98,7 +98,7 @@ final class AclRoutesTest {
     private String aTokenSeesOnlyWhatIsItsOwn() throws Exception {
         send(200, ROOT, "PUT", "/v1/acl/policy/own", "{'Name': 'own', 'Rules': 'node { policy = \\'read\\' }'}");
         send(200, ROOT, "PUT", "/v1/acl/policy/other", "{'Name': 'other'}");
-        send(400, ROOT, "PUT", "/v1/acl/policy/task", "{'Name': 'task', 'JobACL': {'Namespace': 'default'}}");
+        send(400, ROOT, "PUT", "/v1/acl/policy/task", "{'Name': 'task', 'JobACL': {'JobID': 'shop'}}");
         send(
                 400,
                 ROOT,

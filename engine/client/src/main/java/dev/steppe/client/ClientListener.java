@@ -5,9 +5,11 @@ import dev.steppe.base.Internal;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.provider.Identities;
 import dev.steppe.client.provider.Provider;
+import dev.steppe.client.provider.TaskApi;
 import dev.steppe.model.placement.AllocationId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -48,6 +50,12 @@ public interface ClientListener {
     default Identities identities() {
         return (workload, name) ->
                 CompletableFuture.failedFuture(DriverFault.lasting("this client has no servers that sign identities"));
+    }
+
+    /** What serves the sockets of tasks, as soon as it is there; empty if tasks get no socket. */
+    @Internal
+    default Optional<CompletionStage<TaskApi>> taskApi() {
+        return Optional.empty();
     }
 
     /** Who knows about the files of ended allocations. */

@@ -127,8 +127,23 @@ final class TaskEnvironment {
 
     /** Adds variables that a prerequisite or a template has set. */
     void add(Map<String, String> variables) {
+        variables.forEach((name, value) -> {
+            if (name.equals(TaskApiSocket.VARIABLE) || name.startsWith("NOMAD_TOKEN")) {
+                fillIn("${" + name + "}", value);
+            }
+        });
         env.putAll(variables);
         added.addAll(variables.keySet());
+    }
+
+    /** Replaces a target that had no value yet when the job's own variables were computed. */
+    private void fillIn(String target, String value) {
+        for (Map.Entry<String, String> variable : env.entrySet()) {
+            if (variable.getValue().contains(target)) {
+                variable.setValue(variable.getValue().replace(target, value));
+                added.add(variable.getKey());
+            }
+        }
     }
 
     /** Whether a variable comes from {@link #add}, and may therefore be secret. */

@@ -4,6 +4,7 @@ import dev.steppe.client.AllocationProgress.WrittenTemplate;
 import dev.steppe.client.Prerequisite.Supply;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.jobspec.GroupSettings.Change;
+import dev.steppe.jobspec.TaskIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,12 @@ final class TaskPrerequisites {
     /** New prerequisites for what the task's settings ask for. */
     private List<Prerequisite> required() {
         List<Prerequisite> required = new ArrayList<>();
+        parts.servers().taskApi().ifPresent(api -> required.add(new TaskApiSocket(parts, task, api)));
+        for (TaskIdentity identity : task.settings().identities()) {
+            if (identity.isExposed()) {
+                required.add(new IdentityRenewal(parts, task, identity));
+            }
+        }
         return required;
     }
 

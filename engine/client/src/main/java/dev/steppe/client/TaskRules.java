@@ -13,6 +13,7 @@ import dev.steppe.jobspec.GroupSettings.Artifact;
 import dev.steppe.jobspec.GroupSettings.Mount;
 import dev.steppe.jobspec.GroupSettings.Template;
 import dev.steppe.jobspec.JobFinding.Severity;
+import dev.steppe.jobspec.TaskIdentity;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.VolumeAsk;
 import java.nio.file.Path;
@@ -68,6 +69,9 @@ final class TaskRules {
             Mount mount = task.mounts().get(i);
             rules.add(new Rule("VolumeMounts[" + i + "].Volume", Severity.UNSUPPORTED, () -> volume(group, mount)));
         }
+        for (TaskIdentity identity : task.identities()) {
+            rules.add(new Rule("Identities", Severity.INVALID, () -> wellFormed(identity, directories, variables)));
+        }
         if (!task.killSignal().isEmpty()) {
             rules.add(new Rule("KillSignal", Severity.INVALID, () -> SignalName.bare(task.killSignal())));
         }
@@ -109,6 +113,16 @@ final class TaskRules {
         TemplateFiles.permissions(template);
         if (template.change().mode().equals("signal")) {
             SignalName.bare(template.change().signal());
+        }
+    }
+
+    private static void wellFormed(TaskIdentity identity, TaskLaunch.Directories directories, TaskEnvironment variables)
+            throws DriverFault {
+        if (!identity.file().isEmpty()) {
+            confined(directories, variables.replaced(identity.file()));
+        }
+        if (identity.changeMode().equals("signal")) {
+            SignalName.bare(identity.changeSignal());
         }
     }
 

@@ -145,7 +145,7 @@ final class TaskSetup {
         }
     }
 
-    private TaskFiles files() throws IOException {
+    TaskFiles files() throws IOException {
         return new TaskFiles(directories.of(task.name()).task());
     }
 
@@ -183,7 +183,7 @@ final class TaskSetup {
     }
 
     /** Whether a reboot has taken {@code secrets/}. Nothing may reach the disk; the next start writes all files. */
-    private boolean lacksSecrets() throws IOException {
+    boolean lacksSecrets() throws IOException {
         SecretsDirectory secrets = directories.secrets(task.name());
         return secrets.isReserved() && !secrets.isMounted();
     }

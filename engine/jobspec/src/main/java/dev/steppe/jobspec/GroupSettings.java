@@ -43,6 +43,7 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             List<Template> templates,
             List<Service> services,
             List<Mount> mounts,
+            List<TaskIdentity> identities,
             String payloadFile,
             Dns dns) {
         /** Takes copies. */
@@ -52,6 +53,7 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             templates = List.copyOf(templates);
             services = List.copyOf(services);
             mounts = List.copyOf(mounts);
+            identities = List.copyOf(identities);
         }
     }
 

@@ -108,7 +108,6 @@ public final class GroupSettingsReader {
             task = spec.name();
             ObjectReader own = fields(JobBlocks.TASK, spec.opaque(), spec.loose());
             refuse(own, UNSUPPORTED_OF_TASK);
-            refuseIdentities(own);
             own.part("Resources");
             own.drop(TaskAction.FIELD); // Read when an action is run: a malformed one must not fail the task.
             tasks.put(task, task(own, restart(own.part("RestartPolicy"), restart), dns));
@@ -186,6 +185,7 @@ public final class GroupSettingsReader {
                         .toList(),
                 services(task),
                 blocks(task, "VolumeMounts").stream().map(this::mount).toList(),
+                TaskIdentity.read(task, blocks(task, "Identities")),
                 task.part("DispatchPayload").text("File", ""),
                 dns);
     }
@@ -215,22 +215,6 @@ public final class GroupSettingsReader {
                 unsupported(owner, name, "needs " + needed + ", which clients do not have; remove it");
             }
         });
-    }
-
-    /** An identity that no file or variable shows to the task is of no consequence. */
-    private void refuseIdentities(ObjectReader task) {
-        List<ObjectReader> identities = new ArrayList<>(blocks(task, "Identities"));
-        identities.add(task.part("Identity"));
-        for (ObjectReader identity : identities) {
-            for (String shownAs : List.of("Env", "File")) {
-                if (identity.flag(shownAs, false)) {
-                    unsupported(
-                            identity,
-                            shownAs,
-                            "needs workload identities, which clients do not have; remove the identity");
-                }
-            }
-        }
     }
 
     private static Restart defaultRestart(JobType type) {

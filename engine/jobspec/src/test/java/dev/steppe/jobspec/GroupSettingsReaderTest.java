@@ -62,9 +62,7 @@ final class GroupSettingsReaderTest {
                         "Services[0].Connect needs Consul, which clients do not have; remove it",
                         "Services[0].Checks[0].Type is udp; clients know tcp, http, grpc and script",
                         "Services[0].Checks[1].Interval is soon; write a time such as 30s or 1h30m",
-                        "task t: Vault needs Vault, which clients do not have; remove it",
-                        "task t: Identities[0].File needs workload identities, which clients do not have; remove the"
-                                + " identity"),
+                        "task t: Vault needs Vault, which clients do not have; remove it"),
                 problems);
     }
 

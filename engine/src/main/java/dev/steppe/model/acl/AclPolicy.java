@@ -8,9 +8,10 @@ import java.util.List;
  * A named set of rules.
  *
  * @param source the HCL or JSON that the rules were parsed from, for people only; may be empty
+ * @param jobAcl the tasks whose identities have the policy
  */
 @Api
-public record AclPolicy(String name, String description, String source, List<AclRule> rules) {
+public record AclPolicy(String name, String description, String source, List<AclRule> rules, JobAcl jobAcl) {
     /** The name of the policy that requests without a token have. */
     public static final String ANONYMOUS = "anonymous";
 
@@ -20,6 +21,12 @@ public record AclPolicy(String name, String description, String source, List<Acl
         Required.value("AclPolicy.description", description);
         Required.value("AclPolicy.source", source);
         rules = Required.list("AclPolicy.rules", rules);
+        Required.value("AclPolicy.jobAcl", jobAcl);
+    }
+
+    /** A policy that is attached to no task. */
+    public AclPolicy(String name, String description, String source, List<AclRule> rules) {
+        this(name, description, source, rules, JobAcl.NONE);
     }
 
     /** A policy without description and source. */
@@ -33,6 +40,6 @@ public record AclPolicy(String name, String description, String source, List<Acl
         for (int i = 0; i < rules.size() && violation.isEmpty(); i++) {
             violation = rules.get(i).violation();
         }
-        return violation;
+        return violation.isEmpty() ? jobAcl.violation() : violation;
     }
 }

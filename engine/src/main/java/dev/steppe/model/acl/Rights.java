@@ -27,7 +27,7 @@ public final class Rights {
         DISABLED,
         /** No secret was sent; the policy {@value AclPolicy#ANONYMOUS} applies. */
         ANONYMOUS,
-        /** The secret is that of a valid token. */
+        /** The secret is that of a valid token, or a valid workload identity. */
         VALID,
         /** The token has expired, and nothing is allowed. */
         EXPIRED,
@@ -90,6 +90,7 @@ public final class Rights {
 
     private final Status status;
     private final @Nullable AclToken token;
+    private final @Nullable WorkloadIdentity workload;
     private final boolean isManagement;
     private final List<String> policies;
     private final Map<Scope, List<Grant>> grants = new EnumMap<>(Scope.class);
@@ -98,7 +99,13 @@ public final class Rights {
     private @Nullable String fingerprint;
 
     private Rights(Status status, @Nullable AclToken token, List<AclPolicy> policies) {
+        this(status, token, null, policies);
+    }
+
+    private Rights(
+            Status status, @Nullable AclToken token, @Nullable WorkloadIdentity workload, List<AclPolicy> policies) {
         this.status = status;
+        this.workload = workload;
         this.token = token;
         this.policies =
                 policies.stream().map(AclPolicy::name).distinct().sorted().toList();
@@ -123,6 +130,11 @@ public final class Rights {
         return new Rights(Status.VALID, token, policies);
     }
 
+    /** The rights of a task: {@code policies}, its own variables, and the services of its namespace. */
+    public static Rights ofWorkload(WorkloadIdentity workload, List<AclPolicy> policies) {
+        return new Rights(Status.VALID, null, workload, policies);
+    }
+
     /** The rights of a request without a secret. */
     public static Rights anonymous(List<AclPolicy> policies) {
         return new Rights(Status.ANONYMOUS, null, policies);
@@ -130,6 +142,9 @@ public final class Rights {
 
     /** These rights, or none if the token has expired at {@code wallTimeMs}. */
     public Rights at(long wallTimeMs) {
+        if (workload != null && workload.isExpiredAt(wallTimeMs)) {
+            return new Rights(Status.EXPIRED, null, List.of());
+        }
         return token != null && token.isExpiredAt(wallTimeMs) ? new Rights(Status.EXPIRED, token, List.of()) : this;
     }
 
@@ -138,9 +153,14 @@ public final class Rights {
         return status;
     }
 
-    /** Null unless the status is {@code VALID} or {@code EXPIRED}. */
+    /** Null unless the status is {@code VALID} or {@code EXPIRED}, and for a workload identity. */
     public @Nullable AclToken token() {
         return token;
+    }
+
+    /** Null unless the secret is a valid workload identity. */
+    public @Nullable WorkloadIdentity workload() {
+        return workload;
     }
 
     /** The names of the existing policies that apply, in order. */
@@ -165,6 +185,11 @@ public final class Rights {
         if (known == null) {
             StringBuilder text = new StringBuilder(status.name());
             grants.forEach((scope, ordered) -> ordered.forEach(grant -> grant.appendTo(text.append(scope))));
+            if (workload != null) {
+                for (String name : List.of(workload.namespace(), workload.jobId(), workload.group(), workload.task())) {
+                    text.append(' ').append(name.length()).append(':').append(name);
+                }
+            }
             known = Secrets.hash(text.toString());
             fingerprint = known;
         }
@@ -191,7 +216,24 @@ public final class Rights {
             return true;
         }
         Grant grant = closest(Scope.VARIABLES, namespace, path);
-        return grant != null && grant.allows(capability) && !isDenied(namespace);
+        if (grant != null && grant.denies()) {
+            return false;
+        }
+        boolean isGranted = grant != null && grant.allows(capability);
+        return (isGranted || isImplied(capability, namespace, path)) && !isDenied(namespace);
+    }
+
+    private boolean isImplied(Capability capability, String namespace, String path) {
+        return workload != null
+                && (capability == Capability.VARIABLE_READ || capability == Capability.VARIABLE_LIST)
+                && workload.namespace().equals(namespace)
+                && workload.variablePaths().contains(path);
+    }
+
+    /** Whether the services of the namespace may be read: with {@code read-job}, or by one of its tasks. */
+    public boolean allowsServices(String namespace) {
+        return allows(Capability.READ_JOB, namespace)
+                || (workload != null && workload.namespace().equals(namespace) && !isDenied(namespace));
     }
 
     /** Whether some label has the capability. */

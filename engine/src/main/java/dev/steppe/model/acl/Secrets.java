@@ -18,6 +18,11 @@ public final class Secrets {
         return HexFormat.of().formatHex(digest("SHA-256", secret));
     }
 
+    /** Whether the secret has the form of a workload identity: its header is a JSON object in Base64. */
+    public static boolean isJwt(String secret) {
+        return secret.startsWith("eyJ") && secret.indexOf('.') > 0;
+    }
+
     /** Whether the text has the form of a UUID. */
     public static boolean isUuid(String text) {
         boolean isUuid = text.length() == UUID_LENGTH;

@@ -130,6 +130,9 @@ public final class DevAgent implements AutoCloseable {
         ApiServer server = new ApiServer(
                 regions, world.wallClock()::time, options.hasAcls() ? ApiOptions.WITH_ACLS : ApiOptions.DEFAULT);
         api = server;
+        for (int i = 0; i < localClients.size(); i++) {
+            localClients.get(i).serveTasks(server.taskApi(options.regions().get(i)));
+        }
         int port = options.httpPort();
         for (String region : options.regions()) {
             addresses.put(region, server.listen(region, port));

@@ -9,6 +9,7 @@ import dev.steppe.client.ClientConfig;
 import dev.steppe.client.ClientRuntime;
 import dev.steppe.client.ClientSettings;
 import dev.steppe.client.link.GatewayClient;
+import dev.steppe.client.provider.TaskApi;
 import dev.steppe.client.session.ClientIdentity;
 import dev.steppe.client.session.ClientSession;
 import dev.steppe.model.job.Resources;
@@ -69,6 +70,10 @@ final class LocalClient implements NodeClient, AutoCloseable {
         } catch (UnknownHostException e) {
             return "localhost";
         }
+    }
+
+    void serveTasks(TaskApi api) {
+        machine.serveTasks(api);
     }
 
     ClientSession session() {

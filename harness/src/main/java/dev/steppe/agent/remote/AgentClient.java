@@ -101,6 +101,11 @@ public final class AgentClient {
         return new AgentClient(http, address, other, namespace, secret);
     }
 
+    /** The namespace of its requests. */
+    public String namespace() {
+        return namespace.isEmpty() ? "default" : namespace;
+    }
+
     /** The same agent, for requests about this namespace unless one was chosen. */
     public AgentClient withDefaultNamespace(String other) {
         return namespace.isEmpty() ? new AgentClient(http, address, region, other, secret) : this;

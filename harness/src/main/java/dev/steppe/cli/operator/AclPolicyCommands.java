@@ -2,6 +2,7 @@ package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import java.io.IOException;
@@ -87,17 +88,46 @@ final class AclPolicyCommands extends CommandGroup {
                 description = "What the policy is for.")
         private String description = "";
 
+        @Option(
+                names = {"--job", "-job"},
+                paramLabel = "JOB",
+                description = "Attaches the policy to the tasks of this job, in the namespace of the command.")
+        private String job = "";
+
+        @Option(
+                names = {"--group", "-group"},
+                paramLabel = "GROUP",
+                description = "With --job: only to the tasks of this group.")
+        private String group = "";
+
+        @Option(
+                names = {"--task", "-task"},
+                paramLabel = "TASK",
+                description = "With --group: only to this task.")
+        private String task = "";
+
+        @Option(names = "--all-jobs", description = "Attaches the policy to all tasks in the namespace of the command.")
+        private boolean isForAllJobs;
+
         Apply() {}
 
         @Override
         int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
-            agent.put(
-                    path(name),
-                    JsonNodeFactory.instance
-                            .objectNode()
-                            .put("Name", name)
-                            .put("Description", description)
-                            .put("Rules", AclCommands.read(file)));
+            ObjectNode policy = JsonNodeFactory.instance
+                    .objectNode()
+                    .put("Name", name)
+                    .put("Description", description)
+                    .put("Rules", AclCommands.read(file));
+            if (isForAllJobs && !job.isEmpty()) {
+                throw new OperatingFault("to which jobs is the policy attached? give either --job or --all-jobs");
+            } else if (isForAllJobs || !(job + group + task).isEmpty()) {
+                policy.putObject("JobACL")
+                        .put("Namespace", agent.namespace())
+                        .put("JobID", job)
+                        .put("Group", group)
+                        .put("Task", task);
+            }
+            agent.put(path(name), policy);
             print(root -> root.put("name", name), text -> text.line("policy " + name + " applied"));
             return 0;
         }

@@ -174,7 +174,13 @@ public abstract class CommandGroup implements Runnable {
     @Command(
             name = "operator",
             description = "Changes the servers of a region and how it schedules, and saves its state.",
-            subcommands = {RaftGroup.class, Autopilot.class, Scheduling.class, SnapshotCommands.class})
+            subcommands = {
+                RaftGroup.class,
+                Autopilot.class,
+                Scheduling.class,
+                SnapshotCommands.class,
+                KeyringCommands.class
+            })
     public static final class Operators extends CommandGroup {}
 
     /** {@code steppe operator raft} */

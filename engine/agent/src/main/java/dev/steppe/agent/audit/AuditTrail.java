@@ -22,6 +22,7 @@ import dev.steppe.keyvalue.AclTables;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.acl.Secrets;
+import dev.steppe.model.acl.WorkloadIdentity;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -172,6 +173,10 @@ public final class AuditTrail {
         if (token != null) {
             fields.put("accessor", token.accessorId()).put("name", token.spec().name());
         }
+        WorkloadIdentity workload = rights.workload();
+        if (workload != null) {
+            fields.put("allocation", workload.allocationId()).put("task", workload.task());
+        }
     }
 
     /** Users mistake a secret for an accessor, and one that is not known here may be a secret of another region. */
@@ -183,7 +188,7 @@ public final class AuditTrail {
     }
 
     private static String shown(Region own, String secret, String value) {
-        if (Secrets.isUuid(value) && (value.equals(secret) || isSecretOfToken(own, value))) {
+        if (Secrets.isJwt(value) || (Secrets.isUuid(value) && (value.equals(secret) || isSecretOfToken(own, value)))) {
             return WITHHELD;
         }
         return value.length() <= VALUE_MAX_CHARS ? value : value.substring(0, VALUE_MAX_CHARS) + "...";

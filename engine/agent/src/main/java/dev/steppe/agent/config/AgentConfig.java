@@ -93,7 +93,8 @@ public record AgentConfig(
             int plannerCount,
             WatcherConfig watcher,
             String authoritativeRegion,
-            @Nullable ReservationConfig reservation) {
+            @Nullable ReservationConfig reservation,
+            IdentityConfig identities) {
         /** Takes ordered copies. */
         public Server {
             members = Collections.unmodifiableSortedMap(new TreeMap<>(members));

@@ -358,6 +358,8 @@ public final class AgentConfigReader {
                 new WatcherConfig(section.text("rollout_watcher", ""), section.textMap("rollout_watcher_config"));
         String authoritativeRegion = authoritativeRegion(section);
         ReservationConfig reservation = ReservationSection.read(section.section("reservation"));
+        IdentityConfig identities =
+                IdentityConfig.read(section, root.section("vault").section("default_identity"));
         if (!isEnabled) {
             return null;
         }
@@ -387,7 +389,8 @@ public final class AgentConfigReader {
                 plannerCount,
                 watcher,
                 authoritativeRegion,
-                reservation);
+                reservation,
+                identities);
     }
 
     private Listening listening(ConfigSection ports, HostAddress own, int rpcPort, int serfPort) {

@@ -50,9 +50,9 @@ final class NomadSettings {
                             + " heartbeat_grace min_heartbeat_ttl failover_heartbeat_ttl max_heartbeats_per_second"
                             + " license_path redundancy_zone upgrade_version plan_rejection_tracker"
                             + " raft_boltdb raft_protocol raft_multiplier raft_snapshot_threshold"
-                            + " raft_snapshot_interval raft_trailing_logs root_key_gc_interval root_key_gc_threshold"
-                            + " root_key_rotation_threshold search job_max_priority job_default_priority job_max_count"
-                            + " job_max_source_size job_tracked_versions oidc_issuer start_timeout"
+                            + " raft_snapshot_interval raft_trailing_logs"
+                            + " search job_max_priority job_default_priority job_max_count"
+                            + " job_max_source_size job_tracked_versions start_timeout"
                             + " deploy_query_rate_limit client_introduction",
                     FIXED),
             new Ignored("client", "state_dir alloc_dir alloc_mounts_dir", "a client keeps everything in data_dir"),

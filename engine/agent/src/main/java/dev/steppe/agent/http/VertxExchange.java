@@ -20,6 +20,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.buffer.BufferInternal;
+import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -237,7 +238,12 @@ final class VertxExchange implements Exchange, Stream {
 
     @Override
     public String remoteAddress() {
-        return String.valueOf(request.remoteAddress().hostAddress());
+        return hostOf(request.remoteAddress());
+    }
+
+    /** The peer of a Unix socket has no address. */
+    static String hostOf(@Nullable SocketAddress peer) {
+        return peer == null || peer.isDomainSocket() ? "task socket" : String.valueOf(peer.hostAddress());
     }
 
     @Override

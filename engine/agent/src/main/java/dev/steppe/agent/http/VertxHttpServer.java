@@ -7,6 +7,7 @@ import dev.steppe.access.Authorizer;
 import dev.steppe.access.Principal;
 import dev.steppe.agent.http.OpenConnections.Verdict;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.client.provider.TaskApi;
 import dev.steppe.command.Role;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -14,13 +15,19 @@ import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.BindException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.logging.Handler;
 import org.jspecify.annotations.Nullable;
 
 /** An {@link HttpServer} of Vert.x. Its event loops read requests and write responses, and never compute one. */
@@ -82,18 +89,73 @@ public final class VertxHttpServer implements HttpServer {
     public static VertxHttpServer listen(
             Vertx loops, Binding binding, @Nullable HttpTls tls, OpenConnections connections, Handler handler)
             throws OperatingFault {
-        String host = binding.host();
-        int port = binding.port();
-        HttpServerOptions options = new HttpServerOptions()
-                .setHandle100ContinueAutomatically(true)
-                .setHttp2ClearTextEnabled(false)
-                .setIdleTimeout(IDLE_MAX_SECONDS);
+        HttpServerOptions options = options();
         if (tls != null) {
             tls.secure(options);
         }
+        io.vertx.core.http.HttpServer server = loops.createHttpServer(options);
+        serve(server, loops, binding, tls, connections, handler);
+        return listen(server, binding.host(), binding.port());
+    }
+
+    /**
+     * Listens on a new Unix socket, without TLS. The kernel limits the path that is bound to 107 bytes, so that path
+     * leads through a symbolic link in the temporary directory. Blocks until it listens.
+     */
+    public static TaskApi.Listener listen(
+            Vertx loops, Path socket, int bodyMaxBytes, OpenConnections connections, Handler handler)
+            throws IOException {
+        io.vertx.core.http.HttpServer server = loops.createHttpServer(options());
+        serve(server, loops, new Binding(HOST, 0, bodyMaxBytes), null, connections, handler);
+        Path directory = Files.createTempDirectory("steppe-");
+        Path link = directory.resolve("d");
+        try {
+            Files.createSymbolicLink(
+                    link, Objects.requireNonNull(socket.toAbsolutePath().getParent()));
+            server.listen(SocketAddress.domainSocketAddress(
+                            link.resolve(socket.getFileName()).toString()))
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .get(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
+            return () -> closeLater(server);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            closeLater(server);
+            throw new IOException("interrupted before the socket listened", e);
+        } catch (ExecutionException | TimeoutException | RejectedExecutionException | IllegalStateException e) {
+            closeLater(server);
+            throw new IOException("cannot listen: " + Objects.requireNonNullElse(e.getCause(), e), e);
+        } finally {
+            Files.deleteIfExists(link);
+            Files.delete(directory);
+        }
+    }
+
+    private static void closeLater(io.vertx.core.http.HttpServer server) {
+        try {
+            server.close();
+        } catch (RejectedExecutionException ended) {
+            System.getLogger("dev.steppe").log(System.Logger.Level.DEBUG, "the event loops have closed the socket");
+        }
+    }
+
+    private static HttpServerOptions options() {
+        return new HttpServerOptions()
+                .setHandle100ContinueAutomatically(true)
+                .setHttp2ClearTextEnabled(false)
+                .setIdleTimeout(IDLE_MAX_SECONDS);
+    }
+
+    private static void serve(
+            io.vertx.core.http.HttpServer server,
+            Vertx loops,
+            Binding binding,
+            @Nullable HttpTls tls,
+            OpenConnections connections,
+            Handler handler) {
         Set<HttpConnection> refused = ConcurrentHashMap.newKeySet(); // look-up only
         Set<HttpConnection> uncertified = ConcurrentHashMap.newKeySet(); // look-up only
-        io.vertx.core.http.HttpServer server = loops.createHttpServer(options).requestHandler(request -> {
+        server.requestHandler(request -> {
             VertxExchange exchange =
                     new VertxExchange(request, loops.getOrCreateContext(), binding.responses(), connections.meter());
             if (refused.contains(request.connection())) {
@@ -112,6 +174,10 @@ public final class VertxHttpServer implements HttpServer {
             }
             admit(loops, connection, connections, refused, uncertified);
         });
+    }
+
+    private static VertxHttpServer listen(io.vertx.core.http.HttpServer server, String host, int port)
+            throws OperatingFault {
         try {
             server.listen(port, host.startsWith("[") ? host.substring(1, host.length() - 1) : host)
                     .toCompletionStage()
@@ -158,7 +224,7 @@ public final class VertxHttpServer implements HttpServer {
             OpenConnections connections,
             Set<HttpConnection> refused,
             Set<HttpConnection> uncertified) {
-        String address = String.valueOf(connection.remoteAddress().hostAddress());
+        String address = VertxExchange.hostOf(connection.remoteAddress());
         Verdict verdict = connections.open(address);
         connection.closeHandler(closed -> {
             refused.remove(connection);

@@ -10,6 +10,7 @@ import dev.steppe.model.acl.AclPolicy;
 import dev.steppe.model.acl.AclRule;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Capability.Scope;
+import dev.steppe.model.acl.JobAcl;
 import dev.steppe.model.acl.Secrets;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -29,8 +30,8 @@ public record ApiAclPolicy(
             String description,
             String hash,
 
-            @JsonProperty("JobACL") @JsonPropertyDescription("always null") @Nullable
-            Object jobAcl,
+            @JsonProperty("JobACL") @JsonPropertyDescription("null unless it is attached to tasks") @Nullable
+            Tasks jobAcl,
 
             long createIndex,
             long modifyIndex) {
@@ -39,9 +40,20 @@ public record ApiAclPolicy(
                     row.key(),
                     row.value().description(),
                     hashOf(AclTables.POLICIES, row),
-                    null,
+                    Tasks.of(row.value().jobAcl()),
                     row.createIndex(),
                     row.modifyIndex());
+        }
+    }
+
+    /** The tasks whose workload identities have a policy; an empty name stands for all. */
+    @Schema("JobACL")
+    public record Tasks(
+            String namespace, @JsonProperty("JobID") String jobId, String group, String task) {
+        static @Nullable Tasks of(JobAcl tasks) {
+            return tasks.equals(JobAcl.NONE)
+                    ? null
+                    : new Tasks(tasks.namespace(), tasks.jobId(), tasks.group(), tasks.task());
         }
     }
 

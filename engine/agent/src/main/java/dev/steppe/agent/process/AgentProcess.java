@@ -2,6 +2,7 @@ package dev.steppe.agent.process;
 
 import dev.steppe.agent.audit.AuditLog;
 import dev.steppe.agent.config.AgentConfig;
+import dev.steppe.agent.config.IdentityConfig;
 import dev.steppe.agent.routes.ApiOptions;
 import dev.steppe.agent.routes.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
@@ -80,11 +81,13 @@ public final class AgentProcess implements AutoCloseable {
                 started.ui(),
                 own == null
                         ? StrategyFields.NONE
-                        : StrategyFields.defaultsIn(own.watcher().settings()));
+                        : StrategyFields.defaultsIn(own.watcher().settings()),
+                own == null ? IdentityConfig.DEFAULT : own.identities());
         ApiServer opened = new ApiServer(List.of(access), world.wallClock()::time, options);
         api = opened;
         machines.forEach(
                 machine -> machine.session().disks().connect(source -> opened.snapshot(started.region(), source)));
+        machines.forEach(machine -> machine.serveTasks(opened.taskApi(started.region())));
         address = opened.listen(
                 started.region(), started.http().host(), started.http().port());
     }

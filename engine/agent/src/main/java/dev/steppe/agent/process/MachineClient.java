@@ -9,6 +9,7 @@ import dev.steppe.client.ClientRuntime;
 import dev.steppe.client.DiskPeers;
 import dev.steppe.client.provider.Identities;
 import dev.steppe.client.provider.Provider;
+import dev.steppe.client.provider.TaskApi;
 import dev.steppe.client.session.ClientSession;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.AllocationId;
@@ -17,7 +18,9 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +34,7 @@ public final class MachineClient implements ClientListener, NodeClient, AutoClos
 
     private final ClientSession session;
     private final ClientRuntime runtime;
+    private final CompletableFuture<TaskApi> taskApi = new CompletableFuture<>();
     private final Map<AllocationId, AllocationUpdate> updates = new ConcurrentSkipListMap<>();
     /** Allocations that have not ended; guarded by itself, as is {@code ended}. */
     private final Set<AllocationId> running = new HashSet<>();
@@ -97,6 +101,16 @@ public final class MachineClient implements ClientListener, NodeClient, AutoClos
     @Override
     public Identities identities() {
         return session.identities();
+    }
+
+    /** No task starts before this call. */
+    public void serveTasks(TaskApi api) {
+        taskApi.complete(api);
+    }
+
+    @Override
+    public Optional<CompletionStage<TaskApi>> taskApi() {
+        return Optional.of(taskApi);
     }
 
     @Override

@@ -2,11 +2,13 @@ package dev.steppe.agent.process;
 
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.RegionAccess;
+import dev.steppe.agent.state.RegionAccess.Places;
 import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.api.DryRun;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.gateway.IdentityIssuer;
 import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -77,6 +79,11 @@ public final class ServerAccess implements RegionAccess {
     @Override
     public VariableCipher variables() {
         return variables;
+    }
+
+    @Override
+    public void issueIdentities(IdentityIssuer issuer) {
+        server.issueIdentities(issuer);
     }
 
     @Override

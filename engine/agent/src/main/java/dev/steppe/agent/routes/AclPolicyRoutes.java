@@ -1,5 +1,6 @@
 package dev.steppe.agent.routes;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.object.ApiAclPolicy;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.routing.Call;
@@ -18,6 +19,7 @@ import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.KeyValueTable.Row;
 import dev.steppe.keyvalue.ReplicatedKind;
 import dev.steppe.model.acl.AclPolicy;
+import dev.steppe.model.acl.JobAcl;
 import dev.steppe.model.acl.Rights;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +31,8 @@ final class AclPolicyRoutes {
             Field.text("Name"),
             Field.text("Description"),
             Field.text("Rules"),
-            Field.object("JobACL"),
+            Field.object(
+                    "JobACL", Field.text("Namespace"), Field.text("JobID"), Field.text("Group"), Field.text("Task")),
             Field.computed("RulesJSON"),
             Field.computed("Hash"),
             Field.computed("CreateIndex"),
@@ -95,21 +98,19 @@ final class AclPolicyRoutes {
         Description body = new Description(call.json());
         String name = call.path("name");
         AclRequests.check(body.text("Name").equals(name) ? "" : "ACL policy name does not match request path");
-        boolean isForWorkload = body.json()
-                .path("JobACL")
-                .valueStream()
-                .anyMatch(field -> !field.asText("").isEmpty());
-        AclRequests.check(
-                isForWorkload
-                        ? "JobACL is set, but tasks have no workload identities: give the task a token instead"
-                        : "");
         AclPolicyText text = AclPolicyText.parse(body.text("Rules"));
         AclRequests.check(
                 "policy",
                 text.problems().isEmpty()
                         ? ""
                         : "failed to parse rules: " + text.problems().get(0));
-        AclPolicy policy = new AclPolicy(name, body.text("Description"), body.text("Rules"), text.rules());
+        JsonNode tasks = body.json().path("JobACL");
+        JobAcl jobAcl = new JobAcl(
+                tasks.path("Namespace").asText(""),
+                tasks.path("JobID").asText(""),
+                tasks.path("Group").asText(""),
+                tasks.path("Task").asText(""));
+        AclPolicy policy = new AclPolicy(name, body.text("Description"), body.text("Rules"), text.rules(), jobAcl);
         AclRequests.check("policy", policy.violation());
         ReplicationRoutes.requireWritableHere(call, ReplicatedKind.POLICY, name);
         return write(call, AclTables.POLICIES.put(name, policy, Command.ANY_INDEX));

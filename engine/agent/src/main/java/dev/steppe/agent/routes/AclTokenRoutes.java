@@ -126,6 +126,9 @@ final class AclTokenRoutes {
         if (rights.status() == Rights.Status.EXPIRED) {
             throw new RequestRefused(ERROR, "ACL token expired");
         }
+        if (rights.workload() != null) {
+            return Found.nothing(state, Table.KEY_VALUES, "ACL token not found");
+        }
         AclToken own = rights.token();
         return own == null
                 ? Found.of(state, () -> ApiJson.tree(ApiAclToken.ANONYMOUS), Table.KEY_VALUES)

@@ -2,6 +2,7 @@ package dev.steppe.agent.routes;
 
 import dev.steppe.agent.audit.AuditLog;
 import dev.steppe.agent.config.AclConfig;
+import dev.steppe.agent.config.IdentityConfig;
 import dev.steppe.agent.config.UiConfig;
 import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.agent.tls.ClientCertificates;
@@ -28,7 +29,8 @@ public record ApiOptions(
         ClientCertificates clientCertificates,
         @Nullable AuditLog audit,
         UiConfig ui,
-        StrategyFields strategyDefaults) {
+        StrategyFields strategyDefaults,
+        IdentityConfig identities) {
     /** Plaintext, with 20,000 connections, half of them from one address. */
     public static final ApiOptions DEFAULT = plaintext(AclConfig.DEFAULT);
 
@@ -45,6 +47,7 @@ public record ApiOptions(
                 ClientCertificates.OF_OPERATORS,
                 null,
                 UiConfig.DEFAULT,
-                StrategyFields.NONE);
+                StrategyFields.NONE,
+                IdentityConfig.DEFAULT);
     }
 }

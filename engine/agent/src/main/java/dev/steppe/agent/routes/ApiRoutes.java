@@ -30,17 +30,20 @@ final class ApiRoutes {
         return OF_AGENT.contains(route.path());
     }
 
-    /**
-     * The routes over {@code regions}; {@code executor} is that of their feeds, and {@code files} reads those of tasks.
-     */
+    /** {@code feeds} follows the regions, and {@code files} reads the files of tasks. */
+    record Threads(ScheduledExecutorService feeds, ScheduledExecutorService files) {}
+
+    /** The routes over {@code regions}. */
     static RouteTable table(
             Regions regions,
             Map<String, EventStreams> streams,
-            ScheduledExecutorService executor,
-            ScheduledExecutorService files,
+            Threads threads,
             LongSupplier wallClock,
             ApiOptions options,
-            HttpMetrics http) {
+            HttpMetrics http,
+            IdentityServices identities) {
+        ScheduledExecutorService executor = threads.feeds();
+        ScheduledExecutorService files = threads.files();
         CertificateWatch certificates = options.certificates();
         List<Route> routes = new ArrayList<>();
         routes.addAll(JobReads.routes());
@@ -68,6 +71,7 @@ final class ApiRoutes {
         routes.addAll(new AclLoginRoutes(options.acl(), wallClock).routes());
         routes.addAll(
                 new AclTokenRoutes(options.acl(), wallClock, new ReplicationWaits(new StatePoller(executor))).routes());
+        routes.addAll(new IdentityRoutes(identities, options.identities()).routes());
         routes.addAll(ReplicationRoutes.routes());
         routes.addAll(VolumeRoutes.routes());
         routes.addAll(VolumeDirectories.routes());
@@ -83,7 +87,15 @@ final class ApiRoutes {
         routes.add(SubmissionRoutes.route());
         routes.addAll(new SnapshotRoutes(wallClock).routes());
         routes.add(new MetricsRoute(wallClock, certificates, http).route());
-        routes.add(new Route(
+        routes.add(events(streams));
+        OpenApi openApi = new OpenApi(routes);
+        routes.add(openApi.route());
+        routes.addAll(UnservedRoutes.routes());
+        return new RouteTable(routes);
+    }
+
+    private static Route events(Map<String, EventStreams> streams) {
+        return new Route(
                         "GET",
                         "/v1/event/stream",
                         "follows changes, one line of JSON for each log entry",
@@ -92,10 +104,6 @@ final class ApiRoutes {
                         new Route.Streaming((call, exchange) -> Objects.requireNonNull(
                                         streams.get(call.region().name()))
                                 .subscribe(call, exchange)))
-                .needs(EventStreams.RULE));
-        OpenApi openApi = new OpenApi(routes);
-        routes.add(openApi.route());
-        routes.addAll(UnservedRoutes.routes());
-        return new RouteTable(routes);
+                .needs(EventStreams.RULE);
     }
 }

@@ -46,6 +46,7 @@ import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.agent.tls.ClientCertificates;
 import dev.steppe.agent.ui.UiHandler;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.client.provider.TaskApi;
 import dev.steppe.download.ResponseStream;
 import dev.steppe.gateway.Predecessor;
 import dev.steppe.jobspec.JobRequest;
@@ -107,6 +108,7 @@ public final class ApiServer implements AutoCloseable {
     private final RouteTable routes;
     private final OpenConnections connections;
     private final CertificateWatch certificates;
+    private final IdentityServices identities;
     private final TokenCheck tokens;
     private final @Nullable AuditTrail audit;
     private final ClientCertificateCheck certificateCheck;
@@ -139,7 +141,8 @@ public final class ApiServer implements AutoCloseable {
             followed.add(new Region(
                     access, feed, new ReadBarrier(access, feed), blockingQueries, new ResponseCache(), workers));
         }
-        tokens = new TokenCheck(options.acl(), followed, wallClock, feeds);
+        identities = new IdentityServices(followed, options.identities(), wallClock, feeds);
+        tokens = new TokenCheck(options.acl(), followed, identities, wallClock, feeds);
         regions = new Regions(followed, forwarder, tls != null);
         for (Region region : followed) {
             if (region.access().isServer()) {
@@ -147,8 +150,14 @@ public final class ApiServer implements AutoCloseable {
             }
         }
         HttpMetrics http = new HttpMetrics(connections, this::waitingCount, () -> HELD_MAX - freeReads.get());
-        routes =
-                ApiRoutes.table(regions, EventStreams.startAll(regions, feeds), feeds, files, wallClock, options, http);
+        routes = ApiRoutes.table(
+                regions,
+                EventStreams.startAll(regions, feeds),
+                new ApiRoutes.Threads(feeds, files),
+                wallClock,
+                options,
+                http,
+                identities);
         audit = options.audit() == null ? null : new AuditTrail(options.audit(), routes, tokens::rights);
         repeat(this::warn, CERTIFICATE_CHECK_SECONDS);
     }
@@ -230,6 +239,19 @@ public final class ApiServer implements AutoCloseable {
         return (tls == null ? "http://" : "https://") + host + ":" + server.port();
     }
 
+    /** Serves {@code region} on the sockets of tasks. */
+    public TaskApi taskApi(String region) {
+        Region own = regions.named(region);
+        TaskRequests admission = new TaskRequests(
+                own,
+                tokens,
+                tls != null,
+                certificateCheck.setting(),
+                (request, exchange) ->
+                        compute(executorFor(request), List.of(exchange), () -> auditAndHandle(own, request, exchange)));
+        return socket -> VertxHttpServer.listen(loops, socket, JobRequest.BODY_MAX_BYTES, connections, admission);
+    }
+
     private Readiness readiness(Region own) {
         if (!own.access().isServer()) {
             return new Readiness(false, 0);
@@ -254,6 +276,7 @@ public final class ApiServer implements AutoCloseable {
     public void close() {
         servers.values().forEach(HttpServer::close);
         VertxHttpServer.close(loops);
+        identities.close();
         List.of(workers, jobFiles, largeBodies, files, feeds).forEach(ThreadPoolExecutor::shutdownNow);
     }
 

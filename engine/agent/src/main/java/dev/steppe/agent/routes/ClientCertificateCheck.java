@@ -6,14 +6,16 @@ import dev.steppe.agent.http.HttpServer.Request;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.tls.ClientCertificates;
 import dev.steppe.model.acl.Rights;
+import java.util.Set;
 
 /**
  * Decides whether a token stands in for the certificate that a caller has not shown. The rule of the route applies as
  * well. Any thread.
  */
 record ClientCertificateCheck(ClientCertificates setting) {
-    /** Its body carries the credential. */
-    private static final String ONE_TIME_EXCHANGE = "/v1/acl/token/onetime/exchange";
+    /** The body of the first carries the credential; the others are for verifiers, which have none. */
+    private static final Set<String> OPEN_PATHS =
+            Set.of("/v1/acl/token/onetime/exchange", IdentityRoutes.JWKS, IdentityRoutes.DISCOVERY);
 
     /** {@code rights} are those in the region that serves the request. */
     boolean admits(Request request, Rights rights) {
@@ -24,7 +26,7 @@ record ClientCertificateCheck(ClientCertificates setting) {
                 && switch (setting) {
                     case OF_OPERATORS -> false;
                     case OF_CLUSTER, UNLESS_TOKEN ->
-                        rights.status() == Rights.Status.VALID || request.path().equals(ONE_TIME_EXCHANGE);
+                        rights.status() == Rights.Status.VALID || OPEN_PATHS.contains(request.path());
                     case OPTIONAL -> true;
                 };
     }

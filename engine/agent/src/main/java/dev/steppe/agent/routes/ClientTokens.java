@@ -41,7 +41,11 @@ final class ClientTokens implements TokenResolver {
 
     @Override
     public Rights rights(String secret) {
-        return isEnforced() ? remote.rights(hash(secret)).at(wallClock.getAsLong()) : Rights.DISABLED;
+        return isEnforced() ? known(secret) : Rights.DISABLED;
+    }
+
+    private Rights known(String secret) {
+        return remote.rights(hash(secret)).at(wallClock.getAsLong());
     }
 
     @Override
@@ -60,9 +64,15 @@ final class ClientTokens implements TokenResolver {
      */
     @Nullable
     CompletionStage<Void> lookUp(String secret) {
-        if (!isEnforced()) {
-            return null;
-        }
+        return isEnforced() ? request(secret) : null;
+    }
+
+    @Override
+    public CompletionStage<Boolean> authenticate(String secret) {
+        return request(secret).thenApply(unused -> known(secret).status() == Rights.Status.VALID);
+    }
+
+    private CompletionStage<Void> request(String secret) {
         return remote.refresh(hash(secret))
                 .completeOnTimeout(false, WAIT_MS, TimeUnit.MILLISECONDS)
                 .thenCompose(hasResponse -> {
@@ -77,7 +87,7 @@ final class ClientTokens implements TokenResolver {
     }
 
     private boolean isKnown(String secret) {
-        return rights(secret).status() != Rights.Status.UNKNOWN;
+        return known(secret).status() != Rights.Status.UNKNOWN;
     }
 
     /** A global token may still be on its way from the authoritative region. */
@@ -98,7 +108,8 @@ final class ClientTokens implements TokenResolver {
         }
     }
 
+    /** Only the servers can verify a workload identity, so they get it whole. */
     private static String hash(String secret) {
-        return secret.isEmpty() ? "" : Secrets.hash(secret);
+        return secret.isEmpty() || Secrets.isJwt(secret) ? secret : Secrets.hash(secret);
     }
 }

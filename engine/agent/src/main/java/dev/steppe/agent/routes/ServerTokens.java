@@ -7,6 +7,7 @@ import dev.steppe.agent.config.AclConfig;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.HttpServer.Request;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.identity.IdentityService;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.state.ReadBarrier;
 import dev.steppe.agent.state.Region;
@@ -28,14 +29,21 @@ final class ServerTokens implements TokenResolver {
     private static final long AGE_MAX_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Region region;
+    private final IdentityService identities;
     private final AclConfig config;
     private final LongSupplier wallClock;
     private final ReplicationWaits waits;
     private final RightsCache cache = new RightsCache();
     private final SecretHashes hashes = new SecretHashes();
 
-    ServerTokens(Region region, AclConfig config, LongSupplier wallClock, ReplicationWaits waits) {
+    ServerTokens(
+            Region region,
+            IdentityService identities,
+            AclConfig config,
+            LongSupplier wallClock,
+            ReplicationWaits waits) {
         this.region = region;
+        this.identities = identities;
         this.config = config;
         this.wallClock = wallClock;
         this.waits = waits;
@@ -47,6 +55,8 @@ final class ServerTokens implements TokenResolver {
         if (!config.isEnforced(
                 cache.hasMarker(view) || region.access().authority().hasAclsIn(view))) {
             return Rights.DISABLED;
+        } else if (Secrets.isJwt(secret)) {
+            return identities.rights(secret);
         }
         long nowMs = wallClock.getAsLong();
         return secret.isEmpty()
@@ -56,7 +66,8 @@ final class ServerTokens implements TokenResolver {
 
     @Override
     public @Nullable CompletionStage<Void> lookUp(Route route, Request request, Rights known) {
-        boolean mayBeNew = known.status() == Rights.Status.UNKNOWN && Secrets.isUuid(request.secret());
+        boolean mayBeNew = known.status() == Rights.Status.UNKNOWN
+                && (Secrets.isUuid(request.secret()) || Secrets.isJwt(request.secret()));
         // The routes of clients need no leader, and must work without a quorum.
         boolean needsRecentState = route.isChange() && !route.path().startsWith(ApiPaths.CLIENT) && !isRecent(known);
         if (!mayBeNew && !needsRecentState) {
@@ -82,9 +93,30 @@ final class ServerTokens implements TokenResolver {
 
     /** A global token may still be on its way from the authoritative region. */
     private CompletionStage<Void> awaitCopy(String secret) {
-        return region.access().authority().isElsewhere()
+        return region.access().authority().isElsewhere() && Secrets.isUuid(secret)
                 ? waits.until(() -> rights(secret).status() != Rights.Status.UNKNOWN)
                 : CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletionStage<Boolean> authenticate(String secret) {
+        if (isValid(secret)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return region.barrier()
+                .pass()
+                .thenApplyAsync(
+                        isCurrent -> {
+                            if (!isCurrent) {
+                                throw Region.noLeader();
+                            }
+                            return isValid(secret);
+                        },
+                        region.workers());
+    }
+
+    private boolean isValid(String secret) {
+        return (Secrets.isJwt(secret) ? identities.rights(secret) : rights(secret)).status() == Rights.Status.VALID;
     }
 
     @Override

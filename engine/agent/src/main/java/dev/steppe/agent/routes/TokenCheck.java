@@ -14,6 +14,8 @@ import dev.steppe.model.acl.Rights;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
@@ -23,29 +25,46 @@ import org.jspecify.annotations.Nullable;
 final class TokenCheck implements Caller.Resolver {
     private final ScheduledExecutorService executor;
 
-    /** By region; empty if the agent has turned ACLs off. Look-up only. */
+    private final boolean isOff;
+
+    /** By region. Look-up only. */
     private final Map<String, TokenResolver> resolvers = new HashMap<>();
 
     /** {@code executor} runs the checks that recur, one at a time. */
-    TokenCheck(AclConfig config, List<Region> regions, LongSupplier wallClock, ScheduledExecutorService executor) {
+    TokenCheck(
+            AclConfig config,
+            List<Region> regions,
+            IdentityServices identities,
+            LongSupplier wallClock,
+            ScheduledExecutorService executor) {
         this.executor = executor;
-        if (config.mode() == AclConfig.Mode.OFF) {
-            return;
-        }
+        isOff = config.mode() == AclConfig.Mode.OFF;
         ReplicationWaits waits = new ReplicationWaits(new StatePoller(executor));
         for (Region region : regions) {
             RemoteRights remote = region.access().remoteRights();
             resolvers.put(
                     region.name(),
                     remote == null
-                            ? new ServerTokens(region, config, wallClock, waits)
+                            ? new ServerTokens(region, identities.of(region), config, wallClock, waits)
                             : new ClientTokens(config, remote, wallClock, waits));
         }
     }
 
+    /** Null if the agent has turned ACLs off. */
+    private @Nullable TokenResolver resolverOf(Region region) {
+        return isOff ? null : resolvers.get(region.name());
+    }
+
+    /** See {@link TokenResolver#authenticate}. */
+    CompletionStage<Boolean> authenticate(Region region, String secret) {
+        return secret.isEmpty()
+                ? CompletableFuture.completedFuture(false)
+                : Objects.requireNonNull(resolvers.get(region.name())).authenticate(secret);
+    }
+
     @Override
     public Rights rights(Region region, String secret) {
-        TokenResolver resolver = resolvers.get(region.name());
+        TokenResolver resolver = resolverOf(region);
         return resolver == null ? Rights.DISABLED : resolver.rights(secret);
     }
 
@@ -59,13 +78,13 @@ final class TokenCheck implements Caller.Resolver {
     /** See {@link TokenResolver#lookUp}. */
     @Nullable
     CompletionStage<Void> lookUp(Route route, Call call, Request request) {
-        TokenResolver resolver = resolvers.get(call.region().name());
+        TokenResolver resolver = resolverOf(call.region());
         return resolver == null ? null : resolver.lookUp(route, request, call.rights());
     }
 
     /** The exchange for the response. A stream on it ends when the sender loses the right to it. */
     Exchange guard(Route route, Call call, Exchange exchange) {
-        TokenResolver resolver = resolvers.get(call.region().name());
+        TokenResolver resolver = resolverOf(call.region());
         return resolver != null && route.endpoint() instanceof Route.Streaming
                 ? new StreamGuard(exchange, call, resolver, executor)
                 : exchange;

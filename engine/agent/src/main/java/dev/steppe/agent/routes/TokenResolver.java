@@ -15,6 +15,9 @@ interface TokenResolver {
     @Nullable
     CompletionStage<Void> lookUp(Route route, Request request, Rights known);
 
+    /** Whether the secret is a valid token. Workload identities are verified also where ACLs are off. */
+    CompletionStage<Boolean> authenticate(String secret);
+
     /** Keeps the rights of an open stream current. */
     void refresh(String secret);
 }

@@ -31,12 +31,11 @@ final class UnservedRoutes {
             new Family("/v1/volume", "this request for a volume"),
             new Family("/v1/plugin", "this request for a plugin"),
             new Family("/v1/service", SERVICES),
-            new Family("/v1/acl/", "auth methods, binding rules and workload identities"),
+            new Family("/v1/acl/", "auth methods and binding rules"),
             new Family("/v1/sentinel/", "Sentinel policies"),
             new Family("/v1/recommendation", "recommendations"),
             new Family("/v1/agent/", "this request to an agent"),
-            new Family("/v1/operator/", "this request of operators"),
-            new Family("/.well-known/", "workload identities"));
+            new Family("/v1/operator/", "this request of operators"));
 
     private UnservedRoutes() {}
 

@@ -7,6 +7,7 @@ import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.api.DryRun;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.gateway.IdentityIssuer;
 import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -71,6 +72,11 @@ public interface RegionAccess {
 
     /** Encrypts and decrypts the variables of the region. */
     VariableCipher variables();
+
+    /** Lets {@code issuer} answer the region's clients whenever this server leads. */
+    default void issueIdentities(IdentityIssuer issuer) {
+        // Where no server runs, no client connects.
+    }
 
     /** The client of a node; null if it cannot be reached from this process, or the node is simulated. */
     default @Nullable NodeClient client(String nodeId) {

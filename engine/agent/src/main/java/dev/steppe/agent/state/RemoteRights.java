@@ -37,7 +37,7 @@ public final class RemoteRights {
     /** By hash, at most one for each. Guarded by this. */
     private final Map<String, OpenRequest> open = new HashMap<>();
 
-    /** By the hash of the secret, which is empty for the anonymous policy. Has no unknown tokens. */
+    /** By the hash of a secret, or a workload identity; empty for the anonymous policy. Has no unknown tokens. */
     private final Map<String, Known> byHash = new ConcurrentHashMap<>();
 
     private volatile boolean hasAcls;

@@ -65,7 +65,14 @@ final class RouteInputsTest {
         try {
             Regions none = new Regions(List.of(), Forwarder.start(loops, null), false);
             HttpMetrics http = new HttpMetrics(new OpenConnections(1, 1), () -> 0, () -> 0);
-            table = ApiRoutes.table(none, Map.of(), executor, executor, () -> 0, ApiOptions.DEFAULT, http);
+            table = ApiRoutes.table(
+                    none,
+                    Map.of(),
+                    new ApiRoutes.Threads(executor, executor),
+                    () -> 0,
+                    ApiOptions.DEFAULT,
+                    http,
+                    new IdentityServices(List.of(), ApiOptions.DEFAULT.identities(), () -> 0, executor));
         } finally {
             executor.shutdownNow();
             VertxHttpServer.close(loops);

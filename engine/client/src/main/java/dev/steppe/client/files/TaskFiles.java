@@ -34,6 +34,7 @@ public final class TaskFiles implements Closeable {
     private static final Path LOGS = SHARED.resolve("logs");
     private static final Set<String> CONTAINER_DIRECTORIES = Set.of("alloc", "local", "secrets");
     private static final int DIRECTORY_MODE = 0755;
+    private static final int SOCKET_MODE = 0666;
     private static final int PERMISSION_BITS = 0777; // never those that lend the owner's rights
 
     /** A rename replaces an empty directory, which another task's setup may have just created and opened. */
@@ -202,6 +203,21 @@ public final class TaskFiles implements Closeable {
             Path staged = Files.createSymbolicLink(temporary(link), target);
             taskOwner.applyTo(staged);
             move(staged, link);
+        }
+    }
+
+    /** Moves a socket from {@link #temporaryFor} to its place. Whoever may enter the directory may connect. */
+    public void placeSocket(Path temporary, Path path) throws IOException {
+        try (Location socket = locateNew(path)) {
+            finish(temporary, SOCKET_MODE, Owner.NONE);
+            move(temporary, socket);
+        }
+    }
+
+    /** Like {@link #temporary}, in the file system of {@code path}: a socket cannot be copied. */
+    public Path temporaryFor(Path path) throws IOException {
+        try (Location file = locateNew(path)) {
+            return temporary(file);
         }
     }
 

@@ -8,6 +8,7 @@ import dev.steppe.client.ClientRuntime;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.link.GatewayClient;
 import dev.steppe.client.link.ServerRequests;
+import dev.steppe.client.provider.Identities;
 import dev.steppe.codec.JobCodec;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.RegisterNodes;
@@ -18,7 +19,6 @@ import dev.steppe.gateway.GatewayMessage.Assigned;
 import dev.steppe.gateway.GatewayMessage.Assignment;
 import dev.steppe.gateway.GatewayMessage.AssignmentChanges;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.refusal.RefusalCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -207,7 +207,7 @@ public final class ClientSession implements Agent, ClientListener {
         boolean isPosted = servers.post(() ->
                 servers.request(requestId -> new GatewayMessage.ReadVariables(requestId, id, paths), response -> {
                     try {
-                        Map<String, Map<String, String>> items = itemsOf(response);
+                        Map<String, Map<String, String>> items = VariableItems.itemsOf(response);
                         variableWatch.add(id, paths);
                         answered.complete(items);
                     } catch (DriverFault fault) {
@@ -221,6 +221,11 @@ public final class ClientSession implements Agent, ClientListener {
     }
 
     @Override
+    public Identities identities() {
+        return new IdentityRequests(servers);
+    }
+
+    @Override
     public DiskRequests disks() {
         return disks;
     }
@@ -228,20 +233,6 @@ public final class ClientSession implements Agent, ClientListener {
     @Override
     public void watchVariables(Set<AllocationId> allocations) {
         variableWatch.want(allocations);
-    }
-
-    static Map<String, Map<String, String>> itemsOf(Answer response) throws DriverFault {
-        if (response instanceof GatewayMessage.Variables variables) {
-            return VariableItems.of(variables);
-        }
-        if (!(response instanceof GatewayMessage.Refused refused)) {
-            throw DriverFault.passing("no server has answered with the variables of the task");
-        }
-        // The message of this code has the engine's id of the allocation, which users do not know.
-        throw DriverFault.passing(
-                refused.refusal().code() == RefusalCode.ALLOCATION_OF_OTHER_CLIENT
-                        ? "the servers give this allocation no variables: it has ended, or is not on this machine"
-                        : refused.sentence());
     }
 
     @Override

@@ -108,7 +108,7 @@ final class VariableWatch {
         servers.request(requestId -> new GatewayMessage.ReadVariables(requestId, mark.allocation()), response -> {
             openReadCount--;
             try {
-                client.variablesChanged(mark.allocation(), ClientSession.itemsOf(response));
+                client.variablesChanged(mark.allocation(), VariableItems.itemsOf(response));
                 marks.put(mark.allocation(), mark.mark());
             } catch (DriverFault fault) {
                 dueMs = clockMs.getAsLong() + UNREAD_MS;

@@ -1,0 +1,77 @@
+package dev.steppe.agent.identity;
+
+import dev.steppe.agent.config.IdentityConfig;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.keyvalue.Tables;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** Decides what the leader changes about the keys as time passes. Stateless, any thread. */
+record KeyRotation(IdentityConfig config, TaskClaims claims) {
+    /** From when a new key is to sign; empty if the active key is young, or has a successor. */
+    OptionalLong successorTimeMs(Keyring keyring) {
+        SigningKey active = keyring.active();
+        long noticeMs = config.rotationThresholdMs() / 2;
+        boolean isDue = active != null
+                && keyring.nowMs() - active.activationTimeMs() >= noticeMs
+                && keyring.entries().stream()
+                        .noneMatch(entry -> keyring.stateOf(entry.key()) == Keyring.State.PREPUBLISHED);
+        return isDue ? OptionalLong.of(keyring.nowMs() + noticeMs) : OptionalLong.empty();
+    }
+
+    /**
+     * Retires the keys that no server signs with any more, whatever its clock, and deletes retired keys that no live
+     * allocation can have a valid token of.
+     */
+    List<Write> collection(Keyring keyring, StateView view) {
+        List<Write> writes = new ArrayList<>();
+        for (Keyring.Entry entry : keyring.entries()) {
+            SigningKey key = entry.key();
+            if (key.isRetired()) {
+                if (!isInUse(entry, view, keyring.nowMs())) {
+                    writes.add(Tables.SIGNING_KEYS.delete(key.id(), entry.modifyIndex()));
+                }
+            } else if (keyring.stateOf(key) == Keyring.State.INACTIVE
+                    && keyring.nowMs() - keyring.replacementTimeMs(key) >= config.gcThresholdMs()) {
+                writes.add(key.retiredAt(keyring.nowMs()).put(entry.modifyIndex()));
+            }
+        }
+        return writes;
+    }
+
+    /** Tokens are not recorded, so every allocation that was placed before the retirement counts as having some. */
+    private boolean isInUse(Keyring.Entry retired, StateView view, long nowMs) {
+        List<JobKey> jobs = new ArrayList<>();
+        view.forEachJob(job -> jobs.add(job.key()));
+        long retiredMs = nowMs - retired.key().retireTimeMs();
+        for (JobKey key : jobs) {
+            Set<String> examined = new HashSet<>(); // look-up only
+            for (AllocationCursor row = view.cursorOfJob(key); row.next(); ) {
+                if (row.createIndex() < retired.modifyIndex()
+                        && !row.status().client().isTerminal()
+                        && examined.add(row.origin() + row.group())
+                        && outlives(row.record(), view, retiredMs)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Whether a token of the allocation can be valid {@code ageMs} after it was signed. */
+    private boolean outlives(Allocation allocation, StateView view, long ageMs) {
+        Job job = TaskClaims.jobOf(allocation, view);
+        return job == null
+                || claims.identitiesOf(job, allocation.slot().group()).values().stream()
+                        .flatMap(identities -> identities.values().stream())
+                        .anyMatch(terms -> terms.ttlMs() == 0 || terms.ttlMs() > ageMs);
+    }
+}

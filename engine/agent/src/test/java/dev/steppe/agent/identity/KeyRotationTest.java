@@ -1,0 +1,66 @@
+package dev.steppe.agent.identity;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.steppe.agent.config.IdentityConfig;
+import dev.steppe.keyvalue.Tables;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.state.StateStore;
+import dev.steppe.state.StateView;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+final class KeyRotationTest {
+    private static final long DAY_MS = TimeUnit.DAYS.toMillis(1);
+    private static final long HOUR_MS = TimeUnit.HOURS.toMillis(1);
+    private static final SigningKey FIRST = new SigningKey("first", DAY_MS, 0, 0, "public", "private");
+    private static final SigningKey SECOND = new SigningKey("second", 16 * DAY_MS, 31 * DAY_MS, 0, "public", "private");
+
+    private final KeyRotation rotation =
+            new KeyRotation(IdentityConfig.DEFAULT, new TaskClaims("global", IdentityConfig.DEFAULT));
+    private final StateView view = new StateStore().view();
+
+    private static Keyring at(long nowMs, SigningKey... keys) {
+        return new Keyring(
+                Arrays.stream(keys).map(key -> new Keyring.Entry(key, 7, 7)).toList(), nowMs);
+    }
+
+    @Test
+    void publishesOneSuccessorAfterHalfOfTheLifeOfAKey() {
+        assertEquals(OptionalLong.empty(), rotation.successorTimeMs(at(16 * DAY_MS)));
+        assertEquals(OptionalLong.empty(), rotation.successorTimeMs(at(16 * DAY_MS - 1, FIRST)));
+        assertEquals(OptionalLong.of(31 * DAY_MS), rotation.successorTimeMs(at(16 * DAY_MS, FIRST)));
+        assertEquals(OptionalLong.empty(), rotation.successorTimeMs(at(17 * DAY_MS, FIRST, SECOND)));
+        assertEquals(OptionalLong.empty(), rotation.successorTimeMs(at(31 * DAY_MS, FIRST, SECOND)));
+    }
+
+    @Test
+    void aPrepublishedKeySignsFromItsTimeOn() {
+        assertEquals(FIRST, at(31 * DAY_MS - 1, FIRST, SECOND).active());
+        assertEquals(SECOND, at(31 * DAY_MS, FIRST, SECOND).active());
+    }
+
+    @Test
+    void retiresAReplacedKeyAfterAnHourAndThenDeletesItIfNoAllocationLives() {
+        long dueMs = 31 * DAY_MS + HOUR_MS;
+        assertEquals(List.of(), rotation.collection(at(dueMs - 1, FIRST, SECOND), view));
+        SigningKey retired = FIRST.retiredAt(dueMs);
+        assertEquals(List.of(retired.put(7)), rotation.collection(at(dueMs, FIRST, SECOND), view));
+        assertEquals(
+                List.of(Tables.SIGNING_KEYS.delete("first", 7)), rotation.collection(at(dueMs, retired, SECOND), view));
+    }
+
+    /** Other builds read these bytes. */
+    @Test
+    void keepsTheFormOfARow() {
+        String stored = """
+            {"Version":1,"CreateTimeMs":1,"PublishTimeMs":2,"RetireTimeMs":3,"PublicKey":"a","PrivateKey":"b"}""";
+        SigningKey key = new SigningKey("k", 1, 2, 3, "a", "b");
+        assertEquals(stored, key.put(0).value().text());
+        assertEquals(key, SigningKey.decode(new KeyValue("signing-key/k", Opaque.of(stored), 1, 1)));
+    }
+}
