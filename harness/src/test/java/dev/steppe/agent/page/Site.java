@@ -7,12 +7,14 @@ import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.dev.DevAgent;
 import dev.steppe.agent.dev.DevOptions;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.model.node.Node;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** A development agent in this JVM, whose first region serves the page. With ACLs, it is bootstrapped. */
 final class Site implements AutoCloseable {
@@ -23,14 +25,20 @@ final class Site implements AutoCloseable {
     private String managementSecret = "";
     private int policyCount;
 
-    private Site(DevOptions options) throws OperatingFault {
-        agent = DevAgent.start(options, ServerWorld.real().with(halts));
+    private Site(DevOptions options, UnaryOperator<Node> variant) throws OperatingFault {
+        agent = DevAgent.start(options, ServerWorld.real().with(halts), variant);
         agent.addresses().forEach((region, address) -> apis.put(region, new ApiClient(address)));
         firstRegion = options.regions().get(0);
     }
 
     static Site start(DevOptions options) throws OperatingFault, IOException, InterruptedException {
-        Site site = new Site(options);
+        return start(options, UnaryOperator.identity());
+    }
+
+    /** With simulated nodes that {@code variant} has changed. */
+    static Site start(DevOptions options, UnaryOperator<Node> variant)
+            throws OperatingFault, IOException, InterruptedException {
+        Site site = new Site(options, variant);
         if (options.hasAcls()) {
             site.managementSecret =
                     site.write("/v1/acl/bootstrap", "").path("SecretID").asText();

@@ -1,2 +1,9 @@
-export const routes = [];
-export const styles = [];
+import { FleetPage } from './fleet-page.js';
+import { NodePage } from './node-page.js';
+
+export const routes = [
+  { path: 'clients', section: 'fleet', view: FleetPage },
+  { path: 'clients/:id/*', section: 'fleet', view: NodePage },
+];
+
+export const styles = ['views/fleet/fleet.css'];

@@ -1,0 +1,69 @@
+// The page of a job: its heading, its actions, and the choice of a tab.
+import { html } from '../../frame/preact.js';
+import { path, request } from '../../frame/api.js';
+import { Card, Loaded, Page, Tabs } from '../../frame/components.js';
+import { Action } from '../../frame/confirm.js';
+import { useRead } from '../../frame/live.js';
+import { href, jobHref } from '../../frame/router.js';
+import { can } from '../../frame/session.js';
+import { JobAllocations } from './allocations.js';
+import { JobDeployments } from './deployments.js';
+import { JobEvaluations } from './evaluations.js';
+import { regionsOf } from './job-file.js';
+import { JobOverview } from './job-overview.js';
+import { JobStatus, ofJob } from './parts.js';
+import { JobVersions } from './versions.js';
+
+const TABS = [
+  { segment: '', label: 'Overview', view: JobOverview },
+  { segment: 'allocations', label: 'Allocations', view: JobAllocations },
+  { segment: 'deployments', label: 'Deployments', view: JobDeployments },
+  { segment: 'versions', label: 'Versions', view: JobVersions },
+  { segment: 'evaluations', label: 'Evaluations', view: JobEvaluations },
+  { segment: 'definition', label: 'Definition', view: Definition },
+];
+
+export function JobPage({ params, query, region, namespace }) {
+  const key = { ID: params.job, Namespace: namespace };
+  const read = useRead(path`/v1/job/${key.ID}`, ofJob(key, 'Job', 'Evaluation', 'Allocation'));
+  const job = read.data;
+  const current = TABS.find((tab) => tab.segment === params.rest[0]) ?? TABS[0];
+  const tabs = TABS.map(({ segment, label }) =>
+    [label, segment ? jobHref(key.ID, namespace, segment) : jobHref(key.ID, namespace), segment === current.segment]);
+  return html`
+    <${Page} title=${key.ID} crumbs=${[['Jobs', href(['jobs'])]]}
+      badge=${job && html`<${JobStatus} job=${job} />`}
+      subtitle=${job && `Version ${job.Version} of a ${job.Type} job in namespace ${namespace}`}
+      actions=${job && html`<${JobActions} job=${job} region=${region} />`}>
+      <${Loaded} read=${read}>${() => html`
+        <${Tabs} tabs=${tabs} />
+        <${current.view} key=${key.ID} job=${job} query=${query} />`}
+      <//>
+    <//>`;
+}
+
+function JobActions({ job, region }) {
+  const namespace = job.Namespace;
+  const regions = regionsOf(job);
+  const stop = (global) => () => request('DELETE', path`/v1/job/${job.ID}`, { query: { namespace, global } });
+  const effect = (place) => `The allocations of ${job.ID} stop in ${place}. Its versions are kept.`;
+  const mayStop = !job.Stop && can('deregister-job', namespace);
+  return html`
+    ${regions.length > 0 && html`<a class="button" href=${href(['rollouts', `${job.ID}@${namespace}`])}>Rollout</a>`}
+    ${can('plan-job', namespace) && !job.ParentID && html`
+      <a class="button" href=${href(['run'], { job: job.ID, namespace })}>Edit</a>`}
+    ${mayStop && html`
+      <${Action} label=${regions.length > 0 ? 'Stop here' : 'Stop'} danger title="Stop ${job.ID}?"
+        body=${effect(`region ${region}`)} verb="Stop" action=${stop()} done="The job stops" />`}
+    ${mayStop && regions.length > 0 && html`
+      <${Action} label="Stop everywhere" danger title="Stop ${job.ID} in all regions?"
+        body=${effect(regions.join(', '))} verb="Stop everywhere" action=${stop(true)} done="The job stops" />`}`;
+}
+
+function Definition({ job }) {
+  const query = { namespace: job.Namespace, version: job.Version };
+  const source = useRead(path`/v1/job/${job.ID}/submission`, { query }).data;
+  return html`
+    ${source && html`<${Card} title="Job file"><pre class="job-text" tabindex="0">${source.Source}</pre><//>`}
+    <${Card} title="As stored"><pre class="job-text" tabindex="0">${JSON.stringify(job, null, 2)}</pre><//>`;
+}

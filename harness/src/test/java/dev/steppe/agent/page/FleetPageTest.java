@@ -1,0 +1,158 @@
+package dev.steppe.agent.page;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.dev.DevOptions;
+import dev.steppe.agent.dev.GpuNodes;
+import dev.steppe.model.node.Node;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The views of the fleet and of a node. Every node whose number ends in 5 has GPUs, and a pool of its own. */
+@Tag("campaign")
+@ExtendWith(PageRig.class)
+final class FleetPageTest {
+    private static final String MARKUP = "<u>node";
+
+    /** The colour near the corner of the first cell of the last pool. */
+    private static final String FIRST_GPU_CELL =
+            "[...document.querySelectorAll('canvas')].at(-1).getContext('2d').getImageData(3, 3, 1, 1).data.join()";
+
+    @TempDir
+    private Path directory;
+
+    private Site start(int nodeCount) throws Exception {
+        return Site.start(new DevOptions(List.of("east"), false, nodeCount, 0, directory), FleetPageTest::variant);
+    }
+
+    private static Node variant(Node node) {
+        if (node.name().equals("east-node-1")) {
+            TreeMap<String, String> meta = new TreeMap<>();
+            meta.put("rack", MARKUP);
+            return new Node(node.id(), MARKUP, node.datacenter(), MARKUP, node.attributes(), meta, node.capacity());
+        }
+        return node.name().endsWith("5") ? GpuNodes.of(node, "gpu") : node;
+    }
+
+    private static String job(String id, String pool, int count, String resources) {
+        return """
+                job "%s" {
+                  node_pool = "%s"
+                  group "g" {
+                    count = %d
+                    update { max_parallel = 0 }
+                    task "t" {
+                      driver = "docker"
+                      config { image = "a" }
+                      resources {
+                        %s
+                      }
+                    }
+                  }
+                }
+                """.formatted(id, pool, count, resources);
+    }
+
+    @Test
+    void coloursCellsByUseAndDrainsANodeChosenByKeyboard(Page page) throws Exception {
+        try (Site site = start(12)) {
+            site.run(job("web", "default", 20, "cpu = 3000\nmemory = 4000"));
+            page.open(site.url("/ui/clients"));
+            page.awaitText("gpu / dc1");
+            page.click("GPUs");
+            page.awaitText(".fleet-legend", "GPUs");
+            String idle = page.eval(FIRST_GPU_CELL).asText();
+            site.run(job("train", "gpu", 1, "device \"gpu\" { count = 3 }"));
+            page.awaitText(".stats", "3 of 4");
+            page.await(FIRST_GPU_CELL + " !== " + Page.quoted(idle));
+            page.checkLayout("fleet-gpus");
+
+            page.eval("document.querySelector('canvas').focus()");
+            page.press("ArrowRight");
+            page.awaitText(".fleet-tip", "east-node-3: ready");
+            page.press("Home");
+            page.awaitText(".fleet-tip", MARKUP + ": ready");
+            assertEquals(0, page.count("main u"));
+            page.press("Enter");
+            page.awaitText("h1", MARKUP);
+            page.awaitText("main table", "web.g[");
+            assertEquals(0, page.count("main u"));
+            page.checkLayout("node");
+            drainAndRestore(page, site);
+            page.leave();
+        }
+    }
+
+    private static void drainAndRestore(Page page, Site site) throws Exception {
+        String node =
+                "/v1/node/" + page.eval("location.pathname.split('/').at(-1)").asText();
+        page.click("Drain");
+        page.awaitText("dialog", "Services move to other nodes");
+        page.checkLayout("node-drain");
+        page.press("Escape");
+        page.await("!document.querySelector('dialog[open]')");
+        assertTrue(site.api().read(node).path("LastDrain").isNull());
+
+        page.click("Drain");
+        page.await("document.querySelector('dialog select')");
+        page.eval("((choice) => { choice.value = -1; choice.dispatchEvent(new Event('change')); })"
+                + "(document.querySelector('dialog select'))");
+        page.confirm("Drain");
+        page.awaitText(".page-head .status", "ineligible");
+        assertEquals("complete", site.api().read(node).at("/LastDrain/Status").asText());
+        page.click("Fleet");
+        page.awaitText(".fleet-legend", "ineligible");
+        page.checkLayout("fleet");
+        page.click(MARKUP);
+        page.click("Make eligible");
+        page.confirm("Make eligible");
+        page.awaitText(".page-head .status", "ready");
+    }
+
+    @Test
+    @Tag("extended")
+    void showsTenThousandNodesWithFewElements(Page page) throws Exception {
+        try (Site site = start(10_000)) {
+            site.run(job("web", "default", 12_000, "cpu = 3500\nmemory = 4000"));
+            page.open(site.url("/ui/clients"));
+            page.awaitText(".stats", "10,000 ready");
+            page.awaitText(".stats", "12,000");
+            assertTrue(page.count("main *") < 1_000);
+            page.checkLayout("fleet-large");
+
+            JsonNode frameTimesMs = page.eval("""
+                    (async () => {
+                      const times = [];
+                      for (const at of [1, 2, 0, 1, 2, 0]) {
+                        const startMs = performance.now();
+                        document.querySelectorAll('main [aria-pressed]')[at].click();
+                        await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+                        times.push(Math.round(performance.now() - startMs));
+                      }
+                      return times;
+                    })()""");
+            String fleet = site.api().get("/v1/fleet").text();
+            String again =
+                    "/v1/fleet?nodes_index=" + site.api().read("/v1/fleet").path("NodesIndex");
+            System.out.printf(
+                    "changes of the colour, in ms: %s; bytes of the fleet: %d, then %d%n",
+                    frameTimesMs, fleet.length(), site.api().get(again).text().length());
+
+            String before = page.eval(FIRST_GPU_CELL).asText();
+            page.type("input[type=search]", "node-9876");
+            page.awaitText("1 node, the fullest first");
+            assertNotEquals(before, page.eval(FIRST_GPU_CELL).asText(), "other nodes are dimmed");
+            page.click("east-node-9876");
+            page.awaitText("h1", "east-node-9876");
+            page.leave();
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package dev.steppe.agent.page;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.dev.ApiClient;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The views of jobs, on simulated nodes. */
+@Tag("campaign")
+@ExtendWith(PageRig.class)
+final class JobsPageTest {
+    private static final String FILE = ".job-source textarea";
+    private static final String OF_TWO_REGIONS = """
+            multiregion {
+                strategy { max_parallel = 1 }
+                region "east" { count = 1 }
+                region "west" { count = 1 }
+              }""";
+
+    /** {@code ofJob} and {@code ofTask} are further lines of these blocks. */
+    private static String job(String id, String ofJob, String ofTask) {
+        return """
+                job "%s" {
+                  %s
+                  group "web" {
+                    count = 2
+                    update {
+                      min_healthy_time  = "10ms"
+                      progress_deadline = "0s"
+                      auto_revert       = true
+                    }
+                    task "server" {
+                      driver = "docker"
+                      config { image = "web" }
+                      %s
+                    }
+                  }
+                }
+                """.formatted(id, ofJob, ofTask);
+    }
+
+    @Test
+    void tellsWhyAJobIsNotPlacedAndStopsIt(Page page, Site site) throws Exception {
+        String resources = "resources {\ncpu = 10000\nmemory = 70000\n}";
+        String evaluation =
+                site.run(job("too-large", "", resources)).path("EvalID").asText();
+        page.open(site.url("/ui/jobs?show=waiting"));
+        page.awaitText("main table", "memory");
+        page.checkLayout("jobs-waiting");
+        page.click("too-large");
+        page.awaitText("in the queue of node pool default");
+        page.awaitText(".notice", "would fit on east-node-");
+        page.awaitText(".notice", "MiB less memory");
+        page.awaitText("Too little CPU and memory");
+        page.eval("document.querySelector('.job-obstacle summary').click()");
+        page.awaitText(".job-obstacle table", "east-node-3");
+        page.checkLayout("job-unplaced");
+
+        page.open(site.url("/ui/evaluations?currentEval=" + evaluation));
+        page.awaitText("Exhausted: memory");
+        page.checkLayout("evaluation");
+        page.click("too-large");
+        page.click("Evaluations");
+        page.awaitText("main table", "blocked");
+        page.click("Stop");
+        page.confirm("Stop");
+        page.awaitText(".page-head", "stopped");
+        assertTrue(site.api().read("/v1/job/too-large").path("Stop").asBoolean());
+    }
+
+    @Test
+    void validatesPlansRehearsesAndRunsAPastedFile(Page page, Site site) throws Exception {
+        page.allowFailedRequests(); // The refusal of the first file.
+        page.open(site.url("/ui/run"));
+        page.type(FILE, job("pasted", "priorty = 3", ""));
+        page.click("Validate");
+        page.awaitText(".notice", "did you mean priority?");
+        page.click("Line 2");
+        assertEquals(
+                "priorty = 3", page.eval("getSelection().toString().trim()").asText());
+        page.checkLayout("editor-error");
+
+        page.type(FILE, "variable \"tag\" {}\n" + job("pasted", OF_TWO_REGIONS, "env { TAG = var.tag }"));
+        page.type("[name=variables]", "tag = \"blue\"");
+        page.click("Plan");
+        page.awaitText(".job-plan", "Allocations: 2 new.");
+        assertEquals(2, page.count(".job-plan"));
+        page.click("Rehearse");
+        page.awaitText("The rollout is held for an operator");
+        page.awaitText(".job-lane", "rollback");
+        page.checkLayout("editor-rehearsal");
+        assertEquals(404, site.api().get("/v1/job/pasted").status());
+
+        page.click("Run");
+        page.confirm("Run");
+        JsonNode stored = site.api("west").await("/v1/job/pasted");
+        assertEquals("blue", stored.at("/TaskGroups/0/Tasks/0/Env/TAG").asText());
+        page.open(site.url("/ui/jobs/pasted@default/definition"));
+        page.awaitText("env { TAG = var.tag }");
+        page.checkLayout("job-definition");
+        page.click("Edit");
+        page.await("document.querySelector('[name=variables]')?.value.includes('blue')");
+        page.click("Plan");
+        page.awaitText("The specification is unchanged.");
+    }
+
+    @Test
+    void refusesToRunAJobThatHasChangedSinceItsPlan(Page page, Site site) throws Exception {
+        page.allowFailedRequests();
+        site.run(job("raced", "priority = 10", ""));
+        page.open(site.url("/ui/run"));
+        page.type(FILE, job("raced", "priority = 20", "resources { memory = 70000 }"));
+        page.click("Plan");
+        page.awaitText(".job-diff", "Priority: 10 → 20");
+        page.awaitText(".job-plan", "would fit");
+        page.checkLayout("editor-plan");
+        site.run(job("raced", "priority = 30", ""));
+        page.click("Run");
+        page.await("document.querySelector('dialog[open]')");
+        page.click("Run");
+        page.awaitText("dialog", "conflicting job modify index");
+        assertEquals(30, site.api().read("/v1/job/raced").path("Priority").asInt());
+    }
+
+    @Test
+    void showsVersionsAndPromotesAndFailsDeployments(Page page, Site site) throws Exception {
+        ApiClient api = site.api();
+        site.run(job("canaries", "update { canary = 1 }", "env { RELEASE = \"one\" }"));
+        api.await(
+                "/v1/job/canaries/deployment",
+                row -> row.path("Status").asText().equals("successful"));
+        site.run(job("canaries", "update { canary = 1 }", "env { RELEASE = \"two\" }"));
+        page.open(site.url("/ui/jobs/canaries@default"));
+        page.click("Promote");
+        page.checkLayout("job-promote");
+        page.confirm("Promote");
+        page.awaitText("main .card", "successful");
+        page.checkLayout("job");
+        page.click("Versions");
+        page.awaitText(".job-diff", "one → two");
+        page.checkLayout("job-versions");
+
+        site.run(job("canaries", "update { canary = 1 }", "env { RELEASE = \"three\" }"));
+        page.click("Deployments");
+        page.click("Fail");
+        page.confirm("Fail");
+        page.awaitText("main .card", "failed");
+        page.checkLayout("job-deployments");
+        page.click("Allocations");
+        page.awaitText("main table", "canaries.web[1]");
+        page.checkLayout("job-allocations");
+    }
+
+    @Test
+    void searchesAndPagesTheList(Page page, Site site) throws Exception {
+        for (int number = 100; number <= 150; number++) {
+            site.write("/v1/jobs", """
+                    {"Job": {"ID": "listed-%d", "TaskGroups": [{"Name": "g", "Count": 0,
+                      "Tasks": [{"Name": "t", "Driver": "docker", "Config": {"image": "a"}}]}]}}
+                    """.formatted(number));
+        }
+        page.open(site.url("/ui/jobs"));
+        page.awaitText("listed-100");
+        page.checkLayout("jobs");
+        page.type("input[type=search]", "STED-1");
+        page.awaitText("listed-149");
+        page.click("Next page");
+        page.awaitText("listed-150");
+        assertEquals(1, page.count("main tbody tr"));
+        page.type("input[type=search]", "sted-107");
+        page.awaitText("main table", "listed-107");
+    }
+}
