@@ -43,7 +43,7 @@ final class RolloutScriptsTest {
     }
 
     /** All of them, several at once. */
-    @Tag("campaign")
+    @Tag("extended")
     @Test
     void allComeToWhatTheyExpect() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);

@@ -36,7 +36,7 @@ final class TopologiesPageTest {
      * configuration alone. Each task remains one process, until the last step moves the job out of its first region.
      */
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void aJobKeepsItsProcessFromEachTopologyToTheNext() throws Exception {
         shell = new PageShell(directory);
         Iterator<String> blocks = PageShell.blocks(PAGE).iterator();

@@ -39,7 +39,7 @@ final class PlacementExplorationTest {
 
     /** Besides the update, either a lease expires or the term changes. */
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void updatesAJobAtAnyTime() {
         Scene scene = new Scene(2, List.of(NODES, FIRST), List.of(SECOND), List.of(UPDATE), 2);
         explore("an update at any time", scene, Mark.PLAN_PARTIAL, Mark.SUPERSEDED);

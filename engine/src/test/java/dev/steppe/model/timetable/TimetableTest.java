@@ -137,7 +137,7 @@ final class TimetableTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void agreesWithACheckOfEveryMinute() {
         long seed = 18;
         Random random = new Random(seed);

@@ -102,7 +102,7 @@ class LinkFaultTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void comesUpAtLastWhereverItsTlsEnded() throws Exception {
         KeytoolStores stores = new KeytoolStores(directory);
         TlsCredentials first = credentials(stores.member(1));

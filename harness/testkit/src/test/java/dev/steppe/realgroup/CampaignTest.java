@@ -61,7 +61,7 @@ final class CampaignTest {
     /** The check must detect known bugs. */
     @ParameterizedTest
     @EnumSource(names = {"READS_WITHOUT_ASKING_OTHERS", "ACKNOWLEDGES_BEFORE_COMMIT"})
-    @Tag("campaign")
+    @Tag("extended")
     void detectsMembersThatAnswerTooEarly(Flaw flaw) throws Exception {
         Outcome outcome = run(3_000, 0, flaw);
         assertTrue(outcome.fault().contains("explains"), "the judge says: " + outcome.fault());

@@ -188,7 +188,7 @@ class PartitionScenarioTest {
 
     @ParameterizedTest
     @MethodSource("moreSeeds")
-    @Tag("campaign")
+    @Tag("extended")
     void doesAllThisInMoreSeeds(long seed) {
         keepsALeaderThatIsStillHeardByAMajority(seed);
         isNotDisturbedByOneThatCannotHear(seed);

@@ -229,7 +229,7 @@ class MembershipExplorationTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void transfersALeadershipToOneMember() {
         assertTrue(transfers(9).isComplete());
         assertTrue(transfersAndChanges(9).isComplete());

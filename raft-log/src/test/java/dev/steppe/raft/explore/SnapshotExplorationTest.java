@@ -189,7 +189,7 @@ class SnapshotExplorationTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void restoresTheMembershipFromASnapshot() {
         assertTrue(changes(8).isComplete());
     }

@@ -66,7 +66,7 @@ final class EveryByteTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void detectsAFlippedBitInEveryByteThatMatters() throws OperatingFault {
         flipInEveryByte(1);
     }

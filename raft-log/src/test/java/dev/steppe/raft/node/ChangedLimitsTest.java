@@ -139,7 +139,7 @@ class ChangedLimitsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {3, 4})
-    @Tag("campaign")
+    @Tag("extended")
     void losesNothingInMoreSeeds(long seed) {
         losesNothingWhenEachStartHasOtherLimits(seed);
     }
