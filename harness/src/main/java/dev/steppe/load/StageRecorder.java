@@ -2,6 +2,7 @@ package dev.steppe.load;
 
 import dev.steppe.applier.PlanAnswer;
 import dev.steppe.load.JobTimings.Stage;
+import dev.steppe.metrics.IndexTimes;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.server.planning.ServerWatch;
 import java.util.ArrayList;
@@ -23,6 +24,8 @@ import org.agrona.concurrent.NanoClock;
  * <p>A job's {@link JobTimings} are handed from agent to agent through the same mailboxes as its evaluation and plan.
  */
 final class StageRecorder implements ServerWatch, JobTracker {
+    private static final int TIMED_ENTRY_COUNT = 1 << 15;
+
     static final int DIGITS = 3;
     /** Longer times are capped: histograms that grow would cost the measured threads more than their work. */
     static final long SPENT_MAX_NS = TimeUnit.HOURS.toNanos(1);
@@ -41,7 +44,7 @@ final class StageRecorder implements ServerWatch, JobTracker {
     private volatile int leaderId = 1;
 
     /** When one member wrote, committed and applied its newest entries. */
-    private record MemberTimes(StageTimes written, StageTimes committed, StageTimes applied) {}
+    private record MemberTimes(IndexTimes written, IndexTimes committed, IndexTimes applied) {}
 
     /** The measurements since the last {@link #begin}. */
     private static final class Tally {
@@ -66,7 +69,10 @@ final class StageRecorder implements ServerWatch, JobTracker {
     StageRecorder(int memberCount, NanoClock clock) {
         this.clock = clock;
         for (int i = 0; i < memberCount; i++) {
-            members.add(new MemberTimes(new StageTimes(), new StageTimes(), new StageTimes()));
+            members.add(new MemberTimes(
+                    new IndexTimes(TIMED_ENTRY_COUNT),
+                    new IndexTimes(TIMED_ENTRY_COUNT),
+                    new IndexTimes(TIMED_ENTRY_COUNT)));
         }
     }
 
