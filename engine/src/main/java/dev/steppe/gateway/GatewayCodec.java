@@ -135,6 +135,7 @@ public final class GatewayCodec {
 
     private static final int PROXY = 201;
     static final int API_ADDRESSES = 210;
+    private static final int CANARY_SPEC = 240;
 
     /** Six longs, a short, four empty strings, and an empty set of held resources. */
     private static final int ASSIGNMENT_MIN_BYTES = 57;
@@ -311,7 +312,8 @@ public final class GatewayCodec {
         } else if (response instanceof Renewed renewed) {
             writer.u8(RENEWED).i64(renewed.requestId()).i64(renewed.ttlMs()).texts(renewed.unregisteredIds());
         } else if (response instanceof Spec spec) {
-            writer.u8(SPEC).i64(spec.requestId()).i64(spec.jobVersion()).i64(spec.deploymentId());
+            writer.u8(spec.isCanary() ? CANARY_SPEC : SPEC).i64(spec.requestId());
+            writer.i64(spec.jobVersion()).i64(spec.deploymentId());
             writer.nested(jobs.encode(spec.job(), buffer, writer.offset() + Integer.BYTES));
         } else if (response instanceof ConditionFailed failed) {
             writer.u8(CONDITION_FAILED).i64(failed.requestId());
@@ -525,7 +527,7 @@ public final class GatewayCodec {
                 RightsCodecs.response(kind, requestId, reader);
             case DISKS -> DiskCodecs.response(requestId, reader);
             case CONDITION_FAILED -> new ConditionFailed(requestId, reader.i64(), reader.text(), reader.i64());
-            case SPEC -> new Spec(requestId, reader.i64(), reader.i64(), job(buffer));
+            case SPEC, CANARY_SPEC -> new Spec(requestId, reader.i64(), reader.i64(), job(buffer), kind == CANARY_SPEC);
             case ROLLOUT -> new Rollout(requestId, reader.text(), RolloutCodecs.REPORT.take(reader));
             case API_ADDRESSES -> new GatewayMessage.ApiAddresses(requestId, reader.texts());
             case SERVERS -> new Servers(requestId, reader.i32(), ServerCodecs.takePlaces(reader));

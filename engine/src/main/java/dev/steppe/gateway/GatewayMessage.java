@@ -574,11 +574,17 @@ public sealed interface GatewayMessage {
      *
      * @param deploymentId the deployment that waits for the allocation's health; 0 = none
      * @param job as it was submitted, with defaults filled in
+     * @param isCanary whether the allocation awaits promotion; always false between builds of which one is older
      */
-    record Spec(long requestId, long jobVersion, long deploymentId, Job job) implements Answer {
+    record Spec(long requestId, long jobVersion, long deploymentId, Job job, boolean isCanary) implements Answer {
         /** Refuses null. */
         public Spec {
             Required.value("Spec.job", job);
+        }
+
+        /** Of an allocation that is no canary. */
+        public Spec(long requestId, long jobVersion, long deploymentId, Job job) {
+            this(requestId, jobVersion, deploymentId, job, false);
         }
     }
 

@@ -10,6 +10,7 @@ import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Relayed;
 import dev.steppe.gateway.GatewayMessage.RelayedResponse;
 import dev.steppe.gateway.GatewayMessage.Servers;
+import dev.steppe.gateway.GatewayMessage.Spec;
 import dev.steppe.model.config.ApplyRule;
 import java.util.List;
 
@@ -19,13 +20,15 @@ final class OlderPeers {
 
     /**
      * An older build would not know the code of a refusal, and gets its message. To an older client, a non-voting
-     * server is the only server and the leader.
+     * server is the only server and the leader, and no allocation is a canary.
      */
     static Answer readable(Answer response, int peerLevel) {
         if (peerLevel >= ApplyRule.NEWEST_LEVEL) {
             return response;
         } else if (response instanceof Refused refused) {
             return new Refused(refused.requestId(), refused.sentence());
+        } else if (response instanceof Spec spec) {
+            return new Spec(spec.requestId(), spec.jobVersion(), spec.deploymentId(), spec.job());
         } else if (response instanceof RelayedResponse relayed) {
             return new RelayedResponse(relayed.requestId(), readable(relayed.response(), peerLevel));
         } else if (response instanceof Proxy found && !ApplyRule.KEEPS_NON_VOTERS.holdsAt(peerLevel)) {

@@ -9,6 +9,7 @@ import dev.steppe.codec.AnyRecords;
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.command.Command;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.Allocation;
@@ -16,6 +17,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.RolloutReport;
+import dev.steppe.server.ServerFixture;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -179,6 +181,15 @@ final class GatewayCodecTest {
             byte[] bytes = bytes(message);
             assertEquals(message, codec.decode(new UnsafeBuffer(bytes), 0, bytes.length));
         }
+    }
+
+    @Example
+    void onlyPeersOfThisLevelLearnOfCanaries() throws MalformedBytes {
+        Job job = ServerFixture.job(JobKey.of("app"), 1);
+        GatewayMessage.Spec canary = new GatewayMessage.Spec(7, 1, 2, job, true);
+        byte[] bytes = bytes(canary);
+        assertEquals(canary, codec.decode(new UnsafeBuffer(bytes), 0, bytes.length));
+        assertEquals(new GatewayMessage.Spec(7, 1, 2, job), OlderPeers.readable(canary, 1));
     }
 
     @Example

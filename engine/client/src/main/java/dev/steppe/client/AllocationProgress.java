@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.client.provider.ServiceInstance;
 import dev.steppe.model.placement.Allocation.Health;
 import java.util.List;
 import java.util.SortedMap;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param description why it does not run; empty if it does
  * @param healthOf the deployment that {@code health} is for
  * @param bootId the {@link BootId} in which a server last wanted the allocation; null in records of earlier releases
+ * @param isCanary as in the assignment, whose stored form has no room for it
+ * @param services that are registered, by their ids; null in records of earlier releases
  */
 record AllocationProgress(
         boolean isStopping,
@@ -21,13 +24,19 @@ record AllocationProgress(
         Health health,
         long healthOf,
         SortedMap<String, TaskProgress> tasks,
-        @Nullable String bootId) {
+        @Nullable String bootId,
+        boolean isCanary,
+        @Nullable SortedMap<String, ServiceProgress> services) {
     /** Whether a later client would do the same without it: the first setup of the tasks has at most begun. */
     boolean holdsOnlyEvents() {
         return !isStopping
+                && !isCanary
                 && health == Health.UNKNOWN
                 && tasks.values().stream().allMatch(TaskProgress::holdsOnlyEvents);
     }
+
+    /** What a later client registers for a service until it has found the task and has run the checks. */
+    record ServiceProgress(String address, int port, List<ServiceInstance.Health> checks) {}
 
     /**
      * One task.

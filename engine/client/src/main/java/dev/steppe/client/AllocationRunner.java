@@ -32,6 +32,8 @@ final class AllocationRunner {
     private final SortedMap<String, TaskRunner> tasks = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
     private final StartGate gate;
+    private final GroupTasks groupTasks = new GroupTasks(tasks, Optional::empty);
+    private final AllocationServices services;
     private ServiceChecks checks;
     private AssignedAllocation allocation;
     private GroupSettings settings;
@@ -79,6 +81,7 @@ final class AllocationRunner {
         }
         tasks.values().forEach(task -> task.groupDelayChanged(settings.shutdownDelayMs()));
         checks = newChecks();
+        services = new AllocationServices(parts, allocation, settings, groupTasks, earlier);
     }
 
     /**
@@ -88,10 +91,15 @@ final class AllocationRunner {
     void restored() {
         DiskSnapshot disk = new DiskSnapshot(directories, allocation.group());
         mayHaveBegun = !allocation.keepsData() || parts.machine().onHost(disk::exists, true);
+        refreshServices();
     }
 
     private ServiceChecks newChecks() {
-        return new ServiceChecks(parts, settings, tasks, this::advance);
+        return new ServiceChecks(parts, allocation, settings, groupTasks, this::advance);
+    }
+
+    private void refreshServices() {
+        services.refresh(isChecked && !isEnding(), checks);
     }
 
     private TaskRunner runner(Task task, @Nullable TaskProgress progress) {
@@ -155,6 +163,7 @@ final class AllocationRunner {
                 }
             });
         }
+        services.update(newer, settings);
         if (isOtherDeployment) {
             health = new HealthTracker(newer.group().update(), parts.loop().nowMs(), Health.UNKNOWN);
         }
@@ -292,6 +301,8 @@ final class AllocationRunner {
         } finally {
             isAdvancing = false;
         }
+        refreshServices();
+        services.publish();
         changed.accept(this);
     }
 
@@ -438,7 +449,7 @@ final class AllocationRunner {
         SortedMap<String, TaskProgress> all = new TreeMap<>();
         tasks.forEach((name, task) -> all.put(name, task.progress()));
         return new AllocationProgress(
-                isStopping, description, health.health(), allocation.deploymentId(), all, gate.bootId());
+                isStopping, description, health.health(), allocation.deploymentId(), all, gate.bootId(), allocation.isCanary(), services.progress());
     }
 
     List<CheckResult> checks() {
@@ -456,6 +467,7 @@ final class AllocationRunner {
                 health.health(),
                 description,
                 states,
-                checks.results());
+                checks.results(),
+                services.registrations());
     }
 }

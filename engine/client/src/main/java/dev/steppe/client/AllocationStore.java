@@ -128,7 +128,9 @@ final class AllocationStore {
         } catch (IOException | MalformedBytes | RuntimeException e) {
             LOG.log(Level.WARNING, "the assignment of allocation {0} cannot be read: {1}", name, e);
         }
-        return new Stored(name, assignment, progress(name));
+        AllocationProgress progress = progress(name);
+        boolean isCanary = progress != null && progress.isCanary();
+        return new Stored(name, assignment != null && isCanary ? assignment.asCanary() : assignment, progress);
     }
 
     private @Nullable AllocationProgress progress(String name) {

@@ -17,6 +17,7 @@ import java.util.TreeMap;
  * @param description why it does not run, a message for people; empty if it does
  * @param tasks by name
  * @param checks of all services
+ * @param registrations of the services that belong into the region's catalog now
  */
 @Api
 public record AllocationUpdate(
@@ -26,10 +27,24 @@ public record AllocationUpdate(
         Health health,
         String description,
         SortedMap<String, TaskState> tasks,
-        List<CheckResult> checks) {
+        List<CheckResult> checks,
+        List<Registration> registrations) {
     /** Takes copies. */
     public AllocationUpdate {
         tasks = Collections.unmodifiableSortedMap(new TreeMap<>(tasks));
         checks = List.copyOf(checks);
+        registrations = List.copyOf(registrations);
+    }
+
+    /** Without registrations. */
+    public AllocationUpdate(
+            AllocationId id,
+            ClientStatus status,
+            long deploymentId,
+            Health health,
+            String description,
+            SortedMap<String, TaskState> tasks,
+            List<CheckResult> checks) {
+        this(id, status, deploymentId, health, description, tasks, checks, List.of());
     }
 }

@@ -19,10 +19,11 @@ import java.util.List;
  * @param held ports, cores and devices that are reserved for it
  * @param after allocations of this client that must have ended before it starts; those that hold the same ports, cores
  *     or devices need not be listed
+ * @param isCanary whether it awaits promotion, so that its services have their canary tags
  */
 @Api
 public record AssignedAllocation(
-        AllocationId id, Slot slot, Job job, long jobVersion, long deploymentId, Held held, List<AllocationId> after) {
+        AllocationId id, Slot slot, Job job, long jobVersion, long deploymentId, Held held, List<AllocationId> after, boolean isCanary) {
     /** Takes a copy without the other groups; refuses a job without the slot's group. */
     public AssignedAllocation {
         Required.value("AssignedAllocation.id", id);
@@ -36,9 +37,20 @@ public record AssignedAllocation(
         job = job.groups().size() == 1 ? job : job.withGroups(List.of(group));
     }
 
+    /** An allocation that is no canary. */
+    public AssignedAllocation(
+            AllocationId id, Slot slot, Job job, long jobVersion, long deploymentId, Held held, List<AllocationId> after) {
+        this(id, slot, job, jobVersion, deploymentId, held, after, false);
+    }
+
     /** An allocation that waits for nobody and belongs to no deployment. */
     public AssignedAllocation(AllocationId id, Slot slot, Job job, Held held) {
         this(id, slot, job, 0, 0, held, List.of());
+    }
+
+    /** The same allocation as a canary. */
+    AssignedAllocation asCanary() {
+        return new AssignedAllocation(id, slot, job, jobVersion, deploymentId, held, after, true);
     }
 
     /** Whether it takes over the data of its predecessor, and leaves its own to its replacement. */

@@ -39,6 +39,11 @@ record ClientParts(
         return nodes.get();
     }
 
+    /** Where the node is reached, unless a port has an address of its own. */
+    String nodeAddress() {
+        return node().attributes().getOrDefault("unique.network.ip-address", "127.0.0.1");
+    }
+
     /** The thread that owns the state. */
     EventLoop loop() {
         return machine.loop();

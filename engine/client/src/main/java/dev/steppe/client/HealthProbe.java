@@ -4,7 +4,6 @@ import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.ExecCommand;
 import dev.steppe.client.driver.ExecSession;
 import dev.steppe.client.driver.RunningTask;
-import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.jobspec.GroupSettings.Check;
 import dev.steppe.jobspec.GroupSettings.Request;
 import java.io.ByteArrayOutputStream;
@@ -44,20 +43,20 @@ final class HealthProbe {
      * Runs a check once.
      *
      * @param check with the values of its targets
-     * @param serviceLabel the port of a check that names none
-     * @param ports of the allocation
+     * @param target to which it connects; {@link Endpoint#NONE} if it names no port
      * @param task in which a script runs; null if it does not run
      */
-    static Result probe(Check check, String serviceLabel, List<TaskLaunch.Port> ports, @Nullable RunningTask task) {
+    static Result probe(Check check, Endpoint target, @Nullable RunningTask task) {
         try {
             if (check.kind().equals("script")) {
                 return task == null
                         ? Result.failed("the task does not run")
                         : script(check.command(), check.timeoutMs(), task);
             }
-            String label = check.portLabel().isEmpty() ? serviceLabel : check.portLabel();
-            Optional<String> ofTask = task != null && check.isAtTask() ? task.address() : Optional.empty();
-            InetSocketAddress address = address(label, ports, ofTask);
+            if (target.equals(Endpoint.NONE)) {
+                return Result.failed("the check has no port; name one by PortLabel");
+            }
+            InetSocketAddress address = InetSocketAddress.createUnresolved(target.address(), target.port());
             return switch (check.kind()) {
                 case "http" -> http(check, address);
                 case "grpc" -> grpc(check, address);
@@ -69,21 +68,6 @@ final class HealthProbe {
             Thread.currentThread().interrupt();
             return Result.failed("the client ends");
         }
-    }
-
-    /** A label names a port of the allocation, or is a number. Without an address of the task, the node's applies. */
-    private static InetSocketAddress address(String label, List<TaskLaunch.Port> ports, Optional<String> ofTask)
-            throws IOException {
-        for (TaskLaunch.Port port : ports) {
-            if (port.label().equals(label)) {
-                return InetSocketAddress.createUnresolved(
-                        ofTask.orElse(port.address()), ofTask.isPresent() ? port.to() : port.number());
-            }
-        }
-        if (portNumber(label) < 0) {
-            throw new IOException("the check has no port; name one by PortLabel");
-        }
-        return InetSocketAddress.createUnresolved(ofTask.orElse("127.0.0.1"), portNumber(label));
     }
 
     /** The port that a label gives as a number; -1 if it does not. */

@@ -3,16 +3,18 @@ package dev.steppe.client;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.client.provider.ServiceInstance.Health;
 import dev.steppe.jobspec.GroupSettings;
+import dev.steppe.jobspec.GroupSettings.AddressMode;
 import dev.steppe.jobspec.GroupSettings.Check;
 import dev.steppe.jobspec.GroupSettings.CheckRestart;
 import dev.steppe.jobspec.GroupSettings.Effect;
 import dev.steppe.jobspec.GroupSettings.Service;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,16 +23,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceChecks {
     private final ClientParts parts;
-    private final SortedMap<String, TaskRunner> tasks;
+    private final GroupTasks tasks;
     private final Runnable changed;
     private final List<Watched> checks = new ArrayList<>();
+    private final Map<ServiceDeclaration, List<Watched>> byService = new HashMap<>(); // look-up only
     private boolean isActive;
 
     /** A check and its latest answers. */
     private static final class Watched {
-        private final Service service;
+        private final ServiceDeclaration service;
         private final Check check;
         private final String task;
+        private final String writtenServiceName;
         /** With the values of their targets, once the check has run. */
         private String serviceName;
 
@@ -44,39 +48,74 @@ final class ServiceChecks {
         private boolean isIdle = true;
 
         private CheckResult result;
+        private Health health = Health.PENDING;
         private EventLoop.@Nullable Timer timer;
 
-        Watched(Service service, Check check, String task) {
+        Watched(ServiceDeclaration service, String serviceName, Check check, String task) {
             this.service = service;
             this.check = check;
             this.task = task;
-            serviceName = service.name();
+            this.serviceName = serviceName;
+            writtenServiceName = serviceName;
             name = check.name();
-            result = new CheckResult(service.name(), check.name(), false, "", 0, check.effect() == Effect.IGNORE);
+            result = new CheckResult(serviceName, check.name(), false, "", 0, check.effect() == Effect.IGNORE);
         }
     }
+
+    /** The latest result of a check; its time is 0 if the check has not run. */
+    record Status(Health health, CheckResult result) {}
 
     /**
      * Checks that begin when {@link #start} is called.
      *
-     * @param tasks of the allocation
-     * @param changed called when a check begins to pass, or to fail
+     * @param changed called when the health of a check changes
      */
-    ServiceChecks(ClientParts parts, GroupSettings settings, SortedMap<String, TaskRunner> tasks, Runnable changed) {
+    ServiceChecks(
+            ClientParts parts,
+            AssignedAllocation allocation,
+            GroupSettings settings,
+            GroupTasks tasks,
+            Runnable changed) {
         this.parts = parts;
         this.tasks = tasks;
         this.changed = changed;
         String only = settings.tasks().size() == 1 ? settings.tasks().firstKey() : "";
-        Map<String, List<Service>> services = new TreeMap<>(Map.of(only, settings.services()));
-        settings.tasks()
-                .forEach((task, own) -> services.merge(task, own.services(), (left, right) -> {
-                    List<Service> both = new ArrayList<>(left);
-                    both.addAll(right);
-                    return both;
-                }));
-        services.forEach((task, all) -> all.forEach(service -> service.checks()
-                .forEach(check ->
-                        checks.add(new Watched(service, check, check.task().isEmpty() ? task : check.task())))));
+        for (ServiceDeclaration service : ServiceDeclaration.allOf(settings)) {
+            String name = service.name(allocation.job(), allocation.slot().group());
+            String owner = service.owner().isEmpty() ? only : service.owner();
+            for (Check check : service.service().checks()) {
+                Watched watched = new Watched(service, name, check, check.task().isEmpty() ? owner : check.task());
+                checks.add(watched);
+                byService.computeIfAbsent(service, unused -> new ArrayList<>()).add(watched);
+            }
+        }
+    }
+
+    /**
+     * Where a check connects; {@link Endpoint#NONE} for a script, and if it names no port.
+     *
+     * @param check with the values of its targets, as are the port and the address of its service
+     * @param own the address in the task's or the allocation's own network
+     */
+    static Endpoint target(
+            Check check, String serviceLabel, String serviceAddress, List<TaskLaunch.Port> ports, Optional<String> own) {
+        if (check.kind().equals("script")) {
+            return Endpoint.NONE;
+        }
+        String label = check.portLabel().isEmpty() ? serviceLabel : check.portLabel();
+        return Endpoint.of(label, ports, check.isAtTask() ? own : Optional.empty(), "127.0.0.1")
+                .map(found -> check.addressMode() == AddressMode.AUTO ? found.at(serviceAddress) : found)
+                .orElse(Endpoint.NONE);
+    }
+
+    boolean isActive() {
+        return isActive;
+    }
+
+    /** Of the check at {@code position} in the service. */
+    Status status(ServiceDeclaration service, int position) {
+        Watched watched = byService.getOrDefault(service, List.of()).get(position);
+        return new Status(watched.health, watched.result);
     }
 
     /** Runs every idle check now, and again at its interval. Called after each change of a task. */
@@ -106,30 +145,30 @@ final class ServiceChecks {
         if (!isActive) {
             return;
         }
-        TaskRunner runner = tasks.get(watched.task);
+        TaskRunner runner = tasks.byName().get(watched.task);
         // Until the task of an earlier client is found, its address is unknown, and the probe would reach the node's.
         watched.isIdle = runner != null && runner.isResuming() && watched.check.isAtTask();
         if (watched.isIdle) {
             return;
         }
         RunningTask task = runner == null ? null : runner.running().orElse(null);
-        TaskRunner scope = runner == null ? tasks.values().iterator().next() : runner;
+        Service service = watched.service.service();
         Check check;
-        List<String> service;
-        List<TaskLaunch.Port> ports;
+        Endpoint target;
         try {
-            TaskSetup setup = scope.setup();
+            TaskSetup setup = tasks.scope(watched.task).setup();
             check = setup.replaced(watched.check);
-            service = setup.replaced(List.of(watched.service.name(), watched.service.portLabel()));
-            ports = setup.ports();
+            List<String> texts =
+                    setup.replaced(List.of(watched.writtenServiceName, service.portLabel(), service.address()));
+            watched.serviceName = texts.get(0);
+            target = target(check, texts.get(1), texts.get(2), setup.ports(), tasks.ownAddress(watched.task));
         } catch (DriverFault fault) {
             parts.loop().execute(() -> answered(watched, HealthProbe.Result.failed(TaskRunner.message(fault))));
             return;
         }
-        watched.serviceName = service.get(0);
         watched.name = check.name();
         parts.checkers().execute(() -> {
-            HealthProbe.Result result = HealthProbe.probe(check, service.get(1), ports, task);
+            HealthProbe.Result result = HealthProbe.probe(check, target, task);
             parts.loop().execute(() -> answered(watched, result));
         });
     }
@@ -145,6 +184,10 @@ final class ServiceChecks {
         int needed = isWell ? watched.check.passesNeeded() : watched.check.failuresNeeded();
         boolean passes = watched.streak >= needed ? isWell : passed;
         boolean isFirst = watched.result.timeMs() == 0;
+        Health before = watched.health;
+        if (watched.streak >= needed) {
+            watched.health = result.passes() ? Health.PASSING : result.isWarning() ? Health.WARNING : Health.CRITICAL;
+        }
         watched.result = new CheckResult(
                 watched.serviceName,
                 watched.name,
@@ -153,7 +196,7 @@ final class ServiceChecks {
                 parts.epochMs(),
                 watched.result.isIgnored());
         watched.timer = parts.loop().after(watched.check.intervalMs(), () -> probe(watched));
-        if (passes != passed || isFirst) {
+        if (passes != passed || isFirst || watched.health != before) {
             changed.run();
         }
         countFailure(watched, result);
@@ -166,7 +209,7 @@ final class ServiceChecks {
             watched.failureCount = 0;
             return;
         }
-        List<TaskRunner> concerned = tasks.values().stream()
+        List<TaskRunner> concerned = tasks.byName().values().stream()
                 .filter(task -> watched.task.isEmpty() || task.name().equals(watched.task))
                 .filter(TaskRunner::isRunning)
                 .toList();

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TaskCheck {
     private static final String TARGET = "${";
+    private static final int DNS_LABEL_MAX_CHARS = 63;
     private static final TaskLaunch.Directories DIRECTORIES = new TaskDirectories(Path.of("/ALLOCATION")).of("TASK");
     private static final TaskLimits LIMITS = new TaskLimits(1, 1, List.of(0), 1 << 20, 2 << 20);
     private static final Node NODE = new Node(
@@ -211,6 +213,7 @@ final class TaskCheck {
     void services(List<Service> services, boolean hasTask, Findings findings) {
         for (int i = 0; i < services.size(); i++) {
             Service service = services.get(i);
+            service("Services[" + i + "]", service, findings);
             for (int k = 0; k < service.checks().size(); k++) {
                 check(
                         "Services[" + i + "].Checks[" + k + "]",
@@ -220,6 +223,28 @@ final class TaskCheck {
                         findings);
             }
         }
+    }
+
+    private void service(String field, Service service, Findings findings) {
+        if (!service.portLabel().isEmpty() && !isPort(service.portLabel())) {
+            findings.add(
+                    Severity.IGNORED,
+                    field + ".PortLabel",
+                    "names no port of the group, so the service is not registered; declare the port in network");
+        }
+        boolean isLabel = service.name().length() <= DNS_LABEL_MAX_CHARS
+                && service.name().chars().allMatch(c -> c == '-' || (c < 128 && Character.isLetterOrDigit(c)));
+        if (!isLabel && !service.name().contains(TARGET)) {
+            findings.add(
+                    Severity.IGNORED,
+                    field + ".Name",
+                    "cannot be used in DNS, and Nomad refuses it; write up to " + DNS_LABEL_MAX_CHARS
+                            + " letters, digits and dashes");
+        }
+    }
+
+    private boolean isPort(String label) {
+        return label.contains(TARGET) || Endpoint.of(label, ports, Optional.empty(), "").isPresent();
     }
 
     private void check(String field, Service service, Check check, boolean hasTask, Findings findings) {
@@ -238,9 +263,7 @@ final class TaskCheck {
             return;
         }
         String label = check.portLabel().isEmpty() ? service.portLabel() : check.portLabel();
-        if (!label.contains(TARGET)
-                && HealthProbe.portNumber(label) < 0
-                && ports.stream().noneMatch(port -> port.label().equals(label))) {
+        if (!isPort(label)) {
             findings.add(
                     Severity.UNSUPPORTED,
                     field + ".PortLabel",
@@ -323,11 +346,11 @@ final class TaskCheck {
         if (text.contains("api.sock")) {
             findings.add(Severity.IGNORED, field, "names api.sock, but clients offer tasks no socket of the API");
         }
-        if (text.contains(".service.consul") || text.contains("/v1/service")) {
+        if (text.contains(".service.consul")) {
             findings.add(
                     Severity.IGNORED,
                     field,
-                    "looks up services, but those of jobs are registered neither in Consul nor in a catalog");
+                    "looks up services, but those of jobs are not registered in Consul");
         }
     }
 }

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Brings a task to the point where its driver can start it. Owned by one worker. */
@@ -227,6 +228,11 @@ final class TaskSetup {
         return texts.stream().map(variables(true)::replaced).toList();
     }
 
+    /** Replaces the targets in texts by their values, as the task sees them. */
+    UnaryOperator<String> replacement() throws DriverFault {
+        return variables(true)::replaced;
+    }
+
     /** A check with the values of its targets. */
     Check replaced(Check check) throws DriverFault {
         return check.replaced(variables(true)::replaced);
@@ -381,7 +387,7 @@ final class TaskSetup {
     /** Where a port of the allocation is reached; nodes with a single address may leave it out. */
     private String address(Held.Port port) {
         return port.address().isEmpty()
-                ? parts.node().attributes().getOrDefault("unique.network.ip-address", "127.0.0.1")
+                ? parts.nodeAddress()
                 : port.address();
     }
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.jobspec.Times;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -33,10 +34,10 @@ public final class TaskStates {
     }
 
     /**
-     * The same as a text without the oldest events, if it would be longer than {@code maxBytes} with them; empty if it
-     * is too long without any.
+     * The same as a text with the registrations. It lacks the oldest events if it would be longer than {@code maxBytes}
+     * with them, and is empty if it is too long without any.
      */
-    public static String text(Map<String, TaskState> tasks, int maxBytes) {
+    public static String text(Map<String, TaskState> tasks, List<Registration> registrations, int maxBytes) {
         int eventCount = tasks.values().stream()
                 .mapToInt(task -> task.events().size())
                 .max()
@@ -50,6 +51,7 @@ public final class TaskStates {
                     }
                 }
             }
+            StoredRegistrations.put(registrations, states);
             String text = states.toString();
             if (text.getBytes(StandardCharsets.UTF_8).length <= maxBytes) {
                 return text;

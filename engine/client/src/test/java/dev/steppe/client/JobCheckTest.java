@@ -68,9 +68,10 @@ final class JobCheckTest {
             UNSUPPORTED | cannot be fetched | '' | artifact { source = "git::file:///srv/a" }
             UNSUPPORTED | cannot be fetched | '' | artifact { source = "s3://${meta.bucket}/a" }
             IGNORED     | "web" is not registered in Consul | service { name = "web" } | ''
-            IGNORED     | "web" is not registered in any catalog | service {; name = "web"; provider = "nomad"; } | ''
-            IGNORED     | service.tags (Services[0].Tags) has no effect | service { tags = ["a"] } | ''
-            IGNORED     | check.address_mode | service {; port = "80"; check {; type = "tcp"; address_mode = "alloc"; }; } | ''
+            IGNORED     | cannot be used in DNS | service {; name = "a_b"; provider = "nomad"; } | ''
+            IGNORED     | so the service is not registered | service {; port = "web"; provider = "nomad"; } | ''
+            IGNORED     | service.kind (Services[0].Kind) has no effect | service { kind = "a" } | ''
+            IGNORED     | check.address_mode | service {; port = "80"; check {; type = "tcp"; address_mode = "near"; }; } | ''
             IGNORED     | header.Connection | service {; port = "80"; check {; type = "http"; header { Connection = ["a"] }; }; } | ''
             IGNORED     | network.dns has no effect | network {; dns { servers = ["192.0.2.1"] }; } | driver = "raw_exec"; config { command = "a" }
             IGNORED     | update.stagger | update { stagger = "1s" } | ''

@@ -172,12 +172,59 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
         }
     }
 
-    /** Something that tasks offer on a port. */
-    public record Service(String name, String portLabel, List<Check> checks) {
+    /**
+     * Something that tasks offer on a port.
+     *
+     * @param name empty = the default name
+     * @param portLabel or a number; empty = none
+     * @param provider where it is registered: {@code nomad} or {@code consul}
+     * @param task of a group's service, whose variables and address it has; empty = the first task
+     * @param address that is registered instead of the one that {@code addressMode} selects; may be empty
+     * @param canaryLabels replace {@code labels} while the allocation is a canary
+     */
+    public record Service(
+            String name,
+            String portLabel,
+            String provider,
+            String task,
+            String address,
+            AddressMode addressMode,
+            Labels labels,
+            Labels canaryLabels,
+            List<Check> checks) {
+        /** The provider that is the catalog of the region. */
+        public static final String CATALOG = "nomad";
+
         /** Takes a copy. */
         public Service {
             checks = List.copyOf(checks);
         }
+    }
+
+    /** The tags and the meta of a service. */
+    public record Labels(List<String> tags, SortedMap<String, String> meta) {
+        /** Takes copies. */
+        public Labels {
+            tags = List.copyOf(tags);
+            meta = Collections.unmodifiableSortedMap(new TreeMap<>(meta));
+        }
+
+        /** The same labels with {@code replacement} applied to each text. */
+        public Labels replaced(UnaryOperator<String> replacement) {
+            SortedMap<String, String> replaced = new TreeMap<>();
+            meta.forEach((name, value) -> replaced.put(replacement.apply(name), replacement.apply(value)));
+            return new Labels(tags.stream().map(replacement).toList(), replaced);
+        }
+    }
+
+    /** Which address a service or check has. */
+    public enum AddressMode {
+        /** The {@code address} of the service if it has one, else as {@link #HOST}. */
+        AUTO,
+        /** The node's address and port. */
+        HOST,
+        /** The address of the task's or the allocation's own network and the port within it; without one, the node's. */
+        OWN
     }
 
     /**
@@ -192,7 +239,7 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
      * @param failuresNeeded failures in a row until it counts as failed
      * @param effect what its failures do to a deployment
      * @param restart when its failures restart the task
-     * @param isAtTask whether it connects to the address that the driver gave the task, and not to the node's
+     * @param initialStatus {@code passing}, {@code warning} or {@code critical} until its first result; may be empty
      */
     public record Check(
             String name,
@@ -207,10 +254,16 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             int failuresNeeded,
             Effect effect,
             CheckRestart restart,
-            boolean isAtTask) {
+            AddressMode addressMode,
+            String initialStatus) {
         /** Takes a copy. */
         public Check {
             command = List.copyOf(command);
+        }
+
+        /** Whether it connects to the task's or the allocation's own address, and not to the node's. */
+        public boolean isAtTask() {
+            return addressMode == AddressMode.OWN;
         }
 
         /** The same check with {@code replacement} applied to each text that may have targets. */
@@ -228,7 +281,8 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
                     failuresNeeded,
                     effect,
                     restart,
-                    isAtTask);
+                    addressMode,
+                    initialStatus);
         }
     }
 

@@ -1,12 +1,14 @@
 package dev.steppe.jobspec;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.jobspec.GroupSettings.AddressMode;
 import dev.steppe.jobspec.GroupSettings.Artifact;
 import dev.steppe.jobspec.GroupSettings.Change;
 import dev.steppe.jobspec.GroupSettings.Check;
 import dev.steppe.jobspec.GroupSettings.CheckRestart;
 import dev.steppe.jobspec.GroupSettings.Dns;
 import dev.steppe.jobspec.GroupSettings.Effect;
+import dev.steppe.jobspec.GroupSettings.Labels;
 import dev.steppe.jobspec.GroupSettings.Logs;
 import dev.steppe.jobspec.GroupSettings.Mount;
 import dev.steppe.jobspec.GroupSettings.Request;
@@ -297,17 +299,33 @@ public final class GroupSettingsReader {
                 unsupported(service, "Connect", "needs Consul, which clients do not have; remove it");
             }
             String provider = service.keyword("Provider", "consul");
-            add(
-                    Severity.IGNORED,
-                    service.pathOf("Provider"),
-                    "is " + JsonText.printable(provider) + ", but the service \""
-                            + JsonText.printable(service.text("Name", "")) + "\" is not registered "
-                            + (provider.equals("nomad") ? "in any catalog" : "in Consul")
-                            + "; clients only run its checks");
-            List<Check> checks = checks(service);
-            services.add(new Service(service.text("Name", ""), service.text("PortLabel", ""), checks));
+            if (!provider.equals(Service.CATALOG)) {
+                add(
+                        Severity.IGNORED,
+                        service.pathOf("Provider"),
+                        "is " + JsonText.printable(provider) + ", but the service \""
+                                + JsonText.printable(service.text("Name", ""))
+                                + "\" is not registered in Consul; clients only run its checks");
+            }
+            services.add(service(service, provider));
         }
         return services;
+    }
+
+    private Service service(ObjectReader service, String provider) {
+        Labels labels = new Labels(service.texts("Tags", List.of()), service.textMap("Meta"));
+        SortedMap<String, String> canaryMeta = service.textMap("CanaryMeta");
+        return new Service(
+                service.text("Name", ""),
+                service.text("PortLabel", ""),
+                provider,
+                service.text("TaskName", ""),
+                service.text("Address", ""),
+                addressMode(service),
+                labels,
+                new Labels(
+                        service.texts("CanaryTags", labels.tags()), canaryMeta.isEmpty() ? labels.meta() : canaryMeta),
+                checks(service));
     }
 
     /** What a service says for those of its checks that do not. */
@@ -349,7 +367,8 @@ public final class GroupSettingsReader {
                 Math.max(1, check.count("FailuresBeforeCritical", 1)),
                 check.word("OnUpdate", Effect.class, defaults.effect()),
                 restart(check.part("CheckRestart"), defaults.restart()),
-                isAtTask(check));
+                addressMode(check),
+                initialStatus(check));
     }
 
     private static Request request(ObjectReader check, boolean isGrpc) {
@@ -372,20 +391,33 @@ public final class GroupSettingsReader {
                 serverName);
     }
 
-    private boolean isAtTask(ObjectReader check) {
-        String mode = check.keyword("AddressMode", "host");
-        if (mode.equals("alloc") || mode.equals("alloc_ipv6")) {
+    private AddressMode addressMode(ObjectReader owner) {
+        String mode = owner.keyword("AddressMode", "auto");
+        if (mode.equals("alloc_ipv6")) {
+            add(Severity.IGNORED, owner.pathOf("AddressMode"), "is alloc_ipv6, which clients treat as alloc");
+        } else if (!List.of("auto", "host", "driver", "alloc").contains(mode)) {
             add(
                     Severity.IGNORED,
-                    check.pathOf("AddressMode"),
-                    "is " + mode + ", but allocations have no network of their own; the node's address is checked");
-        } else if (!mode.equals("host") && !mode.equals("driver")) {
-            add(
-                    Severity.IGNORED,
-                    check.pathOf("AddressMode"),
-                    "is " + JsonText.printable(mode) + " and has no effect; write host or driver");
+                    owner.pathOf("AddressMode"),
+                    "is " + JsonText.printable(mode) + " and has no effect; write host, driver or alloc");
         }
-        return mode.equals("driver");
+        return switch (mode) {
+            case "host" -> AddressMode.HOST;
+            case "driver", "alloc", "alloc_ipv6" -> AddressMode.OWN;
+            default -> AddressMode.AUTO;
+        };
+    }
+
+    private String initialStatus(ObjectReader check) {
+        String status = check.keyword("InitialStatus", "");
+        if (List.of("", "passing", "warning", "critical").contains(status)) {
+            return status;
+        }
+        add(
+                Severity.IGNORED,
+                check.pathOf("InitialStatus"),
+                "is " + JsonText.printable(status) + " and has no effect; write passing, warning or critical");
+        return "";
     }
 
     private static CheckRestart restart(ObjectReader restart, CheckRestart whenAbsent) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiTaskState;
+import dev.steppe.client.StoredRegistrations;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -13,6 +14,7 @@ import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.io.IOException;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +100,7 @@ public final class ReportedTasks {
             boolean isOutdated = (status == ClientStatus.COMPLETE || status == ClientStatus.FAILED)
                     && json.valueStream()
                             .anyMatch(task -> !task.path("State").asText().equals("dead"));
+            StoredRegistrations.put(List.of(), json);
             return isOutdated ? null : ApiTaskState.ofClient(json);
         } catch (IOException unreadable) {
             return null;

@@ -21,7 +21,7 @@ final class AllocationReports {
         Report report = of(update, state.deploymentId());
         return report.client() == state.client()
                 && (report.health() == Health.UNKNOWN || report.health() == state.health())
-                && StoredTaskStates.isStored(update.tasks(), state.taskStatesHash());
+                && StoredTaskStates.isStored(update, state.taskStatesHash());
     }
 
     /** The end of a stopped allocation of which the client has no record any more. */

@@ -97,27 +97,6 @@ public final class ClientSession implements Agent, ClientListener {
     /** The last refusal of the machine; each is passed on once. */
     private String refusal = "";
 
-    /** A request that is repeated when it fails or is due again. */
-    private static final class Attempt {
-        private boolean isOpen;
-        private long dueMs = Long.MIN_VALUE;
-
-        boolean begin(long nowMs) {
-            boolean begins = !isOpen && nowMs >= dueMs;
-            isOpen |= begins;
-            return begins;
-        }
-
-        void makeDue() {
-            dueMs = Long.MIN_VALUE;
-        }
-
-        void end(long newDueMs) {
-            isOpen = false;
-            dueMs = newDueMs;
-        }
-    }
-
     /** What this client knows of an allocation. */
     private static final class Run {
         /** -1 = found after a restart. */
@@ -127,6 +106,7 @@ public final class ClientSession implements Agent, ClientListener {
 
         private long specHash;
         private long deploymentId;
+        private boolean isCanary;
         private boolean isRequested;
         private boolean isStopping;
         private boolean hasEnded;
@@ -387,7 +367,7 @@ public final class ClientSession implements Agent, ClientListener {
     private void run(ClientRuntime client, Assignment assignment) {
         Run run = run(assignment.id());
         run.wanted = assignment;
-        if (run.jobVersion != assignment.jobVersion()) {
+        if (run.jobVersion != assignment.jobVersion() || run.isCanary) { // Only the spec shows a promotion.
             readSpec(client, run);
         }
     }
@@ -486,6 +466,7 @@ public final class ClientSession implements Agent, ClientListener {
             run.jobVersion = spec.jobVersion();
             run.specHash = jobs.specHash(spec.job());
             run.deploymentId = spec.deploymentId();
+            run.isCanary = spec.isCanary();
             AllocationUpdate reported = run.reported;
             if (reported != null && reported.deploymentId() == run.deploymentId) {
                 // Sent before the deployment was known, as after a restart, it was without the health.
@@ -500,7 +481,8 @@ public final class ClientSession implements Agent, ClientListener {
                         spec.jobVersion(),
                         spec.deploymentId(),
                         assignment.held(),
-                        List.of()));
+                        List.of(),
+                        spec.isCanary()));
             }
             isEverythingWanted |= run.wanted != null && run.jobVersion < run.wanted.jobVersion();
         } else {
@@ -518,7 +500,7 @@ public final class ClientSession implements Agent, ClientListener {
             updates.add(next.getValue());
             isEverythingWanted |= !runs.containsKey(next.getKey()); // Found after a restart, and perhaps not wanted.
             run(next.getKey()).reported = next.getValue();
-            taskStates.changed(next.getValue(), nowMs());
+            taskStates.changed(next.getValue(), run(next.getKey()).isStopping, nowMs());
         }
         send(client, updates);
         return 1;

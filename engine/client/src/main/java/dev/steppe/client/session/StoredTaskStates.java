@@ -1,6 +1,7 @@
 package dev.steppe.client.session;
 
 import dev.steppe.client.AllocationUpdate;
+import dev.steppe.client.Registration;
 import dev.steppe.client.TaskState;
 import dev.steppe.client.TaskStates;
 import dev.steppe.command.Command;
@@ -8,6 +9,7 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.TaskStateKeys;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +20,7 @@ import java.util.TreeMap;
 /**
  * Decides which task states a client writes to the servers, and when. A task that starts, restarts or ends is written
  * at once. Other events wait for the next write, at most {@link #EVENT_DELAY_MS}, so an allocation normally costs one
- * write to start and one to end. Owned by the session's thread.
+ * write to start and one to end. The registrations of its services travel in the same writes. Owned by the session's thread.
  */
 final class StoredTaskStates {
     static final long EVENT_DELAY_MS = 1_000;
@@ -28,28 +30,72 @@ final class StoredTaskStates {
 
     private static final int COMMAND_MAX_BYTES = 64 << 10;
 
-    private final Map<AllocationId, Map<String, TaskState>> newest = new HashMap<>(); // look-up only, never iterated
-    private final NavigableMap<AllocationId, Map<String, TaskState>> unwritten = new TreeMap<>();
+    private final Map<AllocationId, Row> newest = new HashMap<>(); // look-up only, never iterated
+    private final NavigableMap<AllocationId, Row> unwritten = new TreeMap<>();
     /**
      * States that were part of a refused command. One collected allocation, or one value too long for an older server,
      * makes the servers refuse all, so each gets another attempt: alone, and shortened.
      */
-    private final NavigableMap<AllocationId, Map<String, TaskState>> refused = new TreeMap<>();
+    private final NavigableMap<AllocationId, Row> refused = new TreeMap<>();
 
-    private final NavigableMap<AllocationId, Map<String, TaskState>> inFlight = new TreeMap<>();
+    private final NavigableMap<AllocationId, Row> inFlight = new TreeMap<>();
     private boolean isLastAttempt;
     private long dueMs = Long.MAX_VALUE;
 
-    /** Records the newest states of an allocation. */
-    void changed(AllocationUpdate update, long nowMs) {
-        Map<String, TaskState> before = newest.getOrDefault(update.id(), Map.of());
-        if (update.tasks().isEmpty() || update.tasks().equals(before)) {
+    /** What is stored of one allocation. */
+    private record Row(Map<String, TaskState> tasks, List<Registration> registrations) {
+        static final Row NONE = new Row(Map.of(), List.of());
+
+        Row(AllocationUpdate update) {
+            this(update.tasks(), update.registrations());
+        }
+
+        Row withoutRegistrations() {
+            return new Row(tasks, List.of());
+        }
+
+        /** Registrations may exceed {@code maxBytes} as far as the servers that have a catalog allow. */
+        String text(int maxBytes) {
+            String text = TaskStates.text(tasks, registrations, maxBytes);
+            if (!text.isEmpty() || registrations.isEmpty()) {
+                return text;
+            }
+            return maxBytes < TaskStateKeys.VALUE_MAX_BYTES
+                    ? text(TaskStateKeys.VALUE_MAX_BYTES)
+                    : withoutRegistrations().text(maxBytes);
+        }
+    }
+
+    /** Records the newest states of an allocation; {@code isStopped}: whether the servers have stopped it. */
+    void changed(AllocationUpdate update, boolean isStopped, long nowMs) {
+        Row before = newest.getOrDefault(update.id(), Row.NONE);
+        Row row = new Row(update);
+        if (row.tasks().isEmpty() || row.equals(before)) {
             return;
         }
-        newest.put(update.id(), update.tasks());
-        unwritten.put(update.id(), update.tasks());
+        newest.put(update.id(), row);
+        unwritten.put(update.id(), row);
         refused.remove(update.id());
-        dueMs = Math.min(dueMs, hasTransition(before, update.tasks()) ? nowMs : nowMs + EVENT_DELAY_MS);
+        boolean isUrgent = hasTransition(before.tasks(), row.tasks()) || changesCatalog(before, row, isStopped);
+        dueMs = Math.min(dueMs, isUrgent ? nowMs : nowMs + EVENT_DELAY_MS);
+    }
+
+    /**
+     * Whether readers of the catalog must learn of the change now. The services of a group wait for the write that
+     * starts its first task, and the servers themselves remove most services of an allocation that they stop.
+     */
+    private static boolean changesCatalog(Row before, Row after, boolean isStopped) {
+        if (before.registrations().isEmpty()
+                && after.tasks().values().stream().noneMatch(task -> task.phase() == TaskState.Phase.RUNNING)) {
+            return false;
+        }
+        return !listed(before, isStopped).equals(listed(after, isStopped));
+    }
+
+    private static List<Registration> listed(Row row, boolean isStopped) {
+        return row.registrations().stream()
+                .filter(registration -> !isStopped || registration.outlastsStop())
+                .toList();
     }
 
     private static boolean hasTransition(Map<String, TaskState> before, Map<String, TaskState> after) {
@@ -68,9 +114,9 @@ final class StoredTaskStates {
     }
 
     /** Whether the servers have these states, if their stored value has {@code storedHash}; 0 = they have none. */
-    static boolean isStored(Map<String, TaskState> tasks, int storedHash) {
-        return tasks.isEmpty()
-                || Opaque.of(TaskStates.text(tasks, TaskStateKeys.VALUE_MAX_BYTES))
+    static boolean isStored(AllocationUpdate update, int storedHash) {
+        return update.tasks().isEmpty()
+                || Opaque.of(new Row(update).text(TaskStateKeys.VALUE_MAX_BYTES))
                                 .hashCode()
                         == storedHash;
     }
@@ -94,11 +140,11 @@ final class StoredTaskStates {
         return new Command.WriteKeyValues(writes);
     }
 
-    private Write takeFirst(NavigableMap<AllocationId, Map<String, TaskState>> queue, int maxBytes) {
-        Map.Entry<AllocationId, Map<String, TaskState>> first = queue.pollFirstEntry();
+    private Write takeFirst(NavigableMap<AllocationId, Row> queue, int maxBytes) {
+        Map.Entry<AllocationId, Row> first = queue.pollFirstEntry();
         AllocationId id = first.getKey();
         inFlight.put(id, first.getValue());
-        String text = TaskStates.text(first.getValue(), maxBytes);
+        String text = first.getValue().text(maxBytes);
         // If not even the bare states fit, no row is better than an outdated one.
         return text.isEmpty()
                 ? Write.delete(TaskStateKeys.of(id), Command.ANY_INDEX)
@@ -112,6 +158,12 @@ final class StoredTaskStates {
     void refused() {
         if (!isLastAttempt) {
             refused.putAll(inFlight);
+        } else { // Older servers have no catalog, and no room for long registrations.
+            inFlight.forEach((id, row) -> {
+                if (row.text(PORTABLE_MAX_BYTES).getBytes(StandardCharsets.UTF_8).length > PORTABLE_MAX_BYTES) {
+                    refused.put(id, row.withoutRegistrations());
+                }
+            });
         }
         settle();
     }

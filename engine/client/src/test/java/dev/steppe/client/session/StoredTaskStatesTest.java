@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.client.AllocationUpdate;
+import dev.steppe.client.Registration;
+import dev.steppe.client.StoredRegistrations;
 import dev.steppe.client.TaskEvent;
 import dev.steppe.client.TaskState;
 import dev.steppe.client.TaskState.Phase;
@@ -35,6 +37,51 @@ final class StoredTaskStatesTest {
                 List.of());
     }
 
+    private static AllocationUpdate registered(Phase phase, Registration... registrations) {
+        AllocationUpdate plain = update(1, phase, 0, "event");
+        return new AllocationUpdate(
+                plain.id(), plain.status(), 0, Health.UNKNOWN, "", plain.tasks(), List.of(), List.of(registrations));
+    }
+
+    private static Registration service(String tag, String health, boolean outlastsStop) {
+        return new Registration("id", "web", "", 0, List.of(tag), new TreeMap<>(), health, outlastsStop);
+    }
+
+    @Test
+    void registrationsCostNoWriteOfTheirOwnAtAStartOrAStop() {
+        states.changed(registered(Phase.PENDING, service("a", "pending", false)), false, 0);
+        assertFalse(states.isDue(0));
+        states.changed(registered(Phase.RUNNING, service("a", "passing", false)), false, 0);
+        assertEquals(
+                List.of(service("a", "passing", false)),
+                StoredRegistrations.read(written().get(0).value().text()));
+        states.changed(registered(Phase.RUNNING), true, 0);
+        assertFalse(states.isDue(0), "the servers have removed it");
+    }
+
+    @Test
+    void otherChangesOfRegistrationsAreWrittenAtOnce() {
+        states.changed(registered(Phase.RUNNING, service("a", "passing", true)), false, 0);
+        written();
+        states.changed(registered(Phase.RUNNING, service("a", "critical", true)), false, 0);
+        assertTrue(states.isDue(0));
+        written();
+        states.changed(registered(Phase.RUNNING), true, 0);
+        assertTrue(states.isDue(0));
+    }
+
+    @Test
+    void longRegistrationsAreLeftOutOnlyForServersThatRefuseThemAlone() {
+        states.changed(registered(Phase.RUNNING, service("x".repeat(5_000), "passing", false)), false, 0);
+        states.next();
+        states.refused();
+        assertEquals(1, StoredRegistrations.read(states.next().writes().get(0).value().text()).size());
+        states.refused();
+        assertEquals(List.of(), StoredRegistrations.read(states.next().writes().get(0).value().text()));
+        states.refused();
+        assertFalse(states.isDue(0));
+    }
+
     private List<Write> written() {
         List<Write> writes = states.next().writes();
         states.accepted();
@@ -44,11 +91,11 @@ final class StoredTaskStatesTest {
     @Test
     void manyAllocationsThatStartTogetherCostOneCommand() {
         for (int number = 0; number < 40; number++) {
-            states.changed(update(number, Phase.PENDING, 0, "received"), 0);
+            states.changed(update(number, Phase.PENDING, 0, "received"), false, 0);
             assertFalse(states.isDue(0));
         }
         for (int number = 0; number < 40; number++) {
-            states.changed(update(number, Phase.RUNNING, 0, "started"), 0);
+            states.changed(update(number, Phase.RUNNING, 0, "started"), false, 0);
         }
         assertTrue(states.isDue(0));
         assertEquals(40, written().size());
@@ -57,22 +104,22 @@ final class StoredTaskStatesTest {
 
     @Test
     void anEventWithoutATransitionIsWrittenLaterAndAnEqualStateNever() {
-        states.changed(update(1, Phase.RUNNING, 0, "started"), 0);
+        states.changed(update(1, Phase.RUNNING, 0, "started"), false, 0);
         written();
-        states.changed(update(1, Phase.RUNNING, 0, "started"), 0);
+        states.changed(update(1, Phase.RUNNING, 0, "started"), false, 0);
         assertFalse(states.isDue(StoredTaskStates.EVENT_DELAY_MS));
-        states.changed(update(1, Phase.RUNNING, 0, "signalled"), 0);
+        states.changed(update(1, Phase.RUNNING, 0, "signalled"), false, 0);
         assertFalse(states.isDue(StoredTaskStates.EVENT_DELAY_MS - 1));
         assertTrue(states.isDue(StoredTaskStates.EVENT_DELAY_MS));
     }
 
     @Test
     void lostWritesAreRepeatedWithTheNewestStates() {
-        states.changed(update(1, Phase.PENDING, 1, "first"), 0);
-        states.changed(update(2, Phase.PENDING, 1, "other"), 0);
+        states.changed(update(1, Phase.PENDING, 1, "first"), false, 0);
+        states.changed(update(2, Phase.PENDING, 1, "other"), false, 0);
         states.next();
         states.lost();
-        states.changed(update(1, Phase.PENDING, 2, "second"), 0);
+        states.changed(update(1, Phase.PENDING, 2, "second"), false, 0);
         List<Write> again = written();
         assertEquals(2, again.size());
         assertTrue(again.get(0).value().text().contains("second"));
@@ -80,8 +127,8 @@ final class StoredTaskStatesTest {
 
     @Test
     void afterARefusalEachAllocationIsTriedOnceMoreAloneAndShortened() {
-        states.changed(update(1, Phase.DEAD, 0, "collected"), 0);
-        states.changed(update(2, Phase.DEAD, 0, "x".repeat(1_000)), 0);
+        states.changed(update(1, Phase.DEAD, 0, "collected"), false, 0);
+        states.changed(update(2, Phase.DEAD, 0, "x".repeat(1_000)), false, 0);
         states.next();
         states.refused();
         assertEquals(1, states.next().writes().size());

@@ -1,0 +1,39 @@
+package dev.steppe.client;
+
+import dev.steppe.jobspec.GroupSettings;
+import dev.steppe.jobspec.GroupSettings.Service;
+import dev.steppe.model.job.Job;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A service in its place in a group.
+ *
+ * @param owner the task that declares it; empty for the group
+ */
+record ServiceDeclaration(String owner, Service service) {
+    /** The services of the group, then those of its tasks. */
+    static List<ServiceDeclaration> allOf(GroupSettings settings) {
+        List<ServiceDeclaration> all = new ArrayList<>();
+        settings.services().forEach(service -> all.add(new ServiceDeclaration("", service)));
+        settings.tasks()
+                .forEach((task, own) -> own.services().forEach(service -> all.add(new ServiceDeclaration(task, service))));
+        return all;
+    }
+
+    /**
+     * The name with the values of {@code ${JOB}}, {@code ${TASKGROUP}}, {@code ${TASK}} and {@code ${BASE}}, which is
+     * the default. The children of a periodic or dispatched job share the names of their parent.
+     */
+    String name(Job job, String group) {
+        String jobName = job.lineage().parentId().isEmpty() ? job.name() : job.lineage().parentId();
+        String base = jobName + "-" + group + (owner.isEmpty() ? "" : "-" + owner);
+        return service.name().isEmpty()
+                ? base
+                : service.name()
+                        .replace("${BASE}", base)
+                        .replace("${JOB}", jobName)
+                        .replace("${TASKGROUP}", group)
+                        .replace("${TASK}", owner.isEmpty() ? "group" : owner);
+    }
+}
