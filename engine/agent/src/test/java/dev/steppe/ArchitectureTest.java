@@ -16,6 +16,7 @@ final class ArchitectureTest extends ArchitectureContract {
             """).packages("""
             agent.object   | IO |
             agent.api      | IO | agent.object
+            agent.catalog  | IO | agent.object
             agent.log      | IO |
             agent.snapshot | IO |
             agent.tls      | IO |
@@ -23,13 +24,13 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.config   | IO | agent.log agent.tls
             agent.http     | IO | agent.log agent.tls
             agent.filter   | IO | agent.http agent.object
-            agent.state    | IO | agent.api agent.http agent.object agent.variable
+            agent.state    | IO | agent.api agent.catalog agent.http agent.object agent.variable
             agent.identity | IO | agent.config agent.http agent.state agent.variable
             agent.routing  | IO | agent.api agent.filter agent.http agent.object agent.state
             agent.audit    | IO | agent.config agent.http agent.log agent.routing agent.state
             agent.metrics  | IO | agent.api agent.http agent.object
             agent.ui       | IO | agent.config agent.http
-            agent.routes   | IO | agent.api agent.audit agent.config agent.filter agent.http agent.identity agent.log agent.metrics agent.object agent.routing agent.snapshot agent.state agent.tls agent.ui agent.variable
+            agent.routes   | IO | agent.api agent.audit agent.catalog agent.config agent.filter agent.http agent.identity agent.log agent.metrics agent.object agent.routing agent.snapshot agent.state agent.tls agent.ui agent.variable
             agent.process  | IO | agent.audit agent.config agent.log agent.routes agent.state agent.tls agent.variable
             """);
     }

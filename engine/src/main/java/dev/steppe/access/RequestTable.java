@@ -45,6 +45,7 @@ final class RequestTable {
             ofNode(GatewayMessage.Sync.class, (sync, scope) -> scope.checkNodes(sync.nodeIds())),
             ofNode(GatewayMessage.Watch.class, (watch, scope) -> scope.checkNode(watch.nodeId())),
             ofNode(GatewayMessage.WatchVariables.class, (watch, scope) -> scope.checkNode(watch.nodeId())),
+            ofNode(GatewayMessage.WatchServices.class, (watch, scope) -> scope.checkNode(watch.nodeId())),
             ofNode(GatewayMessage.ReadAllocationStates.class, (read, scope) -> scope.checkNode(read.nodeId())),
             ofNode(GatewayMessage.ReadShutdown.class, (read, scope) -> scope.checkAllocation(read.allocation())),
             ofNode(GatewayMessage.ReadDisks.class, (read, scope) -> scope.checkNode(read.nodeId())),

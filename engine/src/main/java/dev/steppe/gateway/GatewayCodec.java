@@ -205,6 +205,7 @@ public final class GatewayCodec {
         return DiskCodecs.put(message, writer)
                 || RightsCodecs.put(message, writer)
                 || ServerCodecs.put(message, writer)
+                || ServiceCodecs.put(message, writer)
                 || VariableCodecs.put(message, writer);
     }
 
@@ -427,6 +428,7 @@ public final class GatewayCodec {
                 new GatewayMessage.Relayed(
                         requestId, reader.i64(), reader.flag(), decodeRequest(relayedKind(), reader.i64(), buffer));
             case FIND_API_ADDRESSES -> new GatewayMessage.FindApiAddresses(requestId);
+            case ServiceCodecs.WATCH_SERVICES -> ServiceCodecs.request(requestId, reader);
             case FIND_SERVERS -> new FindServers(requestId);
             case READ -> new Read(requestId);
             case COLLECT -> new Collect(requestId);
@@ -530,6 +532,7 @@ public final class GatewayCodec {
             case SPEC, CANARY_SPEC -> new Spec(requestId, reader.i64(), reader.i64(), job(buffer), kind == CANARY_SPEC);
             case ROLLOUT -> new Rollout(requestId, reader.text(), RolloutCodecs.REPORT.take(reader));
             case API_ADDRESSES -> new GatewayMessage.ApiAddresses(requestId, reader.texts());
+            case ServiceCodecs.CHANGED_SERVICES -> ServiceCodecs.response(requestId, reader);
             case SERVERS -> new Servers(requestId, reader.i32(), ServerCodecs.takePlaces(reader));
             case PROXY ->
                 new GatewayMessage.Proxy(

@@ -337,6 +337,27 @@ public sealed interface GatewayMessage {
      */
     record FindServers(long requestId) implements Ask {}
 
+    /**
+     * Requests the listings that differ from those that the client knows, as soon as there are any. Answered
+     * {@link ChangedServices}; after 20 s also without a change. A newer request for the same node ends an older one.
+     */
+    @Internal
+    record WatchServices(long requestId, String nodeId, List<ServiceListing> known) implements Ask {
+        /** Takes an ordered copy. */
+        public WatchServices {
+            known = List.copyOf(known);
+        }
+    }
+
+    /** The response to {@link WatchServices}; a long one leaves listings to the next request. */
+    @Internal
+    record ChangedServices(long requestId, List<ServiceListing> changed) implements Answer {
+        /** Takes an ordered copy. */
+        public ChangedServices {
+            changed = List.copyOf(changed);
+        }
+    }
+
     /** Requests where the servers of the region have the HTTP API. Older servers refuse it. */
     @Internal
     record FindApiAddresses(long requestId) implements Ask {}

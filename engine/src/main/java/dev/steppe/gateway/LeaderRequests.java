@@ -225,6 +225,9 @@ public final class LeaderRequests {
                 && link.peerVersion() == 0) {
             return Refusal.of(RefusalCode.PEER_TOO_OLD, link.peer().memberId(), "does not name the others");
         }
+        if (OlderPeers.lacksCatalog(request, link.peerLevel())) {
+            return Refusal.of(RefusalCode.PEER_TOO_OLD, link.peer().memberId(), "has no catalog of services");
+        }
         if (OlderPeers.lacksNonVoters(request, link.peerLevel())) {
             return Refusal.of(RefusalCode.PEER_TOO_OLD, link.peer().memberId(), "knows no non-voting servers");
         }

@@ -16,6 +16,8 @@ import java.util.List;
 
 /** What a peer can read, by the level that its build has announced. */
 final class OlderPeers {
+    private static final int CATALOG_LEVEL = 2;
+
     private OlderPeers() {}
 
     /**
@@ -41,6 +43,11 @@ final class OlderPeers {
     static boolean lacksTokens(Ask request, int peerLevel) {
         return (request instanceof ReadRights || request instanceof GatewayMessage.SignIdentity)
                 && !ApplyRule.KEEPS_ACLS.holdsAt(peerLevel);
+    }
+
+    /** Whether the request is for services, and the peer has no catalog. */
+    static boolean lacksCatalog(Ask request, int peerLevel) {
+        return request instanceof GatewayMessage.WatchServices && peerLevel < CATALOG_LEVEL;
     }
 
     /** Whether the request is of a non-voting server, and the peer knows no such servers. */

@@ -151,6 +151,10 @@ final class Assignments {
         return row == null || version == null
                 ? new Refused(request.requestId(), Refusal.of(RefusalCode.SPEC_NOT_FOUND, request.allocation()))
                 : new GatewayMessage.Spec(
-                        request.requestId(), version.version(), row.origin().deploymentId(), version.spec(), row.origin().canary());
+                        request.requestId(),
+                        version.version(),
+                        row.origin().deploymentId(),
+                        version.spec(),
+                        row.origin().canary());
     }
 }

@@ -5,6 +5,7 @@ import dev.steppe.access.Principal;
 import dev.steppe.access.RightsTransfer;
 import dev.steppe.base.Entropy;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.gateway.CatalogReader;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
@@ -64,6 +65,7 @@ public final class LeaderAgent implements WakeableAgent {
     private final GroupRequests group;
     private final Autopilot autopilot;
     private Authorizer authorizer = new Authorizer();
+    private final ServiceRequests services;
     private VariableRequests variables;
     private final IdentityRequests identities;
     private @Nullable EpochStarter epochs;
@@ -122,6 +124,7 @@ public final class LeaderAgent implements WakeableAgent {
         registration = new NonVoterRegistration(
                 raft, null, (request, onResponse) -> toLeader.ask(request.apply(0), onResponse));
         autopilot = new Autopilot(group, proposals);
+        services = new ServiceRequests(inbox);
         variables = new VariableRequests(VariableReader.NONE, inbox);
         identities = new IdentityRequests(inbox);
         seen = published.get();
@@ -153,6 +156,11 @@ public final class LeaderAgent implements WakeableAgent {
     /** Sets who signs and verifies workload identities. Any thread, at any time. */
     public void issueIdentities(IdentityIssuer issuer) {
         identities.connect(issuer);
+    }
+
+    /** Sets who reads services for clients. Any thread. */
+    public void connectCatalog(CatalogReader reader) {
+        services.connect(reader);
     }
 
     /** Lets this server begin epochs, which give the state wall-clock times. Call it before the agent runs. */
@@ -291,6 +299,8 @@ public final class LeaderAgent implements WakeableAgent {
             identities.sign(sign, onResponse);
         } else if (request.message() instanceof GatewayMessage.ReadRights read && Secrets.isJwt(read.secretHash())) {
             identities.verify(read, onResponse, published.get(), replication);
+        } else if (request.message() instanceof GatewayMessage.WatchServices watch) {
+            services.handle(watch, onResponse, published.get());
         } else if (request.message() instanceof GatewayMessage.ReadRights read) {
             StateView view = published.get();
             onResponse.accept(

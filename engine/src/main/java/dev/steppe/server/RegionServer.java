@@ -7,6 +7,7 @@ import dev.steppe.base.Api;
 import dev.steppe.base.Internal;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.base.Required;
+import dev.steppe.gateway.CatalogReader;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
@@ -152,6 +153,12 @@ public final class RegionServer implements AutoCloseable {
 
     private static String nameOf(ServerConfig config) {
         return config.region() + "-" + config.raft().memberId();
+    }
+
+    /** Sets who answers the requests of clients for services while this server leads; until then they are refused. */
+    @Internal
+    public void connectCatalog(CatalogReader reader) {
+        parts.leader().connectCatalog(reader);
     }
 
     /** A consistent snapshot of the status of its Raft member. */

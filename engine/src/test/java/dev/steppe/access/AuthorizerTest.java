@@ -43,6 +43,7 @@ final class AuthorizerTest {
             "Sync",
             "Watch",
             "WatchVariables",
+            "WatchServices",
             "ReadSpec",
             "ReadShutdown",
             "ReadDisks",
@@ -180,6 +181,7 @@ final class AuthorizerTest {
                 new Command.RegisterNodes(List.of(unnamed)),
                 new Command.ReportAllocations("n1", List.of()),
                 new GatewayMessage.Renew(1, List.of("other", "n1")),
+                new GatewayMessage.WatchServices(1, "n1", List.of()),
                 new GatewayMessage.WatchVariables(1, "n1", List.of()))) {
             assertNull(authorize(Principal.node(1), request));
             assertEquals(RefusalCode.NODE_OF_OTHER_CLIENT, authorize(Principal.node(2), request));

@@ -184,6 +184,21 @@ final class GatewayCodecTest {
     }
 
     @Example
+    void keepsTheFormOfMessagesAboutServices() throws MalformedBytes {
+        List<ServiceListing> listings = List.of(new ServiceListing("n", "s", 1, Opaque.of("c")));
+        GatewayMessage.Ask watch = new GatewayMessage.WatchServices(7, "a", listings);
+        GatewayMessage changed = new GatewayMessage.ChangedServices(7, listings);
+        assertEquals("018c0700000000000000026102026e027301000000000000000263", hex(watch));
+        assertEquals("01f1070000000000000002026e027301000000000000000263", hex(changed));
+        for (GatewayMessage message : List.of(watch, changed)) {
+            byte[] bytes = bytes(message);
+            assertEquals(message, codec.decode(new UnsafeBuffer(bytes), 0, bytes.length));
+        }
+        assertEquals(
+                List.of(true, false), List.of(OlderPeers.lacksCatalog(watch, 1), OlderPeers.lacksCatalog(watch, 2)));
+    }
+
+    @Example
     void onlyPeersOfThisLevelLearnOfCanaries() throws MalformedBytes {
         Job job = ServerFixture.job(JobKey.of("app"), 1);
         GatewayMessage.Spec canary = new GatewayMessage.Spec(7, 1, 2, job, true);

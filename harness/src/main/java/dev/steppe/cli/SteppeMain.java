@@ -72,6 +72,7 @@ public final class SteppeMain implements Runnable {
             CommandGroup.Autoscaling.class,
             CommandGroup.Volumes.class,
             CommandGroup.Allocations.class,
+            CommandGroup.Services.class,
             CommandGroup.Deployments.class,
             CommandGroup.Rollouts.class,
             CommandGroup.Variables.class,

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.agrona.concurrent.Agent;
@@ -61,6 +62,7 @@ public final class SimulatedFleet implements Agent {
     private final PriorityQueue<Due> due = new PriorityQueue<>(Comparator.comparingLong(Due::atMs));
 
     private final List<SimulatedNode> simulatedNodes = new ArrayList<>();
+    private Consumer<Assignment> assignmentListener = assignment -> {};
     private volatile boolean isReconsidering;
     private long syncMs;
     private int registeredCount;
@@ -129,6 +131,12 @@ public final class SimulatedFleet implements Agent {
         this.syncMs = pace.syncMs();
         this.clock = clock;
         this.onRegistered = onRegistered;
+    }
+
+    /** Passes on each assignment that the servers name, also a known one. Call it before the agent runs. */
+    public SimulatedFleet onAssignments(Consumer<Assignment> listener) {
+        assignmentListener = listener;
+        return this;
     }
 
     @Override
@@ -267,6 +275,7 @@ public final class SimulatedFleet implements Agent {
 
     /** Starts a workload that is new, or was updated in place: its health in the new version is not known yet. */
     private void run(SimulatedNode node, Assignment assignment, long nowMs) {
+        assignmentListener.accept(assignment);
         Workload running = node.workloads.get(assignment.id());
         if (running == null || running.assignment.jobVersion() != assignment.jobVersion()) {
             Workload started = new Workload(node, assignment, nowMs);

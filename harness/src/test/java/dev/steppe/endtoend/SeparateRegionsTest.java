@@ -24,7 +24,7 @@ final class SeparateRegionsTest {
     private static final String JOB = """
             {"Job": {"ID": "shop", "Type": "service",
               "Multiregion": {"Strategy": {"MaxParallel": 1}, "Regions": [{"Name": "east"}, {"Name": "west"}]},
-              "TaskGroups": [{"Name": "app", "Count": 1,
+              "TaskGroups": [{"Name": "app", "Count": 1, "Services": [{"Name": "shop", "Provider": "nomad"}],
                 "Update": {"HealthCheck": "task_states", "MinHealthyTime": 100000000},
                 "Tasks": [{"Name": "main", "Driver": "raw_exec", "Resources": {"CPU": 20, "MemoryMB": 16},
                   "Config": {"command": "sleep", "args": ["600"]}}]}]}}
@@ -89,6 +89,9 @@ final class SeparateRegionsTest {
                     assertEquals("successful", deployment.path("Status").asText(), deployment.toString());
                 }
             }
+            assertEquals(
+                    List.of("east", "west"),
+                    east.read("/v1/service/shop/regions").findValuesAsText("Region"));
             east.done("DELETE", "/v1/job/shop?global=true", "");
             for (String region : List.of("east", "west")) {
                 east.await(
@@ -98,6 +101,13 @@ final class SeparateRegionsTest {
             Eventually.equal(
                     List.of("server-1.east alive", "server-1.west failed"),
                     () -> members(east.read("/v1/agent/members").path("Members")));
+            JsonNode regions = east.read("/v1/service/shop/regions").path("Regions");
+            assertEquals(List.of("east", "west"), regions.findValuesAsText("Name"));
+            assertEquals(
+                    List.of(true, false),
+                    regions.findValuesAsText("Error").stream()
+                            .map(String::isEmpty)
+                            .toList());
             assertEquals(List.of(), agents.halts());
         }
     }

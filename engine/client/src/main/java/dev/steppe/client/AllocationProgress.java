@@ -35,8 +35,17 @@ record AllocationProgress(
                 && tasks.values().stream().allMatch(TaskProgress::holdsOnlyEvents);
     }
 
-    /** What a later client registers for a service until it has found the task and has run the checks. */
-    record ServiceProgress(String address, int port, List<ServiceInstance.Health> checks) {}
+    /**
+     * What a later client registers for a service until it has found the task and has run the checks.
+     *
+     * @param variables those of the templates of {@code task} that the registration shows, and that are thus no secret
+     */
+    record ServiceProgress(
+            String address,
+            int port,
+            List<ServiceInstance.Health> checks,
+            String task,
+            SortedMap<String, String> variables) {}
 
     /**
      * One task.

@@ -32,7 +32,7 @@ final class AllocationRunner {
     private final SortedMap<String, TaskRunner> tasks = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
     private final StartGate gate;
-    private final GroupTasks groupTasks = new GroupTasks(tasks, Optional::empty);
+    private final GroupTasks groupTasks;
     private final AllocationServices services;
     private ServiceChecks checks;
     private AssignedAllocation allocation;
@@ -80,6 +80,7 @@ final class AllocationRunner {
             tasks.put(task.name(), runner(task, progress));
         }
         tasks.values().forEach(task -> task.groupDelayChanged(settings.shutdownDelayMs()));
+        groupTasks = new GroupTasks(parts, tasks, Optional::empty, this::advance);
         checks = newChecks();
         services = new AllocationServices(parts, allocation, settings, groupTasks, earlier);
     }
@@ -449,7 +450,14 @@ final class AllocationRunner {
         SortedMap<String, TaskProgress> all = new TreeMap<>();
         tasks.forEach((name, task) -> all.put(name, task.progress()));
         return new AllocationProgress(
-                isStopping, description, health.health(), allocation.deploymentId(), all, gate.bootId(), allocation.isCanary(), services.progress());
+                isStopping,
+                description,
+                health.health(),
+                allocation.deploymentId(),
+                all,
+                gate.bootId(),
+                allocation.isCanary(),
+                services.progress());
     }
 
     List<CheckResult> checks() {

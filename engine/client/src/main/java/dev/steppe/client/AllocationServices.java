@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -81,7 +82,8 @@ final class AllocationServices {
             String address,
             Labels labels,
             List<Check> checks,
-            List<TaskLaunch.Port> ports) {}
+            List<TaskLaunch.Port> ports,
+            SortedMap<String, String> variables) {}
 
     /** {@code earlier}: what an earlier client did; null if none. */
     AllocationServices(
@@ -139,7 +141,7 @@ final class AllocationServices {
                 continue;
             }
             instances.add(instance);
-            progress.put(instance.id(), progress(instance));
+            progress.put(instance.id(), progress(instance, Objects.requireNonNull(entry.resolved)));
             if (entry.service().provider().equals(Service.CATALOG)) {
                 Registration registration = registration(entry, instance);
                 int sizeBytes = StoredRegistrations.sizeBytes(registration);
@@ -196,7 +198,8 @@ final class AllocationServices {
             return null;
         }
         entry.resolved = service;
-        String id = unusedId(entry, service, ids);
+        String id = entry.declaration.id(
+                parts.publicId(allocation.id()), allocation.slot().group(), service.name(), service.portLabel(), ids);
         Endpoint endpoint = endpoint(entry, service, known.get(id));
         if (endpoint == null) {
             return null;
@@ -215,34 +218,42 @@ final class AllocationServices {
     private Resolved resolve(Entry entry) throws DriverFault {
         Service service = entry.service();
         TaskSetup setup = tasks.scope(entry.task()).setup();
-        UnaryOperator<String> values = setup.replacement();
+        SortedMap<String, String> variables = templateVariables(entry);
+        UnaryOperator<String> values = setup.replacement(variables);
         return new Resolved(
-                values.apply(entry.declaration.name(allocation.job(), allocation.slot().group())),
+                values.apply(entry.declaration.name(
+                        allocation.job(), allocation.slot().group())),
                 values.apply(service.portLabel()),
                 values.apply(service.address()),
                 (allocation.isCanary() ? service.canaryLabels() : service.labels()).replaced(values),
                 service.checks().stream().map(check -> check.replaced(values)).toList(),
-                setup.ports());
+                setup.ports(),
+                variables);
     }
 
-    /** As in Nomad, which refuses a second service of the same name and port; here that gets a number. */
-    private String unusedId(Entry entry, Resolved service, Set<String> ids) {
-        String owner = entry.isOfGroup() ? "group-" + allocation.slot().group() : entry.task();
-        String plain =
-                String.join("-", "_nomad-task", parts.publicId(allocation.id()), owner, service.name(), service.portLabel());
-        String id = plain;
-        for (int number = 2; !ids.add(id); number++) {
-            id = plain + "-" + number;
+    /** What the service of a task shows of the variables that the task's templates have set. */
+    private SortedMap<String, String> templateVariables(Entry entry) {
+        SortedMap<String, String> variables = new TreeMap<>();
+        if (!entry.isOfGroup()) {
+            known.values().stream()
+                    .filter(before -> before.task().equals(entry.task()))
+                    .forEach(before -> variables.putAll(before.variables()));
+            variables.putAll(
+                    tasks.scope(entry.task()).prerequisites().templates().knownVariables());
+            variables.keySet().removeIf(name -> !entry.declaration.shows(name));
         }
-        return id;
+        return variables;
     }
 
     private @Nullable Endpoint endpoint(Entry entry, Resolved service, @Nullable ServiceProgress before) {
         Optional<String> own = Optional.empty();
         if (entry.service().addressMode() == AddressMode.OWN) {
             own = tasks.ownAddress(entry.task());
-            if (own.isEmpty() && mayGetAddress(entry)) {
-                return before != null && isAnyRecovering() ? new Endpoint(before.address(), before.port()) : null;
+            boolean isPending = tasks.isAddressPending(entry.task());
+            if (isPending || (own.isEmpty() && mayGetAddress(entry))) {
+                return before != null && (isPending || isAnyRecovering())
+                        ? new Endpoint(before.address(), before.port())
+                        : null;
             }
         }
         if (service.portLabel().isEmpty()) {
@@ -275,18 +286,22 @@ final class AllocationServices {
         boolean keepsHealth = before != null
                 && before.checks().size() == service.checks().size()
                 && (checks.isActive() || isAnyRecovering());
-        long startedAtMs =
-                entry.isOfGroup() ? 0 : tasks.scope(entry.task()).history().state().startedAtMs();
+        long startedAtMs = entry.isOfGroup()
+                ? 0
+                : tasks.scope(entry.task()).history().state().startedAtMs();
+        List<ServiceChecks.Status> statuses = checks.statuses(entry.declaration);
         List<CheckState> states = new ArrayList<>();
         for (int i = 0; i < service.checks().size(); i++) {
             Check check = service.checks().get(i);
-            ServiceChecks.Status status = checks.status(entry.declaration, i);
+            ServiceChecks.Status status = statuses.get(i);
             boolean isCurrent = status.result().timeMs() >= startedAtMs;
             Health health = isCurrent ? status.health() : Health.PENDING;
             if (health == Health.PENDING) {
                 health = keepsHealth && before != null ? before.checks().get(i) : initialHealth(check);
             }
-            Optional<String> own = tasks.ownAddress(check.task().isEmpty() ? entry.task() : check.task());
+            Optional<String> own = check.isAtTask()
+                    ? tasks.ownAddress(check.task().isEmpty() ? entry.task() : check.task())
+                    : Optional.empty();
             Endpoint target = ServiceChecks.target(check, service.portLabel(), service.address(), service.ports(), own);
             states.add(new CheckState(
                     check,
@@ -304,11 +319,13 @@ final class AllocationServices {
                 : Health.valueOf(check.initialStatus().toUpperCase(Locale.ROOT));
     }
 
-    private static ServiceProgress progress(ServiceInstance instance) {
+    private static ServiceProgress progress(ServiceInstance instance, Resolved service) {
         return new ServiceProgress(
                 instance.address(),
                 instance.port(),
-                instance.checks().stream().map(CheckState::health).toList());
+                instance.checks().stream().map(CheckState::health).toList(),
+                instance.task(),
+                service.variables());
     }
 
     private Registration registration(Entry entry, ServiceInstance instance) {
@@ -334,8 +351,11 @@ final class AllocationServices {
     private void recordProblem(Entry entry, String problem) {
         if (!entry.isProblemRecorded) {
             entry.isProblemRecorded = true;
-            String name = entry.declaration.name(allocation.job(), allocation.slot().group());
-            tasks.scope(entry.task()).history().add(EVENT, "The service \"" + name + "\" is not registered: " + problem);
+            String name =
+                    entry.declaration.name(allocation.job(), allocation.slot().group());
+            tasks.scope(entry.task())
+                    .history()
+                    .add(EVENT, "The service \"" + name + "\" is not registered: " + problem);
         }
     }
 }

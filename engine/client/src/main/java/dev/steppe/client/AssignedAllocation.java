@@ -23,7 +23,14 @@ import java.util.List;
  */
 @Api
 public record AssignedAllocation(
-        AllocationId id, Slot slot, Job job, long jobVersion, long deploymentId, Held held, List<AllocationId> after, boolean isCanary) {
+        AllocationId id,
+        Slot slot,
+        Job job,
+        long jobVersion,
+        long deploymentId,
+        Held held,
+        List<AllocationId> after,
+        boolean isCanary) {
     /** Takes a copy without the other groups; refuses a job without the slot's group. */
     public AssignedAllocation {
         Required.value("AssignedAllocation.id", id);
@@ -39,7 +46,13 @@ public record AssignedAllocation(
 
     /** An allocation that is no canary. */
     public AssignedAllocation(
-            AllocationId id, Slot slot, Job job, long jobVersion, long deploymentId, Held held, List<AllocationId> after) {
+            AllocationId id,
+            Slot slot,
+            Job job,
+            long jobVersion,
+            long deploymentId,
+            Held held,
+            List<AllocationId> after) {
         this(id, slot, job, jobVersion, deploymentId, held, after, false);
     }
 

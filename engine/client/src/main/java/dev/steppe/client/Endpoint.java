@@ -21,7 +21,8 @@ record Endpoint(String address, int port) {
     static Optional<Endpoint> of(String label, List<TaskLaunch.Port> ports, Optional<String> own, String ofNode) {
         for (TaskLaunch.Port port : ports) {
             if (port.label().equals(label)) {
-                return Optional.of(new Endpoint(own.orElse(port.address()), own.isPresent() ? port.to() : port.number()));
+                return Optional.of(
+                        new Endpoint(own.orElse(port.address()), own.isPresent() ? port.to() : port.number()));
             }
         }
         int number = HealthProbe.portNumber(label);

@@ -1,16 +1,53 @@
 package dev.steppe.client;
 
 import dev.steppe.client.driver.RunningTask;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/**
- * The tasks of an allocation as its services and checks see them. Owned by the client's thread.
- *
- * @param networkAddress supplies the address of the allocation's own network; empty while it has none
- */
-record GroupTasks(SortedMap<String, TaskRunner> byName, Supplier<Optional<String>> networkAddress) {
+/** The tasks of an allocation as its services and checks see them. Owned by the client's thread. */
+final class GroupTasks {
+    private static final long RETRY_MS = 2_000;
+
+    private final ClientParts parts;
+    private final SortedMap<String, TaskRunner> byName;
+    private final Supplier<Optional<String>> networkAddress;
+    private final Runnable changed;
+    private final Map<String, AddressLookup> lookups = new HashMap<>(); // look-up only
+
+    /** The address of one run. A container engine may take long to tell it. */
+    private static final class AddressLookup {
+        private final RunningTask run;
+        private boolean isDone;
+        private Optional<String> address = Optional.empty();
+
+        AddressLookup(RunningTask run) {
+            this.run = run;
+        }
+    }
+
+    /**
+     * @param networkAddress supplies the address of the allocation's own network; empty while it has none
+     * @param changed called when the address of a task has become known
+     */
+    GroupTasks(
+            ClientParts parts,
+            SortedMap<String, TaskRunner> byName,
+            Supplier<Optional<String>> networkAddress,
+            Runnable changed) {
+        this.parts = parts;
+        this.byName = byName;
+        this.networkAddress = networkAddress;
+        this.changed = changed;
+    }
+
+    SortedMap<String, TaskRunner> byName() {
+        return byName;
+    }
+
     /** The task whose variables apply: the named one, or else the first. */
     TaskRunner scope(String task) {
         TaskRunner named = byName.get(task);
@@ -19,8 +56,41 @@ record GroupTasks(SortedMap<String, TaskRunner> byName, Supplier<Optional<String
 
     /** The address in the network of the named or the only task, or else in that of the allocation. */
     Optional<String> ownAddress(String task) {
-        boolean isKnown = byName.containsKey(task) || byName.size() == 1;
-        return (isKnown ? scope(task).running().flatMap(RunningTask::address) : Optional.<String>empty())
-                .or(networkAddress);
+        AddressLookup lookup = lookup(task);
+        return (lookup == null ? Optional.<String>empty() : lookup.address).or(networkAddress);
+    }
+
+    /** Whether the driver has yet to tell the address that {@link #ownAddress} prefers. */
+    boolean isAddressPending(String task) {
+        AddressLookup lookup = lookup(task);
+        return lookup != null && !lookup.isDone;
+    }
+
+    /** Begins it at the first call for a run; null if the task does not run. */
+    private @Nullable AddressLookup lookup(String task) {
+        TaskRunner runner = scope(task);
+        RunningTask run = runner.running().orElse(null);
+        if (run == null || (!byName.containsKey(task) && byName.size() > 1)) {
+            return null;
+        }
+        AddressLookup lookup = lookups.get(runner.name());
+        if (lookup == null || !lookup.run.equals(run)) {
+            lookup = new AddressLookup(run);
+            lookups.put(runner.name(), lookup);
+            request(runner, lookup);
+        }
+        return lookup;
+    }
+
+    private void request(TaskRunner runner, AddressLookup lookup) {
+        parts.offload(parts.checkers(), () -> lookup.run.address().orElse(null), (address, fault) -> {
+            if (fault == null) {
+                lookup.isDone = true;
+                lookup.address = Optional.ofNullable(address);
+                changed.run();
+            } else if (runner.running().equals(Optional.of(lookup.run))) {
+                parts.loop().after(RETRY_MS, () -> request(runner, lookup));
+            }
+        });
     }
 }

@@ -25,6 +25,9 @@ public record Registration(
         SortedMap<String, String> meta,
         String health,
         boolean outlastsStop) {
+    /** Begins every id, and is followed by the allocation's. */
+    public static final String ID_PREFIX = "_nomad-task-";
+
     /** Takes copies. */
     public Registration {
         tags = List.copyOf(tags);

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,11 +84,11 @@ final class ServiceChecks {
         for (ServiceDeclaration service : ServiceDeclaration.allOf(settings)) {
             String name = service.name(allocation.job(), allocation.slot().group());
             String owner = service.owner().isEmpty() ? only : service.owner();
-            for (Check check : service.service().checks()) {
-                Watched watched = new Watched(service, name, check, check.task().isEmpty() ? owner : check.task());
-                checks.add(watched);
-                byService.computeIfAbsent(service, unused -> new ArrayList<>()).add(watched);
-            }
+            List<Watched> own = service.service().checks().stream()
+                    .map(check -> new Watched(service, name, check, check.task().isEmpty() ? owner : check.task()))
+                    .toList();
+            checks.addAll(own);
+            byService.put(service, own);
         }
     }
 
@@ -95,15 +96,19 @@ final class ServiceChecks {
      * Where a check connects; {@link Endpoint#NONE} for a script, and if it names no port.
      *
      * @param check with the values of its targets, as are the port and the address of its service
-     * @param own the address in the task's or the allocation's own network
+     * @param own the address in the task's or the allocation's own network, if the check is to use that
      */
     static Endpoint target(
-            Check check, String serviceLabel, String serviceAddress, List<TaskLaunch.Port> ports, Optional<String> own) {
+            Check check,
+            String serviceLabel,
+            String serviceAddress,
+            List<TaskLaunch.Port> ports,
+            Optional<String> own) {
         if (check.kind().equals("script")) {
             return Endpoint.NONE;
         }
         String label = check.portLabel().isEmpty() ? serviceLabel : check.portLabel();
-        return Endpoint.of(label, ports, check.isAtTask() ? own : Optional.empty(), "127.0.0.1")
+        return Endpoint.of(label, ports, own, "127.0.0.1")
                 .map(found -> check.addressMode() == AddressMode.AUTO ? found.at(serviceAddress) : found)
                 .orElse(Endpoint.NONE);
     }
@@ -112,10 +117,11 @@ final class ServiceChecks {
         return isActive;
     }
 
-    /** Of the check at {@code position} in the service. */
-    Status status(ServiceDeclaration service, int position) {
-        Watched watched = byService.getOrDefault(service, List.of()).get(position);
-        return new Status(watched.health, watched.result);
+    /** In the order of the service's checks. */
+    List<Status> statuses(ServiceDeclaration service) {
+        return byService.getOrDefault(service, List.of()).stream()
+                .map(watched -> new Status(watched.health, watched.result))
+                .toList();
     }
 
     /** Runs every idle check now, and again at its interval. Called after each change of a task. */
@@ -146,8 +152,12 @@ final class ServiceChecks {
             return;
         }
         TaskRunner runner = tasks.byName().get(watched.task);
-        // Until the task of an earlier client is found, its address is unknown, and the probe would reach the node's.
-        watched.isIdle = runner != null && runner.isResuming() && watched.check.isAtTask();
+        // Until the task of an earlier client is found, a script would fail. Until the address of a task is known, the
+        // probe would reach the node's.
+        watched.isIdle = runner != null
+                && (watched.check.kind().equals("script")
+                        ? runner.isResuming()
+                        : watched.check.isAtTask() && (runner.isResuming() || tasks.isAddressPending(watched.task)));
         if (watched.isIdle) {
             return;
         }
@@ -156,12 +166,15 @@ final class ServiceChecks {
         Check check;
         Endpoint target;
         try {
-            TaskSetup setup = tasks.scope(watched.task).setup();
-            check = setup.replaced(watched.check);
-            List<String> texts =
-                    setup.replaced(List.of(watched.writtenServiceName, service.portLabel(), service.address()));
-            watched.serviceName = texts.get(0);
-            target = target(check, texts.get(1), texts.get(2), setup.ports(), tasks.ownAddress(watched.task));
+            UnaryOperator<String> values = tasks.scope(watched.task).setup().replacement(Map.of());
+            check = watched.check.replaced(values);
+            watched.serviceName = values.apply(watched.writtenServiceName);
+            target = target(
+                    check,
+                    values.apply(service.portLabel()),
+                    values.apply(service.address()),
+                    tasks.scope(watched.task).setup().ports(),
+                    check.isAtTask() ? tasks.ownAddress(watched.task) : Optional.empty());
         } catch (DriverFault fault) {
             parts.loop().execute(() -> answered(watched, HealthProbe.Result.failed(TaskRunner.message(fault))));
             return;

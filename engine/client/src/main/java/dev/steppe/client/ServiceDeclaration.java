@@ -4,7 +4,10 @@ import dev.steppe.jobspec.GroupSettings;
 import dev.steppe.jobspec.GroupSettings.Service;
 import dev.steppe.model.job.Job;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A service in its place in a group.
@@ -17,7 +20,8 @@ record ServiceDeclaration(String owner, Service service) {
         List<ServiceDeclaration> all = new ArrayList<>();
         settings.services().forEach(service -> all.add(new ServiceDeclaration("", service)));
         settings.tasks()
-                .forEach((task, own) -> own.services().forEach(service -> all.add(new ServiceDeclaration(task, service))));
+                .forEach((task, own) ->
+                        own.services().forEach(service -> all.add(new ServiceDeclaration(task, service))));
         return all;
     }
 
@@ -26,7 +30,8 @@ record ServiceDeclaration(String owner, Service service) {
      * the default. The children of a periodic or dispatched job share the names of their parent.
      */
     String name(Job job, String group) {
-        String jobName = job.lineage().parentId().isEmpty() ? job.name() : job.lineage().parentId();
+        String jobName =
+                job.lineage().parentId().isEmpty() ? job.name() : job.lineage().parentId();
         String base = jobName + "-" + group + (owner.isEmpty() ? "" : "-" + owner);
         return service.name().isEmpty()
                 ? base
@@ -35,5 +40,31 @@ record ServiceDeclaration(String owner, Service service) {
                         .replace("${JOB}", jobName)
                         .replace("${TASKGROUP}", group)
                         .replace("${TASK}", owner.isEmpty() ? "group" : owner);
+    }
+
+    /** Whether the registration, apart from its checks, may show the value of a variable. */
+    boolean shows(String variable) {
+        return Stream.of(
+                        List.of(service.name(), service.portLabel(), service.address()),
+                        service.labels().tags(),
+                        service.labels().meta().values(),
+                        service.canaryLabels().tags(),
+                        service.canaryLabels().meta().values())
+                .flatMap(Collection::stream)
+                .anyMatch(text -> text.contains("${" + variable + "}"));
+    }
+
+    /**
+     * The id that Nomad gives the service, which is added to {@code used}. Nomad refuses a second service of the same
+     * name and port; here that gets a number.
+     */
+    String id(String allocationId, String group, String name, String portLabel, Set<String> used) {
+        String plain = Registration.ID_PREFIX
+                + String.join("-", allocationId, owner.isEmpty() ? "group-" + group : owner, name, portLabel);
+        String id = plain;
+        for (int number = 2; !used.add(id); number++) {
+            id = plain + "-" + number;
+        }
+        return id;
     }
 }

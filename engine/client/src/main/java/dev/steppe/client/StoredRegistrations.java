@@ -73,7 +73,8 @@ public final class StoredRegistrations {
 
     private static Registration registration(JsonNode json) {
         SortedMap<String, String> meta = new TreeMap<>();
-        json.path("Meta").forEach(pair -> meta.put(pair.path(0).asText(), pair.path(1).asText()));
+        json.path("Meta")
+                .forEach(pair -> meta.put(pair.path(0).asText(), pair.path(1).asText()));
         return new Registration(
                 json.path("ID").asText(),
                 json.path("Name").asText(),

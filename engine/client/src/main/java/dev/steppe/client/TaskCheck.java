@@ -244,7 +244,8 @@ final class TaskCheck {
     }
 
     private boolean isPort(String label) {
-        return label.contains(TARGET) || Endpoint.of(label, ports, Optional.empty(), "").isPresent();
+        return label.contains(TARGET)
+                || Endpoint.of(label, ports, Optional.empty(), "").isPresent();
     }
 
     private void check(String field, Service service, Check check, boolean hasTask, Findings findings) {
@@ -347,10 +348,7 @@ final class TaskCheck {
             findings.add(Severity.IGNORED, field, "names api.sock, but clients offer tasks no socket of the API");
         }
         if (text.contains(".service.consul")) {
-            findings.add(
-                    Severity.IGNORED,
-                    field,
-                    "looks up services, but those of jobs are not registered in Consul");
+            findings.add(Severity.IGNORED, field, "looks up services, but those of jobs are not registered in Consul");
         }
     }
 }

@@ -16,7 +16,6 @@ import dev.steppe.client.files.TaskFiles;
 import dev.steppe.jobspec.DispatchedPayload;
 import dev.steppe.jobspec.GroupSettings;
 import dev.steppe.jobspec.GroupSettings.Artifact;
-import dev.steppe.jobspec.GroupSettings.Check;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.placement.Held;
@@ -228,14 +227,11 @@ final class TaskSetup {
         return texts.stream().map(variables(true)::replaced).toList();
     }
 
-    /** Replaces the targets in texts by their values, as the task sees them. */
-    UnaryOperator<String> replacement() throws DriverFault {
-        return variables(true)::replaced;
-    }
-
-    /** A check with the values of its targets. */
-    Check replaced(Check check) throws DriverFault {
-        return check.replaced(variables(true)::replaced);
+    /** Replaces the targets in texts by their values, as the task sees them with these further variables. */
+    UnaryOperator<String> replacement(Map<String, String> added) throws DriverFault {
+        TaskEnvironment variables = variables(true);
+        variables.add(added);
+        return variables::replaced;
     }
 
     /** The task as its driver gets it for a run. May block, since a reboot takes the secrets with it. */
@@ -386,9 +382,7 @@ final class TaskSetup {
 
     /** Where a port of the allocation is reached; nodes with a single address may leave it out. */
     private String address(Held.Port port) {
-        return port.address().isEmpty()
-                ? parts.nodeAddress()
-                : port.address();
+        return port.address().isEmpty() ? parts.nodeAddress() : port.address();
     }
 
     private TaskLimits limits() {

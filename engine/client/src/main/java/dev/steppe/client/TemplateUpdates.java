@@ -112,6 +112,13 @@ final class TemplateUpdates implements TemplateQueries.Listener {
         return written.size() < templates().size() || written.stream().anyMatch(file -> file.missing() != null);
     }
 
+    /** The variables that the running task knows of; none after a restart of the client. */
+    SortedMap<String, String> knownVariables() {
+        SortedMap<String, String> all = new TreeMap<>();
+        known.forEach(template -> all.putAll(template.variables()));
+        return all;
+    }
+
     /** What a later client must know. */
     List<WrittenTemplate> known() {
         return known.stream().map(WrittenTemplate::withoutVariables).toList();
@@ -127,9 +134,7 @@ final class TemplateUpdates implements TemplateQueries.Listener {
         parts.loop().cancel(splay);
         splay = null;
         known = written;
-        SortedMap<String, String> all = new TreeMap<>();
-        written.forEach(template -> all.putAll(template.variables()));
-        return all;
+        return knownVariables();
     }
 
     /** The task may read these variables of the servers now. */

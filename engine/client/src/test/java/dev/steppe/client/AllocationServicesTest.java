@@ -71,7 +71,9 @@ final class AllocationServicesTest {
     void open() throws Exception {
         fixture = new ClientFixture(
                 directory,
-                ClientSettings.builder().provider(context -> new RecordingProvider()).build());
+                ClientSettings.builder()
+                        .provider(context -> new RecordingProvider())
+                        .build());
     }
 
     @AfterEach
@@ -92,7 +94,8 @@ final class AllocationServicesTest {
 
     private <T> AllocationUpdate await(Function<Registration, T> field, List<T> expected) throws InterruptedException {
         return fixture.await(
-                ID, update -> update.registrations().stream().map(field).toList().equals(expected));
+                ID,
+                update -> update.registrations().stream().map(field).toList().equals(expected));
     }
 
     private static TaskState main(AllocationUpdate update) {
@@ -119,8 +122,10 @@ final class AllocationServicesTest {
                 'Services': [{'Provider': 'nomad', 'PortLabel': 'http', 'AddressMode': 'driver', 'Tags': ['${DOMAIN}']}],
                 """, false);
 
-        AllocationUpdate update = fixture.await(ID, ClientStatus.RUNNING);
-        String prefix = "_nomad-task-" + new PublicIds(ClientConfig.in(directory).region()).text(ID);
+        AllocationUpdate update =
+                fixture.await(ID, report -> report.registrations().size() == 5);
+        String prefix =
+                "_nomad-task-" + new PublicIds(ClientConfig.in(directory).region()).text(ID);
         assertEquals(
                 List.of(
                         "-group-web-shop-web-http shop-web 127.0.0.2:20001 [i-2, dc1]",
@@ -132,7 +137,9 @@ final class AllocationServicesTest {
                         .map(row -> row.id().replace(prefix, "") + " " + row.name() + " " + row.address() + ":"
                                 + row.port() + " " + row.tags())
                         .toList());
-        assertEquals(Map.of("State", "running", "port", "20001"), update.registrations().get(0).meta());
+        assertEquals(
+                Map.of("State", "running", "port", "20001"),
+                update.registrations().get(0).meta());
         assertTrue(hasEvent(update, "\"lost\" is not registered: the group has no port \"admin\""));
         assertTrue(hasEvent(update, "\"long\" is not registered: an allocation may register"));
 
@@ -177,10 +184,13 @@ final class AllocationServicesTest {
 
     @Test
     void promotionAndUpdatesInPlaceKeepTheIdTheHealthAndTheTask() throws Exception {
-        String service = "'Services': [{'Provider': 'nomad', 'Tags': ['%s'], 'CanaryTags': ['new'], "
-                + FILE_CHECK + "}],";
+        String service =
+                "'Services': [{'Provider': 'nomad', 'Tags': ['%s'], 'CanaryTags': ['new'], " + FILE_CHECK + "}],";
         run(service.formatted("live"), "", true);
-        String id = await(Registration::health, List.of("critical")).registrations().get(0).id();
+        String id = await(Registration::health, List.of("critical"))
+                .registrations()
+                .get(0)
+                .id();
         await(Registration::tags, List.of(List.of("new")));
         for (Map.Entry<String, String> state : List.of(Map.entry("1", "warning"), Map.entry("0", "passing"))) {
             Files.writeString(fixture.directory(ID).resolve("alloc/data/state"), state.getKey());
@@ -199,7 +209,12 @@ final class AllocationServicesTest {
 
     @Test
     void aRestartedClientNeverRegistersLessThanBefore() throws Exception {
-        run("", "'Services': [{'CanaryTags': ['new'], 'AddressMode': 'driver', 'PortLabel': 'http', " + FILE_CHECK + "}],", true);
+        run(
+                "",
+                "'Templates': [{'DestPath': 'local/env', 'Envvars': true, 'EmbeddedTmpl': 'TAG=new'}],"
+                        + "'Services': [{'CanaryTags': ['${TAG}'], 'AddressMode': 'driver', 'PortLabel': 'http', "
+                        + FILE_CHECK + "}],",
+                true);
         fixture.await(ID, ClientStatus.RUNNING);
         fixture.awaitCheckAfter(ID, 0);
         Files.writeString(fixture.directory(ID).resolve("alloc/data/state"), "0");

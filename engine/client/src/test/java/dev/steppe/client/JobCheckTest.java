@@ -148,7 +148,7 @@ final class JobCheckTest {
     void boundsWhatAJobCanCost() {
         String service = "\"Services\": [{\"Name\": \"" + "s".repeat(500_000) + "\", \"Checks\": [%s{}]}]";
         List<JobFinding> findings = findingsOfTask(service.formatted("{},".repeat(9_000)));
-        assertEquals(2 * JobCheck.FINDINGS_MAX + 1, findings.size());
+        assertEquals(2 * JobCheck.FINDINGS_MAX + 2, findings.size());
         findings = findingsOfTask(service.formatted("{},".repeat(10_000)));
         assertTrue(
                 findings.get(1).text().endsWith("may have 10000 in all"),

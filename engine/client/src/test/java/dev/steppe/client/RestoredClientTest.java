@@ -252,7 +252,9 @@ final class RestoredClientTest {
             AllocationStore store = new AllocationStore(new RecordDirectory(directory.resolve("state")));
             AllocationStore.Stored stored = store.load().get(0);
             AllocationProgress was = stored.progress();
-            store.save(stored.assignment(), new AllocationProgress(false, "", was.health(), 0, was.tasks(), "earlier", false, null));
+            store.save(
+                    stored.assignment(),
+                    new AllocationProgress(false, "", was.health(), 0, was.tasks(), "earlier", false, null));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

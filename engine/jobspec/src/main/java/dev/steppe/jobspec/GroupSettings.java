@@ -223,7 +223,9 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
         AUTO,
         /** The node's address and port. */
         HOST,
-        /** The address of the task's or the allocation's own network and the port within it; without one, the node's. */
+        /**
+         * The address of the task's or the allocation's own network and the port within it; without one, the node's.
+         */
         OWN
     }
 

@@ -101,15 +101,18 @@ public final class DevAgent implements AutoCloseable {
             GatewayClient client = federation.client(region, "nodes-" + region, TIMEOUT_MS);
             clients.add(client);
             if (options.nodeCount() > 0) {
+                var registrations = new SimulatedRegistrations(region, client, server::view, world.wallClock());
+                clients.add(registrations);
                 clients.add(new SimulatedFleet(
-                        client,
-                        SimulatedNodes.of(region, options.nodeCount()).stream()
-                                .map(variant)
-                                .toList(),
-                        new SimulatedFleet.Pace(SYNC_MS, BEAT_MS),
-                        world.clock(),
-                        registeredCount::incrementAndGet,
-                        assignment -> SimulatedNodes.behaviour(assignment, server.view())));
+                                client,
+                                SimulatedNodes.of(region, options.nodeCount()).stream()
+                                        .map(variant)
+                                        .toList(),
+                                new SimulatedFleet.Pace(SYNC_MS, BEAT_MS),
+                                world.clock(),
+                                registeredCount::incrementAndGet,
+                                assignment -> SimulatedNodes.behaviour(assignment, server.view()))
+                        .onAssignments(registrations::onAssignment));
             }
             if (options.hasClient()) {
                 LocalClient local = new LocalClient(

@@ -73,6 +73,13 @@ public abstract class CommandGroup implements Runnable {
             })
     static final class NodePools extends CommandGroup {}
 
+    /** {@code steppe service} */
+    @Command(
+            name = "service",
+            description = "Shows where the services of jobs run.",
+            subcommands = {ServiceCommands.All.class, ServiceCommands.Info.class, ServiceCommands.Delete.class})
+    public static final class Services extends CommandGroup {}
+
     /** {@code steppe namespace} */
     @Command(
             name = "namespace",

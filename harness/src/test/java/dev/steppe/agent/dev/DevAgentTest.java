@@ -215,7 +215,7 @@ final class DevAgentTest {
             {"GET", "/v1/jobs?per_page=x", "", "400", "Expect a number for `per_page` query string parameter"},
             {"GET", "/v1/jobs?region=moon", "", "500", "No path to region"},
             {"GET", "/v1/acl/tokens", "", "400", "ACL support disabled"},
-            {"GET", "/v1/services", "", "501", "Steppe does not serve service discovery"},
+            {"GET", "/v1/sentinel/policies", "", "501", "Steppe does not serve Sentinel policies"},
             {"DELETE", "/v1/jobs", "", "405", "Invalid method"},
             {"GET", "/v1/search", "", "405", "Invalid method"},
             {"PUT", "/v1/jobs", "{}", "400", "Job must be specified"},
@@ -441,7 +441,9 @@ final class DevAgentTest {
     @Test
     void answersInTheFormThatItDescribes() throws Exception {
         deployed(ApiJobs.service("x-form", 2, 1));
-        deployed(ApiJobs.service("x-form", 2, 2));
+        deployed(ApiJobs.service("x-form", 2, 2)
+                .replace("\"Services\": null", "\"Services\": [{\"Name\": \"x-listed\", \"Provider\": \"nomad\"}]"));
+        client.await("/v1/service/x-listed", instances -> instances.size() == 2);
         client.write("/v1/jobs", ApiJobs.batch("x-unplaced", "\"Datacenters\": [\"nowhere\"],"));
         client.write("/v1/jobs", ApiJobs.batch("x-times", "\"Periodic\": {\"Spec\": \"0 3 1 1 *\"},"));
         deployed(ApiJobs.service("x-regions", 1, 1, "\"Multiregion\": {\"Regions\": [{\"Name\": \"east\"}]},"));
@@ -489,6 +491,8 @@ final class DevAgentTest {
             List<String> ids = new ArrayList<>();
             if (parameter < 0) {
                 ids.add("");
+            } else if (path.startsWith("/v1/service/")) {
+                ids.add("x-listed");
             } else if (path.startsWith("/v1/rollout/")) {
                 ids.add("x-regions");
             } else {

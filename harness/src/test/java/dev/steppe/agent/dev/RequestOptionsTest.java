@@ -247,7 +247,7 @@ final class RequestOptionsTest {
 
     @Test
     void answers501ForRoutesOfNomadThatItDoesNotServe() throws Exception {
-        for (String path : List.of("job/a/b/services", "jobs/statuses", "allocation/a/checks")) {
+        for (String path : List.of("jobs/statuses", "allocation/a/checks")) {
             assertTrue(refusal("GET", "/v1/" + path, "").startsWith("501 Steppe does not serve "), path);
         }
     }

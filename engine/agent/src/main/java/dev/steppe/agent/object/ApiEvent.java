@@ -53,6 +53,12 @@ public record ApiEvent(
         return new ApiEvent("Node", type, node.summary().id(), "", List.of(), index, Map.of("Node", node));
     }
 
+    public static ApiEvent of(ApiService row, boolean isRemoved, long index) {
+        String type = isRemoved ? "ServiceDeregistration" : "ServiceRegistration";
+        List<String> keys = List.of(row.jobId(), row.serviceName());
+        return new ApiEvent("Service", type, row.id(), row.namespace(), keys, index, Map.of("Service", row));
+    }
+
     private static List<String> keys(String jobId, String deploymentId) {
         return deploymentId.isEmpty() ? List.of(jobId) : List.of(jobId, deploymentId);
     }

@@ -6,6 +6,7 @@ import dev.steppe.agent.state.RegionAccess.Places;
 import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.api.DryRun;
+import dev.steppe.gateway.CatalogReader;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.IdentityIssuer;
@@ -124,6 +125,11 @@ public final class ServerAccess implements RegionAccess {
     @Override
     public void request(LongFunction<Ask> request, Consumer<Answer> onResponse) {
         CompletableFuture<Void> unused = server.request(request).thenAccept(onResponse);
+    }
+
+    @Override
+    public void connectCatalog(CatalogReader reader) {
+        server.connectCatalog(reader);
     }
 
     @Override

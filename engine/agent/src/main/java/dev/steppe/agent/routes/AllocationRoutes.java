@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes of allocations. */
 final class AllocationRoutes {
-    private static final String NO_ALLOCATION = "alloc not found";
+    static final String NO_ALLOCATION = "alloc not found";
 
-    private static final Rule READ = Rule.of(Capability.READ_JOB, (call, view) -> {
+    static final Rule READ = Rule.of(Capability.READ_JOB, (call, view) -> {
         AllocationId id = call.region().ids().allocation(call.path("id"));
         Allocation row = id == null ? null : view.allocation(id);
         return row == null ? null : row.slot().job().namespace();
@@ -93,7 +93,7 @@ final class AllocationRoutes {
                 Table.ALLOCATIONS);
     }
 
-    private static @Nullable Allocation named(Call call, RegionState state) {
+    static @Nullable Allocation named(Call call, RegionState state) {
         AllocationId id = state.rows().ids().allocation(call.path("id"));
         return id == null ? null : state.view().allocation(id);
     }

@@ -56,6 +56,7 @@ final class ApiRoutes {
         routes.addAll(EvaluationRoutes.routes());
         routes.addAll(QueueRoutes.routes());
         routes.addAll(AllocationRoutes.routes());
+        routes.addAll(ServiceRoutes.routes());
         routes.addAll(new TaskRoutes(files).routes());
         routes.addAll(new FileRoutes(files).routes());
         routes.addAll(new DiskRoutes().routes());

@@ -94,6 +94,7 @@ public final class ApiServer implements AutoCloseable {
 
     private final FeedExecutor feeds = new FeedExecutor();
     private final FeedExecutor files = new FeedExecutor("api-files", FILE_THREADS);
+    private final FeedExecutor catalogs = new FeedExecutor("api-catalog", 1);
     private final ThreadPoolExecutor workers = pool("api", WORKERS, QUEUE_MAX);
     private final ThreadPoolExecutor jobFiles = pool("api-hcl", 1, SLOW_QUEUE_MAX);
     private final ThreadPoolExecutor largeBodies = pool("api-large", 1, SLOW_QUEUE_MAX);
@@ -137,6 +138,7 @@ public final class ApiServer implements AutoCloseable {
         for (RegionAccess access : accesses) {
             BlockingQueries blockingQueries = new BlockingQueries(feeds, freeReads, reads::wake);
             RegionFeed feed = new RegionFeed(access, feeds, wallClock, blockingQueries);
+            access.connectCatalog(feed.serveCatalog(catalogs));
             access.onViews(feed::onView);
             followed.add(new Region(
                     access, feed, new ReadBarrier(access, feed), blockingQueries, new ResponseCache(), workers));
@@ -277,7 +279,7 @@ public final class ApiServer implements AutoCloseable {
         servers.values().forEach(HttpServer::close);
         VertxHttpServer.close(loops);
         identities.close();
-        List.of(workers, jobFiles, largeBodies, files, feeds).forEach(ThreadPoolExecutor::shutdownNow);
+        List.of(workers, jobFiles, largeBodies, files, catalogs, feeds).forEach(ThreadPoolExecutor::shutdownNow);
     }
 
     private Executor executorFor(Request request) {

@@ -54,7 +54,8 @@ final class EventStreams {
     private static final int STREAMS_MAX = 1_000;
     private static final long HEARTBEAT_SECONDS = 10;
     private static final Content HEARTBEAT = Content.of("{}\n");
-    private static final Set<String> TOPICS = Set.of("*", "Job", "Evaluation", "Allocation", "Deployment", "Node");
+    private static final Set<String> TOPICS =
+            Set.of("*", "Job", "Evaluation", "Allocation", "Deployment", "Node", "Service");
 
     /** Admits a sender that may see events of one of the topics that it names. */
     static final Rule RULE = (call, view) -> topics(call).keySet().stream()
@@ -65,9 +66,12 @@ final class EventStreams {
 
     private final Region region;
     private final ScheduledExecutorService executor;
-    private final ArrayDeque<StateView> views = new ArrayDeque<>();
+    private final ArrayDeque<Shown> views = new ArrayDeque<>();
     private final List<Subscriber> subscribers = new ArrayList<>();
     private long restoreIndex;
+
+    /** A view with its events of the topic {@code Service}, which its journal does not tell. */
+    private record Shown(StateView view, List<ApiEvent> services) {}
 
     /** A client; {@code topics} are the wanted keys by topic. */
     private record Subscriber(Stream stream, Call call, Map<String, List<String>> topics) {
@@ -156,11 +160,11 @@ final class EventStreams {
             }
             Subscriber subscriber = new Subscriber(exchange.stream("application/json"), call, topics);
             subscriber.stream().write(HEARTBEAT);
-            for (StateView view : views) {
-                if (from != 0 && view.index() >= from) {
+            for (Shown shown : views) {
+                if (from != 0 && shown.view().index() >= from) {
                     send(
                             subscriber,
-                            events(view, subscriber.wantsAllocations()).stream()
+                            events(shown, subscriber.wantsAllocations()).stream()
                                     .filter(event -> event.index() >= from)
                                     .toList());
                 }
@@ -178,12 +182,13 @@ final class EventStreams {
             subscribers.clear();
             views.clear();
         }
-        views.add(view);
+        Shown shown = new Shown(view, region.feed().catalogChanges().events());
+        views.add(shown);
         if (views.size() > VIEWS_MAX) {
             views.remove();
         }
         if (!subscribers.isEmpty()) {
-            List<ApiEvent> events = events(view, subscribers.stream().anyMatch(Subscriber::wantsAllocations));
+            List<ApiEvent> events = events(shown, subscribers.stream().anyMatch(Subscriber::wantsAllocations));
             subscribers.removeIf(subscriber -> !send(subscriber, events));
         }
     }
@@ -212,7 +217,8 @@ final class EventStreams {
     /**
      * The changes between a view and the one before it. A plan has thousands of allocations, which few clients want.
      */
-    private List<ApiEvent> events(StateView view, boolean withAllocations) {
+    private List<ApiEvent> events(Shown shown, boolean withAllocations) {
+        StateView view = shown.view();
         RegionRows now = region.feed().state().rows();
         RegionRows rows = new RegionRows(now.region(), view, now.ids(), now.times());
         Journal journal = view.journal();
@@ -249,6 +255,7 @@ final class EventStreams {
                 events.add(ApiEvent.of(new NodeWriter(rows).node(row), row.createIndex() > since, row.modifyIndex()));
             }
         }
+        events.addAll(shown.services());
         return events;
     }
 }

@@ -19,7 +19,6 @@ final class UnservedRoutes {
     /** Paths with a common beginning, and the feature behind those of them that have no route. */
     private record Family(String prefix, String feature) {}
 
-    private static final String SERVICES = "service discovery";
     private static final String CSI = "the management of CSI volumes";
 
     private static final List<Family> FAMILIES = List.of(
@@ -30,7 +29,7 @@ final class UnservedRoutes {
             new Family("/v1/node/", "this request for a node"),
             new Family("/v1/volume", "this request for a volume"),
             new Family("/v1/plugin", "this request for a plugin"),
-            new Family("/v1/service", SERVICES),
+            new Family("/v1/service", "this request for a service"),
             new Family("/v1/acl/", "auth methods and binding rules"),
             new Family("/v1/sentinel/", "Sentinel policies"),
             new Family("/v1/recommendation", "recommendations"),
@@ -41,7 +40,6 @@ final class UnservedRoutes {
 
     static List<Route> routes() {
         List<Route> routes = new ArrayList<>();
-        add(routes, SERVICES, "GET /v1/job/{job}/services", "GET /v1/allocation/{id}/services");
         add(routes, "the statuses of jobs; use /v1/jobs", "GET /v1/jobs/statuses", "PUT /v1/jobs/statuses");
         add(routes, "checks at this path; use /v1/client/allocation/ID/checks", "GET /v1/allocation/{id}/checks");
         add(routes, "changes of a client's servers; edit its configuration", "PUT /v1/agent/servers");

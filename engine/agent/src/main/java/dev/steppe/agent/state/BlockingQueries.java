@@ -1,5 +1,6 @@
 package dev.steppe.agent.state;
 
+import dev.steppe.agent.catalog.ServiceKey;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.state.Found.Interest;
 import dev.steppe.agent.state.Found.Tables;
@@ -31,6 +32,8 @@ public final class BlockingQueries {
     private final Map<Interest, Map<ResponseCache.Key, Group>> ofTables = new LinkedHashMap<>();
     /** The same for reads of single rows; a new state costs only those whose rows it changed. */
     private final Map<Interest, Map<ResponseCache.Key, Group>> ofRows = new LinkedHashMap<>();
+    /** The same for reads of one service. The catalog names its changes, so they need no search of the journal. */
+    private final Map<Interest, Map<ResponseCache.Key, Group>> ofServices = new LinkedHashMap<>();
 
     /**
      * No reads yet.
@@ -151,6 +154,9 @@ public final class BlockingQueries {
     }
 
     private Map<Interest, Map<ResponseCache.Key, Group>> groupsOf(BlockingQuery query) {
+        if (query.interest instanceof Found.OfService) {
+            return ofServices;
+        }
         return query.interest instanceof Tables ? ofTables : ofRows;
     }
 
@@ -170,6 +176,22 @@ public final class BlockingQueries {
         } else {
             touched.forEach(interest -> collect.accept(ofRows.getOrDefault(interest, Map.of())));
         }
+        respond(answered);
+    }
+
+    /** These services have changed in the new state. */
+    void onServices(RegionState state, Set<ServiceKey> changed) {
+        List<BlockingQuery> answered = new ArrayList<>();
+        for (ServiceKey service : changed) {
+            ofServices
+                    .getOrDefault(new Found.OfService(service), Map.of())
+                    .values()
+                    .forEach(group -> group.collect(state, answered));
+        }
+        respond(answered);
+    }
+
+    private void respond(List<BlockingQuery> answered) {
         if (!answered.isEmpty()) {
             answered.forEach(this::remove);
             wake.accept(answered);

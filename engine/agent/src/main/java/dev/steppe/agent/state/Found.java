@@ -5,6 +5,8 @@ import static dev.steppe.agent.http.HttpStatus.OK;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.catalog.CatalogService;
+import dev.steppe.agent.catalog.ServiceKey;
 import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.state.RegionState.Table;
@@ -57,6 +59,9 @@ public record Found(
     /** Any scaling policy. */
     record OfScalingPolicies() implements Interest {}
 
+    /** The instances of one service. */
+    record OfService(ServiceKey service) implements Interest {}
+
     /** A list over these tables. */
     public static Found list(RegionState state, Supplier<Body> body, Table first, Table... others) {
         Set<Table> tables = EnumSet.of(first, others);
@@ -91,6 +96,11 @@ public record Found(
     /** Scaling policies, which changed last at {@code index}. */
     public static Found ofScalingPolicies(long index, Supplier<Body> body) {
         return new Found(OK, Math.max(1, index), new OfScalingPolicies(), body);
+    }
+
+    /** Instances of {@code service}. */
+    public static Found ofService(CatalogService service, Supplier<Body> body) {
+        return new Found(OK, service.index(), new OfService(service.key()), body);
     }
 
     /** Nothing; it may appear in {@code table}. */

@@ -5,6 +5,7 @@ import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.api.DryRun;
+import dev.steppe.gateway.CatalogReader;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.IdentityIssuer;
@@ -56,6 +57,11 @@ public interface RegionAccess {
      * was not taken, on a thread that must not wait.
      */
     void request(LongFunction<Ask> request, Consumer<Answer> onResponse);
+
+    /** Sets who answers the requests of clients for services; does nothing where no server runs. */
+    default void connectCatalog(CatalogReader reader) {
+        // Only a leader receives such requests.
+    }
 
     /** What the submission of the job would do here; plans on the calling thread. */
     DryRun explain(Job job);

@@ -3,8 +3,13 @@ package dev.steppe.agent.state;
 import dev.steppe.agent.api.EntryTimes;
 import dev.steppe.agent.api.RegionRows;
 import dev.steppe.agent.api.ReportedTasks;
+import dev.steppe.agent.catalog.CatalogChanges;
+import dev.steppe.agent.catalog.CatalogWatches;
+import dev.steppe.agent.catalog.ServiceCatalog;
+import dev.steppe.agent.catalog.ServiceKey;
 import dev.steppe.agent.state.Found.Interest;
 import dev.steppe.agent.state.RegionState.Changes;
+import dev.steppe.gateway.CatalogReader;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.keyvalue.ScalingHistory;
 import dev.steppe.model.job.JobKey;
@@ -24,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -55,6 +61,8 @@ public final class RegionFeed {
     private final AtomicLong writtenIndex = new AtomicLong();
     private final NodeAllocations nodeAllocations = new NodeAllocations();
     private final ScalingPolicies scalingPolicies = new ScalingPolicies();
+    private final ServiceCatalog catalog;
+    private CatalogChanges catalogChanges = CatalogChanges.NONE;
     private volatile RegionState state;
 
     private record Awaited(long index, Consumer<RegionState> action) {}
@@ -65,6 +73,7 @@ public final class RegionFeed {
         this.wallClock = wallClock;
         this.blockingQueries = blockingQueries;
         StateView view = access.view();
+        catalog = new ServiceCatalog(access.region(), view);
         EntryTimes times = new EntryTimes();
         times.applied(view, wallClock.getAsLong());
         state = new RegionState(
@@ -90,6 +99,26 @@ public final class RegionFeed {
     /** The newest entry that somebody has written here and may expect to read. Any thread. */
     public long writtenIndex() {
         return writtenIndex.get();
+    }
+
+    /** The services, as of {@link #state} or later. Any thread. */
+    public ServiceCatalog catalog() {
+        return catalog;
+    }
+
+    /** What the view that followers are being passed has changed in the catalog. On the executor. */
+    public CatalogChanges catalogChanges() {
+        return catalogChanges;
+    }
+
+    /** Serves the catalog to the templates of clients, on {@code encoder}. Called once, before {@link #onView}. */
+    public CatalogReader serveCatalog(ScheduledExecutorService encoder) {
+        CatalogWatches watches = new CatalogWatches(catalog, encoder);
+        followers.add(view -> watches.onChanges(catalogChanges));
+        return (request, index, onResponse) -> {
+            awaited.add(new Awaited(index, reached -> watches.add(request, onResponse)));
+            schedule();
+        };
     }
 
     /** A view was applied. */
@@ -157,12 +186,16 @@ public final class RegionFeed {
         }
         before.rows().times().applied(view, wallClock.getAsLong());
         boolean isNext = !hasGap && view.journal().sinceIndex() == before.view().index();
-        Changes changes = isNext ? before.changes().next(before.view(), view) : Changes.allAt(view.index());
+        catalogChanges = isNext ? catalog.next(view) : catalog.afterGap(view);
+        Set<ServiceKey> services = catalogChanges.services();
+        Changes changes =
+                isNext ? before.changes().next(before.view(), view, !services.isEmpty()) : Changes.allAt(view.index());
         RegionRows rows = before.rows();
         RegionState next = new RegionState(new RegionRows(rows.region(), view, rows.ids(), rows.times()), changes);
         scalingPolicies.onState(next);
         state = next;
         blockingQueries.onState(next, isNext && blockingQueries.hasRowReads() ? touched(view) : null);
+        blockingQueries.onServices(next, services);
         followers.forEach(follower -> follower.accept(view));
     }
 

@@ -22,7 +22,9 @@ public record RegionState(RegionRows rows, Changes changes) {
         NODES,
         /** Scheduler configuration, node pools and volumes. */
         SETTINGS,
-        KEY_VALUES
+        KEY_VALUES,
+        /** The catalog, which is derived from the others. */
+        SERVICES
     }
 
     /** Log indexes, from 1. A change before the first view that was seen counts as made by that view. */
@@ -33,14 +35,15 @@ public record RegionState(RegionRows rows, Changes changes) {
             long deployments,
             long nodes,
             long settings,
-            long keyValues) {
+            long keyValues,
+            long services) {
         static Changes allAt(long index) {
             long at = Math.max(1, index);
-            return new Changes(at, at, at, at, at, at, at);
+            return new Changes(at, at, at, at, at, at, at, at);
         }
 
         /** The changes after {@code view}, whose journal begins where {@code before} ends. */
-        Changes next(StateView before, StateView view) {
+        Changes next(StateView before, StateView view, boolean hasServices) {
             Journal journal = view.journal();
             long at = view.index();
             boolean isSameConfig = before.sharesSettingsWith(view)
@@ -58,7 +61,8 @@ public record RegionState(RegionRows rows, Changes changes) {
                     journal.deployments().length == 0 ? deployments : at,
                     before.nodeHash() == view.nodeHash() ? nodes : at,
                     isSameConfig ? settings : at,
-                    journal.keys().size() == taskStateCount ? keyValues : at);
+                    journal.keys().size() == taskStateCount ? keyValues : at,
+                    hasServices ? at : services);
         }
 
         private long of(Table table) {
@@ -70,6 +74,7 @@ public record RegionState(RegionRows rows, Changes changes) {
                 case NODES -> nodes;
                 case SETTINGS -> settings;
                 case KEY_VALUES -> keyValues;
+                case SERVICES -> services;
             };
         }
 

@@ -25,7 +25,7 @@ final class ResponseCacheTest {
     }
 
     private static RegionState state(long jobs, long nodes) {
-        return new RegionState(null, new Changes(jobs, 1, 1, 1, nodes, 1, 1));
+        return new RegionState(null, new Changes(jobs, 1, 1, 1, nodes, 1, 1, 1));
     }
 
     private static ResponseCache.Key key(String request) {

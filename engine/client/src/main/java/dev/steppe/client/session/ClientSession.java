@@ -9,6 +9,7 @@ import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.link.GatewayClient;
 import dev.steppe.client.link.ServerRequests;
 import dev.steppe.client.provider.Identities;
+import dev.steppe.client.provider.Provider;
 import dev.steppe.codec.JobCodec;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.RegisterNodes;
@@ -78,6 +79,7 @@ public final class ClientSession implements Agent, ClientListener {
     private final VariableWatch variableWatch;
     private final ShutdownWatch shutdownWatch;
     private final DiskRequests disks;
+    private final CatalogProvider catalog;
     private @Nullable ClientRuntime runtime;
     private Runnable fullResponseListener = () -> {};
     private volatile boolean isRegistered;
@@ -134,6 +136,7 @@ public final class ClientSession implements Agent, ClientListener {
         this.servers = servers;
         variableWatch = new VariableWatch(servers, this::nowMs);
         shutdownWatch = new ShutdownWatch(servers, this::nowMs);
+        catalog = new CatalogProvider(servers, this::nowMs);
         disks = new DiskRequests(
                 servers, () -> Objects.requireNonNull(runtime).node().id());
         this.clock = clock;
@@ -206,6 +209,11 @@ public final class ClientSession implements Agent, ClientListener {
     }
 
     @Override
+    public List<Provider> providers() {
+        return List.of(catalog);
+    }
+
+    @Override
     public DiskRequests disks() {
         return disks;
     }
@@ -246,6 +254,7 @@ public final class ClientSession implements Agent, ClientListener {
         }
         workCount += variableWatch.doWork(client);
         workCount += shutdownWatch.doWork(client);
+        workCount += catalog.doWork(client.node().id());
         return workCount;
     }
 

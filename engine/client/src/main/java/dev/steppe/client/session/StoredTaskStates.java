@@ -20,7 +20,8 @@ import java.util.TreeMap;
 /**
  * Decides which task states a client writes to the servers, and when. A task that starts, restarts or ends is written
  * at once. Other events wait for the next write, at most {@link #EVENT_DELAY_MS}, so an allocation normally costs one
- * write to start and one to end. The registrations of its services travel in the same writes. Owned by the session's thread.
+ * write to start and one to end. The registrations of its services travel in the same writes. Owned by the session's
+ * thread.
  */
 final class StoredTaskStates {
     static final long EVENT_DELAY_MS = 1_000;

@@ -75,9 +75,14 @@ final class StoredTaskStatesTest {
         states.changed(registered(Phase.RUNNING, service("x".repeat(5_000), "passing", false)), false, 0);
         states.next();
         states.refused();
-        assertEquals(1, StoredRegistrations.read(states.next().writes().get(0).value().text()).size());
+        assertEquals(
+                1,
+                StoredRegistrations.read(states.next().writes().get(0).value().text())
+                        .size());
         states.refused();
-        assertEquals(List.of(), StoredRegistrations.read(states.next().writes().get(0).value().text()));
+        assertEquals(
+                List.of(),
+                StoredRegistrations.read(states.next().writes().get(0).value().text()));
         states.refused();
         assertFalse(states.isDue(0));
     }

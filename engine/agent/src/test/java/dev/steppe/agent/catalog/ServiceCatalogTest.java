@@ -1,0 +1,219 @@
+package dev.steppe.agent.catalog;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.agent.object.ApiEvent;
+import dev.steppe.agent.object.ApiService;
+import dev.steppe.agent.state.FeedExecutor;
+import dev.steppe.client.Registration;
+import dev.steppe.client.TaskState;
+import dev.steppe.client.TaskStates;
+import dev.steppe.gateway.GatewayMessage.ChangedServices;
+import dev.steppe.gateway.GatewayMessage.WatchServices;
+import dev.steppe.gateway.ServiceListing;
+import dev.steppe.jobspec.PublicIds;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.DesiredStatus;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.state.StateStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** How the catalog follows rows, allocations and nodes, and whom its changes wake. */
+final class ServiceCatalogTest {
+    private static final Node NODE = Node.of("node", "dc1", new Resources(1_000, 1_000, 1_000));
+    private static final ServiceKey WEB = new ServiceKey("default", "web");
+    private static final Map<String, TaskState> TASKS =
+            Map.of("main", new TaskState(TaskState.Phase.RUNNING, false, 0, 0, 1, 0, List.of()));
+
+    private final StateStore store = new StateStore();
+    private final ServiceCatalog catalog = new ServiceCatalog("east", store.view());
+    private final FeedExecutor executor = new FeedExecutor();
+    private final CatalogWatches watches = new CatalogWatches(catalog, executor);
+    private final List<List<ServiceListing>> responses = new ArrayList<>();
+    /** Of the entry that is being written. */
+    private long index = 1;
+
+    ServiceCatalogTest() {
+        setNode(NodeStatus.READY);
+    }
+
+    @AfterEach
+    void stop() {
+        executor.shutdownNow();
+    }
+
+    private CatalogChanges commit() {
+        CatalogChanges changes = catalog.next(store.commit(index, index));
+        watches.onChanges(changes);
+        index++;
+        return changes;
+    }
+
+    private CatalogChanges setNode(NodeStatus status) {
+        store.tx().putNode(NODE, status, index);
+        return commit();
+    }
+
+    private AllocationId place() {
+        AllocationId id = AllocationId.of(1, index, 0);
+        store.tx()
+                .putAllocation(new Allocation(
+                        id,
+                        new Allocation.Slot(JobKey.of("shop"), "group", (int) index),
+                        NODE.id(),
+                        new Allocation.Origin(1, 0, 0),
+                        new Resources(1, 1, 1),
+                        null,
+                        0,
+                        Allocation.Status.PENDING,
+                        index,
+                        index));
+        commit();
+        return id;
+    }
+
+    private void setStatus(AllocationId id, DesiredStatus desired, ClientStatus client) {
+        Allocation.Status status = Allocation.Status.of(desired, client, Allocation.Health.UNKNOWN, "");
+        store.tx().putAllocation(store.view().allocation(id).withStatus(status, index));
+    }
+
+    private static Registration service(AllocationId id, String name, String tag, boolean outlastsStop) {
+        String text = Registration.ID_PREFIX + new PublicIds("east").text(id) + "-" + name;
+        return new Registration(text, name, "10.0.0.1", 80, List.of(tag), new TreeMap<>(), "passing", outlastsStop);
+    }
+
+    private void put(AllocationId id, Registration... registrations) {
+        String text = TaskStates.text(TASKS, List.of(registrations), Integer.MAX_VALUE);
+        store.tx().putKeyValue(TaskStateKeys.of(id), Opaque.of(text), index);
+    }
+
+    private CatalogChanges register(AllocationId id, Registration... registrations) {
+        put(id, registrations);
+        return commit();
+    }
+
+    private List<String> names() {
+        return catalog.services("*").map(service -> service.key().name()).toList();
+    }
+
+    private static List<String> types(CatalogChanges changes) {
+        return changes.events().stream().map(ApiEvent::type).toList();
+    }
+
+    @Test
+    void servicesLeaveAndReturnWithTheirNodeWithoutAWrite() {
+        AllocationId id = place();
+        register(id, service(id, "web", "a", false));
+        for (NodeStatus silent : List.of(NodeStatus.DOWN, NodeStatus.DISCONNECTED)) {
+            assertEquals(List.of("ServiceDeregistration"), types(setNode(silent)));
+            assertEquals(List.of(), names());
+            assertEquals(index - 1, catalog.service(WEB).index(), "readers wake for the last instance, too");
+            assertEquals(List.of("ServiceRegistration"), types(setNode(NodeStatus.READY)));
+        }
+    }
+
+    @Test
+    void aStopRemovesWhatDoesNotOutlastItAndTheEndRemovesTheRest() {
+        AllocationId id = place();
+        register(id, service(id, "web", "a", false), service(id, "admin", "a", true));
+        setStatus(id, DesiredStatus.STOP, ClientStatus.RUNNING);
+        commit();
+        assertEquals(List.of("admin"), names());
+        setStatus(id, DesiredStatus.STOP, ClientStatus.COMPLETE);
+        commit();
+        assertEquals(List.of(), names());
+    }
+
+    @Test
+    void aChangeNamesOnlyItsOwnServiceAndKeepsTheCreateIndex() {
+        AllocationId id = place();
+        register(id, service(id, "web", "a", false), service(id, "admin", "a", false));
+        long createIndex = index - 1;
+        setStatus(id, DesiredStatus.RUN, ClientStatus.RUNNING);
+        assertEquals(CatalogChanges.NONE, commit());
+
+        CatalogChanges changes = register(id, service(id, "web", "b", false), service(id, "admin", "a", false));
+
+        assertEquals(Set.of(WEB, WEB.ofNamespace()), changes.services());
+        ApiService web = catalog.service(WEB).instances().get(0);
+        assertEquals(List.of(createIndex, index - 1), List.of(web.createIndex(), web.modifyIndex()));
+        assertEquals(List.of("b"), catalog.service(WEB).tags());
+    }
+
+    @Test
+    void findsTheDifferencesAfterMissedViewsAndAtItsStart() {
+        AllocationId ended = place();
+        AllocationId kept = place();
+        AllocationId added = place();
+        register(ended, service(ended, "old", "a", false));
+        register(kept, service(kept, "web", "a", false));
+        setStatus(ended, DesiredStatus.RUN, ClientStatus.FAILED);
+        put(added, service(added, "new", "a", false));
+        store.commit(index, index);
+        index++;
+
+        CatalogChanges changes = catalog.afterGap(store.commit(index, index));
+
+        assertEquals(List.of("ServiceDeregistration", "ServiceRegistration"), types(changes));
+        assertEquals(List.of("new", "web"), names());
+        assertEquals(
+                2, new ServiceCatalog("east", store.view()).services("default").count());
+    }
+
+    @Test
+    void ignoresUnreadableRowsAndTheIdsOfOtherAllocations() {
+        AllocationId first = place();
+        AllocationId second = place();
+        register(first, service(first, "web", "own", false));
+        register(second, service(first, "web", "foreign", false));
+        assertEquals(List.of("own"), catalog.service(WEB).tags());
+        store.tx().putKeyValue(TaskStateKeys.of(first), Opaque.of("{\"t\":{\"Registrations\":[{"), index);
+        commit();
+        assertEquals(List.of(), names());
+    }
+
+    private void watch(long mark) {
+        List<ServiceListing> known = List.of(new ServiceListing("default", "web", mark, Opaque.NONE));
+        watches.add(
+                new WatchServices(1, NODE.id(), known),
+                response -> responses.add(((ChangedServices) response).changed()));
+    }
+
+    private int responseCount() throws Exception {
+        return executor.submit(responses::size).get();
+    }
+
+    @Test
+    void aNodeWaitsOnlyForTheServicesThatItNames() throws Exception {
+        watch(0);
+        assertEquals(1, responseCount());
+        ServiceListing empty = responses.get(0).get(0);
+        assertEquals("[]", empty.content().text());
+
+        watch(empty.mark());
+        AllocationId id = place();
+        register(id, service(id, "admin", "a", false));
+        assertEquals(1, responseCount());
+        watch(empty.mark());
+        assertEquals(2, responseCount());
+        assertEquals(List.of(), responses.get(1), "the newer request has ended the older one");
+
+        register(id, service(id, "web", "a", false));
+        assertEquals(3, responseCount());
+        assertTrue(responses.get(2).get(0).content().text().contains("\"Port\":80"));
+    }
+}
