@@ -18,12 +18,13 @@ final class ArchitectureTest extends ArchitectureContract {
             download           | IO |
             client.archive     | IO | client.files
             client.fingerprint | IO | client.driver
+            client.network     | IO | client.driver client.files
             client.docker      | IO | client.driver client.files
             client.process     | IO | client.driver client.files
             client.artifact    | IO | client.archive client.files download
             client.qemu        | IO | client.driver client.files client.process
-            client             | IO | client.archive client.artifact client.driver client.files client.fingerprint client.provider client.template download
-            client.session     | IO | client client.driver client.link client.provider download
+            client             | IO | client.archive client.artifact client.driver client.files client.fingerprint client.network client.provider client.template download
+            client.session     | IO | client client.driver client.link client.network client.provider download
             """);
     }
 }

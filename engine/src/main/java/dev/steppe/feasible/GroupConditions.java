@@ -81,7 +81,7 @@ public final class GroupConditions {
         if (!devices.isEmpty()) {
             requirements.add(new NodeRequirement.Devices(devices));
         }
-        requirements.add(new NetworkRequirement(group.needs().network()));
+        requirements.add(NetworkRequirement.of(group, conditionParser));
         for (FeasibilityCheck check : checks) {
             requirements.add(new NodeRequirement.Added(check, job, group));
         }

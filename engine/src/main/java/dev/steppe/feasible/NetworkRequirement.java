@@ -1,6 +1,7 @@
 package dev.steppe.feasible;
 
 import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeNetwork;
@@ -9,14 +10,29 @@ import org.jspecify.annotations.Nullable;
 /**
  * Requires networks with the group's mode and with the aliases that its ports name
  * ({@code engine/docs/reference/feasibility.md#networks}).
+ *
+ * @param driverBridge the attribute by which the driver of the group's only task offers a bridge; null if none will do
+ * @param quotesObstacle whether the reason includes the node's advice
  */
-record NetworkRequirement(NetworkAsk request) implements NodeRequirement {
+record NetworkRequirement(NetworkAsk request, @Nullable String driverBridge, boolean quotesObstacle)
+        implements NodeRequirement {
     private static final String HOST = "host";
     private static final String BRIDGE = "bridge";
 
     /** Matches old clients, which do not report bridges. */
     private static final NodeCondition REPORTS_NO_BRIDGES = NodeCondition.of(
             new Constraint("${attr.nomad.version}", Constraint.Operator.VERSION, "< 0.12"), ConditionParser.FIRST);
+
+    static NetworkRequirement of(TaskGroup group, ConditionParser conditionParser) {
+        NetworkAsk request = group.needs().network();
+        boolean isNewest = conditionParser == ConditionParser.NEWEST;
+        boolean mayUseDriver =
+                isNewest && request.mode().equals(BRIDGE) && group.tasks().size() == 1;
+        return new NetworkRequirement(
+                request,
+                mayUseDriver ? NodeNetwork.bridgeAttribute(group.tasks().get(0).driver()) : null,
+                isNewest);
+    }
 
     @Override
     public boolean isMetBy(Node node) {
@@ -27,8 +43,16 @@ record NetworkRequirement(NetworkAsk request) implements NodeRequirement {
     public String reason(Node node) {
         NetworkAsk.Port port = unavailablePort(node);
         return port == null || !hasMode(node)
-                ? "missing network"
+                ? "missing network" + obstacle(node)
                 : "missing host network " + port.hostNetwork() + " for port " + port.label();
+    }
+
+    /** That of the mode, else that of its kind, as {@code cni} is for {@code cni/NAME}. */
+    private String obstacle(Node node) {
+        String ofKind = node.attributes()
+                .get(NodeNetwork.obstacleAttribute(request.mode().split("/", 2)[0]));
+        String obstacle = node.attributes().getOrDefault(NodeNetwork.obstacleAttribute(request.mode()), ofKind);
+        return obstacle == null || !quotesObstacle ? "" : " " + request.mode() + ": " + obstacle;
     }
 
     @Override
@@ -43,6 +67,9 @@ record NetworkRequirement(NetworkAsk request) implements NodeRequirement {
             if (mode.equals(network.mode().isEmpty() ? HOST : network.mode())) {
                 return true;
             }
+        }
+        if (driverBridge != null && node.attributes().containsKey(driverBridge)) {
+            return true;
         }
         return mode.equals(BRIDGE) && REPORTS_NO_BRIDGES.holdsOn(node);
     }

@@ -42,8 +42,11 @@ public final class SinglePlacementCheck {
      */
     public @Nullable Resources amountOf(Job job, PlaceColumns places, int row, NodeRow node, VerifyView view) {
         try {
-            FirstGroup group =
-                    firstGroupOf(job, ConditionParser.of(view.follows(ApplyRule.READS_VERSIONS_OF_MACHINES)));
+            FirstGroup group = firstGroupOf(
+                    job,
+                    ConditionParser.of(
+                            view.follows(ApplyRule.READS_VERSIONS_OF_MACHINES),
+                            view.follows(ApplyRule.DRIVERS_PROVIDE_BRIDGES)));
             boolean isCertain = group.conditions != null
                     && isWanted(places, row, group)
                     && view.quotaOf(job.key().namespace()) == null

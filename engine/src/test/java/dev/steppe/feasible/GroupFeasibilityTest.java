@@ -163,6 +163,38 @@ final class GroupFeasibilityTest {
         assertEquals("missing network", ofNetwork("cni/mesh", "", BRIDGE));
     }
 
+    @Test
+    void acceptsTheBridgeOfADriverForASingleTaskFromLevelTwo() {
+        TaskGroup single = needing(group("g"), new NetworkAsk("bridge", List.of()));
+        Task task = single.tasks().get(0);
+        TaskGroup pair = single.toBuilder()
+                .tasks(List.of(task, task.toBuilder().name("other").build()))
+                .build();
+        Node node = node(
+                "n",
+                Map.of(
+                        "driver." + task.driver(),
+                        "1",
+                        NodeNetwork.bridgeAttribute(task.driver()),
+                        "true",
+                        NodeNetwork.obstacleAttribute("bridge"),
+                        "install it",
+                        NodeNetwork.obstacleAttribute("cni"),
+                        "define it"));
+        assertNull(refusalAt(2, single, node));
+        assertEquals("missing network bridge: install it", refusalAt(2, pair, node));
+        assertEquals(
+                "missing network cni/mesh: define it",
+                refusalAt(2, needing(single, new NetworkAsk("cni/mesh", List.of())), node));
+        assertEquals("missing network", refusalAt(1, single, node));
+    }
+
+    private static @Nullable String refusalAt(int level, TaskGroup group, Node node) {
+        ConditionParser parser = ConditionParser.in(rule -> rule.holdsAt(level));
+        return GroupConditions.of(job("j", List.of(), group), group, parser, List.of())
+                .refusal(node);
+    }
+
     /** Old clients do not report bridges. */
     @Test
     void f14AssumesThatOldClientsHaveABridge() {

@@ -34,6 +34,7 @@ final class AllocationRunner {
     private final StartGate gate;
     private final GroupTasks groupTasks;
     private final AllocationServices services;
+    private final AllocationNetwork network;
     private ServiceChecks checks;
     private AssignedAllocation allocation;
     private GroupSettings settings;
@@ -73,6 +74,7 @@ final class AllocationRunner {
                 earlier != null && earlier.healthOf() == allocation.deploymentId() ? earlier.health() : Health.UNKNOWN;
         health = new HealthTracker(allocation.group().update(), parts.loop().nowMs(), decided);
         gate = new StartGate(parts.machine().bootId(), earlier, () -> any(TaskRunner::isResuming));
+        network = new AllocationNetwork(parts, allocation, this::advance, message -> fail("Setup Failure", message));
         for (Task task : allocation.group().tasks()) {
             TaskProgress progress = earlier == null ? null : earlier.tasks().get(task.name());
             isChecked |= progress != null
@@ -80,7 +82,7 @@ final class AllocationRunner {
             tasks.put(task.name(), runner(task, progress));
         }
         tasks.values().forEach(task -> task.groupDelayChanged(settings.shutdownDelayMs()));
-        groupTasks = new GroupTasks(parts, tasks, Optional::empty, this::advance);
+        groupTasks = new GroupTasks(parts, tasks, this::networkAddress, this::advance);
         checks = newChecks();
         services = new AllocationServices(parts, allocation, settings, groupTasks, earlier);
     }
@@ -205,10 +207,14 @@ final class AllocationRunner {
     }
 
     private void refuse(String message) {
+        fail("Failed Validation", message);
+    }
+
+    private void fail(String eventType, String message) {
         description = message;
         isChecked = true;
         isAdvancing = true; // One report for all tasks.
-        tasks.values().forEach(task -> task.refuse(message));
+        tasks.values().stream().filter(task -> !task.isDead()).forEach(task -> task.refuse(eventType, message));
         isAdvancing = false;
         advance();
     }
@@ -282,9 +288,14 @@ final class AllocationRunner {
         return true;
     }
 
-    /** Whether nothing of it runs, or will run again. */
+    /** Whether nothing of it runs, or will run again, and its network is gone. */
     boolean isDead() {
-        return tasks.values().stream().allMatch(TaskRunner::isDead);
+        return all(TaskRunner::isDead) && network.isAbsent();
+    }
+
+    /** The allocation's address in a network of its own. */
+    Optional<String> networkAddress() {
+        return Optional.of(network.status().preferredAddress()).filter(address -> !address.isEmpty());
     }
 
     /** Does what is to be done next. Called after every change; a change during the call leads to another round. */
@@ -313,9 +324,10 @@ final class AllocationRunner {
         }
         if (isEnding()) {
             end();
-        } else {
+        } else if (network.require(tasks.values())) {
             begin();
         }
+        network.observe(tasks.values());
         watchHealth();
     }
 
@@ -394,9 +406,15 @@ final class AllocationRunner {
         }
         // Only an allocation of which nothing was even set up leaves nothing to clean up.
         boolean hasBegun = mayHaveBegun || any(TaskRunner::hasBegun);
+        if (hasBegun && !all(TaskRunner::isDead) && !network.require(tasks.values())) {
+            return; // A reboot has taken it from the poststop tasks.
+        }
         tasks.values().stream()
                 .filter(task -> task.life().phase() == Phase.POSTSTOP)
                 .forEach(hasBegun ? TaskRunner::start : TaskRunner::stop);
+        if (all(TaskRunner::isDead)) {
+            network.remove();
+        }
     }
 
     /** Stops {@code task}, and records it among its events if another task is the cause. */

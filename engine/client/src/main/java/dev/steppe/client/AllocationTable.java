@@ -78,7 +78,9 @@ final class AllocationTable {
 
     /** Takes over what an earlier client ran. Called before the loop starts. */
     void restore() throws IOException {
-        for (Stored stored : store.load()) {
+        List<Stored> records = store.load();
+        AllocationNetwork.restore(parts, records);
+        for (Stored stored : records) {
             AssignedAllocation assignment = stored.assignment();
             if (assignment == null) {
                 parts.loop().execute(() -> reportDamaged(stored.name()));

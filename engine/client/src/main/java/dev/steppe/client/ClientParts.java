@@ -3,6 +3,7 @@ package dev.steppe.client;
 import dev.steppe.client.artifact.ArtifactFetcher;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.TaskDriver;
+import dev.steppe.client.network.AllocationNetworks;
 import dev.steppe.client.provider.Identities;
 import dev.steppe.client.provider.Providers;
 import dev.steppe.jobspec.PublicIds;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param machine for threads, files, sockets and processes
  * @param checkers for health checks, which may block as well and must not wait for downloads
  * @param volumes that tasks may mount
+ * @param networks of the allocations that have their own
  * @param servers answer questions about allocations
  * @param providers of services and template data
  * @param epochOffsetMs wall clock minus monotonic clock, when the client started
@@ -30,6 +32,7 @@ record ClientParts(
         ClientMachine machine,
         Executor checkers,
         NodeVolumes volumes,
+        AllocationNetworks networks,
         ArtifactFetcher artifacts,
         ClientListener servers,
         Providers providers,

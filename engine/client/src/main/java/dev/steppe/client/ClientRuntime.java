@@ -13,6 +13,8 @@ import dev.steppe.client.driver.TaskStats;
 import dev.steppe.client.fingerprint.MachineCounters;
 import dev.steppe.client.fingerprint.MissingAddressException;
 import dev.steppe.client.fingerprint.NodeFingerprint;
+import dev.steppe.client.network.AllocationNetworks;
+import dev.steppe.client.network.NetworkOffer;
 import dev.steppe.client.provider.Provider;
 import dev.steppe.client.provider.ProviderConfig;
 import dev.steppe.client.provider.Providers;
@@ -91,6 +93,9 @@ public final class ClientRuntime implements AutoCloseable {
                 machine,
                 machine.newPool("steppe-check"),
                 volumes,
+                new AllocationNetworks(
+                        config.directory().resolve("networks"),
+                        config.settings().network()),
                 new ArtifactFetcher(config.settings().artifacts(), System.getenv()),
                 listener,
                 providers,
@@ -222,9 +227,10 @@ public final class ClientRuntime implements AutoCloseable {
     /** This machine as a node, now: drivers may have come or gone, and the disk may be fuller. Blocks. */
     public Node fingerprint() throws IOException {
         return published(machine.onHost(
-                () -> NodeFingerprint.ofThisMachine()
-                        .with(config.settings().machine())
-                        .describe(declared, config.reserved(), drivers(), config.directory()),
+                () -> NetworkOffer.of(config.settings().network())
+                        .publishedBy(NodeFingerprint.ofThisMachine()
+                                .with(config.settings().machine())
+                                .describe(declared, config.reserved(), drivers(), config.directory())),
                 declared));
     }
 

@@ -4,6 +4,7 @@ import dev.steppe.base.Api;
 import dev.steppe.client.artifact.ArtifactLimits;
 import dev.steppe.client.driver.MachineView;
 import dev.steppe.client.fingerprint.MachineConfig;
+import dev.steppe.client.network.NetworkConfig;
 import dev.steppe.client.provider.ProviderConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.Set;
  * @param killTimeoutMaxMs the limit of each task's {@code kill_timeout}
  * @param view what isolated tasks see of the machine; the client's directory is hidden in any case
  * @param providers those outside of the region, such as Consul; by default the client reaches none
+ * @param network how allocations get networks of their own
  */
 @Api
 public record ClientSettings(
@@ -29,7 +31,8 @@ public record ClientSettings(
         DiskConfig disk,
         ArtifactLimits artifacts,
         MachineView view,
-        List<ProviderConfig> providers) {
+        List<ProviderConfig> providers,
+        NetworkConfig network) {
     /** Those of an empty block. */
     public static final ClientSettings DEFAULT = builder().build();
 
@@ -54,6 +57,7 @@ public record ClientSettings(
         private ArtifactLimits artifacts = ArtifactLimits.DEFAULT;
         private MachineView view = MachineView.WHOLE;
         private final List<ProviderConfig> providers = new ArrayList<>();
+        private NetworkConfig network = NetworkConfig.DEFAULT;
 
         private Builder() {}
 
@@ -92,6 +96,11 @@ public record ClientSettings(
             return this;
         }
 
+        public Builder network(NetworkConfig value) {
+            network = value;
+            return this;
+        }
+
         /** Hides one more file or directory from isolated tasks. */
         public Builder hide(Path path) {
             view = view.hiding(List.of(path));
@@ -106,7 +115,15 @@ public record ClientSettings(
 
         public ClientSettings build() {
             return new ClientSettings(
-                    machine, disabledDrivers, isRemoteExecDisabled, killTimeoutMaxMs, disk, artifacts, view, providers);
+                    machine,
+                    disabledDrivers,
+                    isRemoteExecDisabled,
+                    killTimeoutMaxMs,
+                    disk,
+                    artifacts,
+                    view,
+                    providers,
+                    network);
         }
     }
 }

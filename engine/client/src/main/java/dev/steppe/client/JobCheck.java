@@ -1,6 +1,9 @@
 package dev.steppe.client;
 
+import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.DriverValidator;
+import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.client.network.NetworkOffer;
 import dev.steppe.jobspec.GroupSettings;
 import dev.steppe.jobspec.GroupSettingsReader;
 import dev.steppe.jobspec.JobFinding;
@@ -10,7 +13,6 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.job.policy.Migrate;
 import dev.steppe.model.job.policy.Update;
@@ -53,6 +55,7 @@ public final class JobCheck {
             GroupSettings settings = GroupSettingsReader.inspect(job.type(), group, findings);
             Findings ofGroup = new Findings(findings, group.name(), "");
             needs(group, ofGroup);
+            network(group, settings.tasks().values().iterator().next().network(), ofGroup);
             policies(job.type(), group, ofGroup);
             TaskCheck check = new TaskCheck(job, group);
             if (group.name().equals(job.groups().get(0).name())) {
@@ -84,13 +87,6 @@ public final class JobCheck {
 
     /** What the scheduler would look for among the nodes, and no client offers. */
     private static void needs(TaskGroup group, Findings findings) {
-        NetworkAsk network = group.needs().network();
-        if (!network.mode().isEmpty() && !network.mode().equals("host")) {
-            findings.add(
-                    Severity.UNSUPPORTED,
-                    "Networks[0].Mode",
-                    "is " + network.mode() + ", but clients have only the host's network; remove it");
-        }
         for (VolumeAsk volume : group.needs().volumes()) {
             if (volume.kind() != VolumeAsk.Kind.HOST) {
                 findings.add(
@@ -99,6 +95,26 @@ public final class JobCheck {
                         "has the type csi, but clients run no CSI plugins; use a host volume");
             }
         }
+    }
+
+    /** Fields that only some modes of a network have. */
+    private static void network(TaskGroup group, GroupSettings.Network network, Findings findings) {
+        String mode = TaskNetwork.modeOf(group);
+        boolean isHost = mode.equals(TaskLaunch.Network.HOST_MODE);
+        if (isHost && !network.hostname().isEmpty()) {
+            findings.add(Severity.IGNORED, "Networks[0].Hostname", "has no effect in the mode host");
+        }
+        if ((isHost || mode.equals(NetworkOffer.NONE)) && !network.cniArgs().isEmpty()) {
+            findings.add(Severity.IGNORED, "Networks[0].CNI", "has no effect: no plugin runs in the mode " + mode);
+            return;
+        }
+        network.cniArgs().forEach((name, value) -> {
+            try {
+                TaskNetwork.checkArgument(name, value);
+            } catch (DriverFault violation) {
+                findings.add(Severity.INVALID, "Networks[0].CNI.Args", ": " + violation.getMessage());
+            }
+        });
     }
 
     /** Fields of the scheduler's own model that it stores, and that nothing acts on in full. */

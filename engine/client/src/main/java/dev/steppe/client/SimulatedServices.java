@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
+import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.jobspec.GroupSettings;
 import dev.steppe.jobspec.GroupSettings.Labels;
 import dev.steppe.jobspec.GroupSettings.Service;
@@ -78,6 +79,7 @@ public final class SimulatedServices {
                 .orElse(tasks.get(0));
         long memoryBytes = (long) task.memoryMb() << 20;
         TaskLimits limits = new TaskLimits(task.cpuMhz(), task.cpuMhz(), List.of(), memoryBytes, memoryBytes);
-        return new TaskEnvironment(allocation, task, node, region, DIRECTORIES.of(task.name()), ports, limits, true);
+        return new TaskEnvironment(
+                allocation, task, node, region, DIRECTORIES.of(task.name()), ports, NetworkStatus.NONE, limits, true);
     }
 }

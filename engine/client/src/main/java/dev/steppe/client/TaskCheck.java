@@ -7,6 +7,7 @@ import dev.steppe.client.driver.DriverValidator;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
 import dev.steppe.client.driver.TaskOptions;
+import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.client.template.TemplateUses;
 import dev.steppe.jobspec.GroupSettings;
 import dev.steppe.jobspec.GroupSettings.Check;
@@ -57,12 +58,18 @@ final class TaskCheck {
             new Resources(1, 1, 1));
 
     /** Attributes that Nomad's clients report, and Steppe's do not. */
-    private static final List<String> UNKNOWN_ATTRIBUTES =
-            List.of("attr.consul.", "attr.platform.", "attr.unique.consul.", "attr.unique.platform.", "attr.vault.");
+    private static final List<String> UNKNOWN_ATTRIBUTES = List.of(
+            "attr.consul.",
+            "attr.platform.",
+            "attr.plugins.cni.",
+            "attr.unique.consul.",
+            "attr.unique.platform.",
+            "attr.vault.");
 
     private final Job job;
     private final TaskGroup group;
     private final List<TaskLaunch.Port> ports;
+    private final TaskLaunch.Network network;
     private final TaskEnvironment variables;
     /** The names that the tasks of the group set in their own environments. */
     private final Set<String> declared = new TreeSet<>();
@@ -84,7 +91,10 @@ final class TaskCheck {
                 .build();
         AssignedAllocation allocation = new AssignedAllocation(
                 new AllocationId(1, 1), new Allocation.Slot(job.key(), group.name(), 0), withoutMeta, Held.NONE);
-        variables = new TaskEnvironment(allocation, bare, NODE, "${node.region}", DIRECTORIES, ports, LIMITS, false);
+        network = new TaskLaunch.Network(TaskNetwork.modeOf(group), null, "", "");
+        NetworkStatus own = network.isHost() ? NetworkStatus.NONE : new NetworkStatus("eth0", "127.0.0.1", "");
+        variables =
+                new TaskEnvironment(allocation, bare, NODE, "${node.region}", DIRECTORIES, ports, own, LIMITS, false);
     }
 
     /** @param driver null if it is not installed here */
@@ -140,6 +150,17 @@ final class TaskCheck {
     }
 
     private void config(Task task, GroupSettings.Task settings, DriverValidator driver, Findings findings) {
+        TaskNetwork ofTask = new TaskNetwork(network.mode(), settings, driver, Optional.empty());
+        apply(new TaskRules.Rule("Driver", Severity.UNSUPPORTED, ofTask::check), findings);
+        if (!network.isHost()
+                && !driver.hasOwnFiles()
+                && !settings.network().hostname().isEmpty()) {
+            findings.add(
+                    Severity.IGNORED,
+                    "Driver",
+                    "is " + driver.name()
+                            + ", whose tasks have the node's name: network.hostname has no effect on them");
+        }
         if (!driver.hasOwnDns() && !settings.dns().equals(GroupSettings.Dns.NONE)) {
             findings.add(
                     Severity.IGNORED,
@@ -187,7 +208,11 @@ final class TaskCheck {
                 DIRECTORIES,
                 ports,
                 List.of(),
-                LIMITS);
+                List.of(),
+                LIMITS,
+                TaskLaunch.Dns.NONE,
+                Map.of(),
+                network);
     }
 
     private void template(String field, Template template, Findings findings) {

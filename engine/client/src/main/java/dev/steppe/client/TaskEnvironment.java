@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
+import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.node.Node;
@@ -33,6 +34,7 @@ final class TaskEnvironment {
      *
      * @param region of the client
      * @param ports as the task sees them
+     * @param network the allocation's place in a network of its own
      * @param isInside whether the task sees its directories under {@code /}
      */
     TaskEnvironment(
@@ -42,6 +44,7 @@ final class TaskEnvironment {
             String region,
             TaskLaunch.Directories directories,
             List<TaskLaunch.Port> ports,
+            NetworkStatus network,
             TaskLimits limits,
             boolean isInside) {
         this.node = node;
@@ -53,7 +56,7 @@ final class TaskEnvironment {
         env.put("NOMAD_REGION", region);
         env.put("NOMAD_DC", node.datacenter());
         identity(new PublicIds(region).text(allocation.id()), allocation, task);
-        addresses(ports);
+        addresses(ports, network);
         devices(allocation.held(), task);
         limits(limits);
         for (var meta : List.of(allocation.job().meta(), allocation.group().meta(), task.meta())) {
@@ -82,11 +85,10 @@ final class TaskEnvironment {
         env.put("NOMAD_TASK_NAME", task.name());
     }
 
-    private void addresses(List<TaskLaunch.Port> ports) {
+    private void addresses(List<TaskLaunch.Port> ports, NetworkStatus network) {
         for (TaskLaunch.Port port : ports) {
             String label = identifier(port.label());
-            String host = port.address().contains(":") ? "[" + port.address() + "]" : port.address();
-            String endpoint = host + ":" + port.number();
+            String endpoint = endpoint(port.address(), port.number());
             env.put("NOMAD_IP_" + label, port.address());
             env.put("NOMAD_PORT_" + label, Integer.toString(port.to()));
             env.put("NOMAD_ADDR_" + label, endpoint);
@@ -94,7 +96,16 @@ final class TaskEnvironment {
             env.put("NOMAD_HOST_PORT_" + label, Integer.toString(port.number()));
             env.put("NOMAD_HOST_ADDR_" + label, endpoint);
             env.put("NOMAD_ALLOC_PORT_" + label, Integer.toString(port.to()));
+            if (!network.preferredAddress().isEmpty()) {
+                env.put("NOMAD_ALLOC_INTERFACE_" + label, network.interfaceName());
+                env.put("NOMAD_ALLOC_IP_" + label, network.preferredAddress());
+                env.put("NOMAD_ALLOC_ADDR_" + label, endpoint(network.preferredAddress(), port.to()));
+            }
         }
+    }
+
+    private static String endpoint(String address, int port) {
+        return (address.contains(":") ? "[" + address + "]" : address) + ":" + port;
     }
 
     /** GPUs are chosen by variables that their libraries read. */

@@ -424,8 +424,8 @@ final class TaskRunner {
     }
 
     /** Ends a task that cannot run here, before anything of it has started. */
-    void refuse(String message) {
-        history.add("Failed Validation", message, FAILS_TASK);
+    void refuse(String type, String message) {
+        history.add(type, message, FAILS_TASK);
         die(true);
     }
 

@@ -66,6 +66,7 @@ final class TaskSetup {
             rule.check().run();
         }
         payload();
+        network().check();
         driver.check(describe("check", Map.of()));
     }
 
@@ -255,8 +256,18 @@ final class TaskSetup {
                 devices(),
                 mounts(variables),
                 limits(),
-                dns(variables),
-                fixedOwners());
+                network().dns(variables::replaced),
+                fixedOwners(),
+                network().launch(variables::replaced));
+    }
+
+    /** The network of its group, as it is now. */
+    TaskNetwork network() {
+        return new TaskNetwork(
+                TaskNetwork.modeOf(allocation.group()),
+                settings,
+                driver,
+                parts.networks().find(allocation.id().toString()));
     }
 
     private Map<Path, TaskLaunch.FixedOwner> fixedOwners() throws DriverFault {
@@ -286,14 +297,6 @@ final class TaskSetup {
         }
         LogLimits limits = new LogLimits(logs.maxFiles(), logs.maxBytes() / logs.maxFiles());
         return new TaskLaunch.Directories(own.task(), own.shared(), own.stdout(), own.stderr(), limits);
-    }
-
-    private TaskLaunch.Dns dns(TaskEnvironment variables) {
-        GroupSettings.Dns dns = settings.dns();
-        return new TaskLaunch.Dns(
-                dns.servers().stream().map(variables::replaced).toList(),
-                dns.searches().stream().map(variables::replaced).toList(),
-                dns.options().stream().map(variables::replaced).toList());
     }
 
     /** What a volume covers must exist. A task with files of its own has no part in that. */
@@ -357,6 +360,7 @@ final class TaskSetup {
                 parts.config().region(),
                 directories.of(task.name()),
                 ports(),
+                network().status(),
                 limits(),
                 isForTask && hasShortPaths());
     }
@@ -369,7 +373,7 @@ final class TaskSetup {
     /** The ports of the allocation, with the numbers that this task listens on. */
     List<TaskLaunch.Port> ports() throws DriverFault {
         TaskOptions config = TaskOptions.of(settings.config());
-        boolean isMapped = driver.hasOwnNetwork(config);
+        boolean isMapped = network().isMember() || driver.hasOwnNetwork(config);
         Map<String, Integer> mapped = driver.mappedPorts(config);
         List<TaskLaunch.Port> ports = new ArrayList<>();
         for (Held.Port port : allocation.held().ports()) {

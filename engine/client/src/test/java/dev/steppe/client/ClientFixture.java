@@ -53,7 +53,7 @@ final class ClientFixture implements AutoCloseable {
         this(ClientConfig.in(directory).withSettings(settings), "");
     }
 
-    private ClientFixture(ClientConfig plain, String engine) throws OperatingFault {
+    ClientFixture(ClientConfig plain, String engine) throws OperatingFault {
         config = plain.withDriver("docker", Map.of("socket", engine.isEmpty() ? "/no/engine" : engine))
                 .withDriver("raw_exec", Map.of("enabled", "true"))
                 .withClocks(clock, () -> clock.time() + wallOffsetMs.get());

@@ -53,7 +53,13 @@ final class JobCheckTest {
             UNSUPPORTED | service.connect | service {; connect {; sidecar_service {}; }; } | ''
             UNSUPPORTED | task "t": vault needs Vault | '' | vault {}
             UNSUPPORTED | identity.file | '' | identity { file = true }
-            UNSUPPORTED | network.mode | network { mode = "bridge" } | ''
+            UNSUPPORTED | only in the network of the host | network { mode = "bridge" } | driver = "qemu"; config { image_path = "a" }
+            INVALID     | the CNI argument "a" | network {; mode = "cni/n"; cni { args = { a = "b=c" } }; } | ''
+            IGNORED     | no plugin runs in the mode host | network {; cni { args = { a = "b" } }; } | ''
+            IGNORED     | has no effect in the mode host | network { hostname = "a" } | ''
+            IGNORED     | network.hostname has no effect on them | network {; mode = "bridge"; hostname = "a"; } | ''
+            IGNORED     | takes the task out | network { mode = "bridge" } | driver = "docker"; config {; image = "a"; network_mode = "host"; }
+            IGNORED     | uses NOMAD_ALLOC_IP_a | network {; port "a" {}; } | env { A = "${NOMAD_ALLOC_IP_a}" }
             UNSUPPORTED | no CSI | volume "v" {; type = "csi"; source = "v"; } | ''
             UNSUPPORTED | must be an absolute path | '' | driver = "exec"; config {; command = "a"; work_dir = "a"; }
             UNSUPPORTED | lacks "command" | '' | driver = "raw_exec"
@@ -116,6 +122,8 @@ final class JobCheckTest {
             '' | artifact {; source = "https://a:${meta.password}@example.com/a?key=${meta.key}"; destination = "../alloc"; }
             network {; dns { servers = ["192.0.2.1"] }; } | driver = "docker"; config { image = "localhost:5000/a" }
             network {; port "a" {}; } | driver = "docker"; config {; image = "a"; port_map { a = 80 }; logging { type = "journald" }; }
+            network {; mode = "bridge"; port "a" {}; cni { args = { a = "b" } }; } | env { A = "${NOMAD_ALLOC_ADDR_a}" }
+            network {; mode = "bridge"; hostname = "a"; } | driver = "docker"; config {; image = "a"; network_mode = "bridge"; }
             '' | driver = "plugin"; config { anything = 1 }
             '' | driver = "docker"; config {; image = "a:1"; privileged = true; volumes = ["/etc:/etc"]; }
             '' | artifact {; source = "https://${meta.host}/${attr.cpu.arch}.zip"; options { checksum = "sha256:${meta.sum}" }; }

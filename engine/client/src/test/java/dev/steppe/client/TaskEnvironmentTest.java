@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
+import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;
@@ -63,6 +64,7 @@ final class TaskEnvironmentTest {
                 "east",
                 new TaskLaunch.Directories(task, Path.of("/a/alloc"), task, task),
                 List.of(new TaskLaunch.Port("http-api", address, 20_000, 8_080)),
+                NetworkStatus.NONE,
                 new TaskLimits(500, 250, List.of(1, 3), 64 << 20, 128 << 20),
                 false);
     }

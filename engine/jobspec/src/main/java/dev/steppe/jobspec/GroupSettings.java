@@ -30,7 +30,7 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
      * @param killSignal empty = SIGTERM
      * @param shutdownDelayMs from the removal of its services to its stop
      * @param payloadFile where the payload of a dispatched job is written, below {@code local/}; empty = nowhere
-     * @param dns that of the group's network
+     * @param network that of the group
      */
     public record Task(
             Map<String, Object> config,
@@ -45,7 +45,7 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             List<Mount> mounts,
             List<TaskIdentity> identities,
             String payloadFile,
-            Dns dns) {
+            Network network) {
         /** Takes copies. */
         public Task {
             config = Collections.unmodifiableMap(new TreeMap<>(config));
@@ -55,6 +55,22 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             mounts = List.copyOf(mounts);
             identities = List.copyOf(identities);
         }
+
+        /** That of the group's network. */
+        public Dns dns() {
+            return network.dns();
+        }
+    }
+
+    /**
+     * What the scheduler does not read of a group's network.
+     *
+     * @param hostname of its containers; empty = the default
+     * @param cniArgs for the plugins that connect it
+     */
+    public record Network(String hostname, Dns dns, SortedMap<String, String> cniArgs) {
+        /** Of a group without the block. */
+        public static final Network NONE = new Network("", Dns.NONE, Collections.emptySortedMap());
     }
 
     /** The resolver of a group's tasks; an empty list leaves the default. */

@@ -11,6 +11,7 @@ import dev.steppe.jobspec.GroupSettings.Effect;
 import dev.steppe.jobspec.GroupSettings.Labels;
 import dev.steppe.jobspec.GroupSettings.Logs;
 import dev.steppe.jobspec.GroupSettings.Mount;
+import dev.steppe.jobspec.GroupSettings.Network;
 import dev.steppe.jobspec.GroupSettings.Request;
 import dev.steppe.jobspec.GroupSettings.Restart;
 import dev.steppe.jobspec.GroupSettings.Service;
@@ -102,7 +103,7 @@ public final class GroupSettingsReader {
         Restart restart = restart(fields.part("RestartPolicy"), defaultRestart(type));
         long shutdownDelayMs = fields.timeMs("ShutdownDelay", 0);
         List<Service> services = services(fields);
-        Dns dns = dns(blocks(fields, "Networks"));
+        Network network = network(blocks(fields, "Networks"));
         fields.part("Scaling").drop("Policy", "Type"); // Autoscalers read them.
         finish(fields);
         TreeMap<String, GroupSettings.Task> tasks = new TreeMap<>();
@@ -112,7 +113,7 @@ public final class GroupSettingsReader {
             refuse(own, UNSUPPORTED_OF_TASK);
             own.part("Resources");
             own.drop(TaskAction.FIELD); // Read when an action is run: a malformed one must not fail the task.
-            tasks.put(task, task(own, restart(own.part("RestartPolicy"), restart), dns));
+            tasks.put(task, task(own, restart(own.part("RestartPolicy"), restart), network));
             finish(own);
         }
         return new GroupSettings(shutdownDelayMs, services, tasks);
@@ -157,16 +158,22 @@ public final class GroupSettingsReader {
     }
 
     /** Only the first network counts, as for the scheduler. */
-    private static Dns dns(List<ObjectReader> networks) {
+    private static Network network(List<ObjectReader> networks) {
         if (networks.isEmpty()) {
-            return Dns.NONE;
+            return Network.NONE;
         }
-        ObjectReader dns = networks.get(0).part("DNS");
-        return new Dns(
-                dns.texts("Servers", List.of()), dns.texts("Searches", List.of()), dns.texts("Options", List.of()));
+        ObjectReader network = networks.get(0);
+        ObjectReader dns = network.part("DNS");
+        return new Network(
+                network.text("Hostname", ""),
+                new Dns(
+                        dns.texts("Servers", List.of()),
+                        dns.texts("Searches", List.of()),
+                        dns.texts("Options", List.of())),
+                network.part("CNI").textMap("Args"));
     }
 
-    private GroupSettings.Task task(ObjectReader task, Restart restart, Dns dns) {
+    private GroupSettings.Task task(ObjectReader task, Restart restart, Network network) {
         ObjectReader logs = task.part("LogConfig");
         boolean isDisabled = logs.flag("Disabled", false);
         int maxFiles = isDisabled ? 1 : logLimit(logs, "MaxFiles", LOG_FILES);
@@ -189,7 +196,7 @@ public final class GroupSettingsReader {
                 blocks(task, "VolumeMounts").stream().map(this::mount).toList(),
                 TaskIdentity.read(task, blocks(task, "Identities")),
                 task.part("DispatchPayload").text("File", ""),
-                dns);
+                network);
     }
 
     private Mount mount(ObjectReader mount) {

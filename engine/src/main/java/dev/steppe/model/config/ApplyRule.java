@@ -223,7 +223,13 @@ public enum ApplyRule {
     KEEPS_ACLS(2),
 
     /** An operator may remove a node at once. Before, only the garbage collector removes nodes. */
-    OPERATORS_PURGE_NODES(2);
+    OPERATORS_PURGE_NODES(2),
+
+    /**
+     * A group of one task needs no bridge of the node if its driver has one, and the reason for a missing network
+     * quotes the node's advice. Before, the node needed the network in any case.
+     */
+    DRIVERS_PROVIDE_BRIDGES(2);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 2;

@@ -25,6 +25,16 @@ public record NodeNetwork(String mode, String device, List<Address> addresses) {
         addresses = Required.list("NodeNetwork.addresses", addresses);
     }
 
+    /** The attribute of a node that tells what keeps it from having a network of {@code mode}. */
+    public static String obstacleAttribute(String mode) {
+        return "network." + mode + ".obstacle";
+    }
+
+    /** The attribute of a node whose {@code driver} connects a single task to a bridge of its own. */
+    public static String bridgeAttribute(String driver) {
+        return "driver." + driver + ".bridge";
+    }
+
     /**
      * One address.
      *

@@ -108,6 +108,7 @@ final class ClientSection {
                 .disk(DiskSettings.disk(section))
                 .artifacts(DiskSettings.artifacts(section.section("artifact")))
                 .view(view)
+                .network(NetworkSettings.read(section))
                 .disabledDrivers(drivers.disabled())
                 .remoteExecDisabled(section.flag("disable_remote_exec", false))
                 .killTimeoutMaxMs(section.timeMs("max_kill_timeout", defaults.killTimeoutMaxMs()))

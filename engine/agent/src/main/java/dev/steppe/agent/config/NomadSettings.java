@@ -58,11 +58,7 @@ final class NomadSettings {
             new Ignored("client", "state_dir alloc_dir alloc_mounts_dir", "a client keeps everything in data_dir"),
             new Ignored("client", "drain_on_shutdown", "a client may not drain itself; run steppe node drain first"),
             new Ignored("client", "no_host_uuid", "the id of a node is always random"),
-            new Ignored(
-                    "client",
-                    "cni_path cni_config_dir bridge_network_name bridge_network_subnet bridge_network_subnet_ipv6"
-                            + " bridge_network_hairpin_mode",
-                    "tasks use the network of the host"),
+            new Ignored("client", "bridge_network_subnet_ipv6", "the bridge has only IPv4; define a CNI network"),
             new Ignored(
                     "client",
                     "network_speed cpu_disable_dmidecode disk_free_mb cgroup_parent bind_wildcard_default_host_network"

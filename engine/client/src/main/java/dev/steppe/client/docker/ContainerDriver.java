@@ -11,6 +11,7 @@ import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskOptions;
 import dev.steppe.client.files.SecretsDirectory;
+import dev.steppe.model.node.NodeNetwork;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -75,6 +76,7 @@ abstract class ContainerDriver implements DriverValidator {
             if (engine().settings().allowsHostVolumes()) {
                 attributes.put(prefix + ".volumes.enabled", "true");
             }
+            attributes.put(NodeNetwork.bridgeAttribute(name()), "true");
             attributes.put(prefix + ".secrets_in_memory", Boolean.toString(seesClientMounts()));
             return status(engine(), attributes);
         } catch (IOException e) {
@@ -110,6 +112,16 @@ abstract class ContainerDriver implements DriverValidator {
     @Override
     public boolean hasOwnNetwork(TaskOptions config) throws DriverFault {
         return !ContainerSpec.network(config.unread()).equals("host");
+    }
+
+    @Override
+    public boolean hasGroupNetwork() {
+        return true;
+    }
+
+    @Override
+    public boolean leavesGroupNetwork(TaskOptions config) throws DriverFault {
+        return ContainerSpec.leavesGroupNetwork(config.unread());
     }
 
     @Override
@@ -174,9 +186,11 @@ abstract class ContainerDriver implements DriverValidator {
         try {
             Map<String, String> handles = new TreeMap<>();
             for (JsonNode container : engine().containers()) {
-                handles.put(
-                        container.path("Labels").path(ContainerWatch.RUN).asText(),
-                        container.path("Id").asText());
+                String run = container.path("Labels").path(ContainerWatch.RUN).asText();
+                // An anchor stands for its run only if a client died before it had created the task's container.
+                if (!handles.containsKey(run) || !NamespaceAnchor.isAnchor(container)) {
+                    handles.put(run, container.path("Id").asText());
+                }
             }
             return handles;
         } catch (IOException e) {

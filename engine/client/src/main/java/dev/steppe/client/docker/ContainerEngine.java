@@ -14,10 +14,12 @@ import java.lang.System.Logger.Level;
 import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -43,6 +45,7 @@ final class ContainerEngine implements AutoCloseable {
     private final EngineSettings settings;
     private final ImageCollector collector;
     private final ImageFetcher fetcher;
+    private final NamespaceAnchor anchors;
     private final Semaphore starts = new Semaphore(STARTS_MAX, true);
     /** Tells the containers of this driver from those of others on the same engine. */
     private final String owner;
@@ -59,6 +62,7 @@ final class ContainerEngine implements AutoCloseable {
         collector = new ImageCollector(
                 client, settings, settings.context().directory().resolve("images.json"));
         fetcher = new ImageFetcher(client, settings, collector);
+        anchors = new NamespaceAnchor(client);
         collector.restore();
     }
 
@@ -116,6 +120,11 @@ final class ContainerEngine implements AutoCloseable {
         awaitTurn(name);
         try {
             JsonNode container = inspect(name);
+            if (spec.namespace() != null
+                    && container.at("/State/Status").asText().equals("created")) {
+                delete(name); // Its anchor may have ended meanwhile.
+                container = MissingNode.getInstance();
+            }
             if (container.isMissingNode()) {
                 create(name, spec);
                 container = inspect(name);
@@ -152,11 +161,19 @@ final class ContainerEngine implements AutoCloseable {
         }
         spec.addLabels(ContainerWatch.labels(launch));
         spec.addLabels(Map.of(CLIENT, owner, TASK, launch.task()));
-        String network = ContainerSpec.network(spec.config());
-        if (network.startsWith(PodmanOptions.TASK_NETWORK)) {
+        String network = spec.network();
+        Path namespace = spec.namespace();
+        if (namespace != null && isPodman()) {
+            spec.setHost("NetworkMode", "ns:" + namespace);
+        } else if (namespace != null) {
+            Map<String, String> labels = new TreeMap<>(ContainerWatch.labels(launch));
+            labels.put(CLIENT, owner);
+            anchors.join(name, spec, namespace, labels);
+        } else if (network.startsWith(PodmanOptions.TASK_NETWORK)) {
             String task = network.substring(PodmanOptions.TASK_NETWORK.length());
             spec.setHost("NetworkMode", "container:" + runningContainer(launch.allocationId(), task));
-        } else if (spec.config().text("network_mode", "").isEmpty()
+        } else if (network.equals("bridge")
+                && spec.config().text("network_mode", "").isEmpty()
                 && podmanHost.at("/security/rootless").asBoolean()) {
             // As Podman's command does; its Docker API would build a bridge.
             spec.setHost("NetworkMode", podmanHost.path("rootlessNetworkCmd").asText("slirp4netns"));
@@ -237,16 +254,16 @@ final class ContainerEngine implements AutoCloseable {
 
     private void remove(JsonNode container) throws IOException {
         String id = container.path("Id").asText();
+        String name =
+                nameOf(container.at("/Config/Labels").path(ContainerWatch.RUN).asText());
         collector.used(container.path("Image").asText());
+        if (!isPodman()) {
+            anchors.remove(name);
+        }
         if (settings.removesContainers()) {
             delete(id);
         } else if (!inspect(id).path("Name").asText(KEPT).endsWith(KEPT)) {
-            String name = nameOf(container
-                            .at("/Config/Labels")
-                            .path(ContainerWatch.RUN)
-                            .asText())
-                    + KEPT;
-            client.find(Request.post("/containers/" + id + "/rename?name=" + name, null), RESPONSE_MAX_MS);
+            client.find(Request.post("/containers/" + id + "/rename?name=" + name + KEPT, null), RESPONSE_MAX_MS);
         }
     }
 

@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A task as the engine's API describes a container. Reads the options that both drivers have; {@link DockerOptions} and
@@ -37,6 +39,9 @@ final class ContainerSpec {
     private final EngineSettings settings;
     private final ContainerRights rights;
     private final ImageSource image;
+    /** Whether the group has a network of its own, and the container runs in it. */
+    private final boolean isInGroupNetwork;
+
     private final Map<String, Object> body = new LinkedHashMap<>();
     private final Map<String, Object> host = new LinkedHashMap<>();
     private final Map<String, String> labels = new TreeMap<>();
@@ -50,6 +55,7 @@ final class ContainerSpec {
         config = launch.config().unread();
         rights = new ContainerRights(settings, launch.directories().task());
         image = ImageSource.of(config, settings);
+        isInGroupNetwork = !launch.network().isHost() && !leavesGroupNetwork(config);
         config.textMap("auth").keySet().stream()
                 .filter(key -> !AUTH_KEYS.contains(key))
                 .forEach(key -> warnings.add("auth." + key + " has no effect"));
@@ -110,6 +116,26 @@ final class ContainerSpec {
 
     boolean hasHost(String field) {
         return host.containsKey(field);
+    }
+
+    /** Moves a field of the container to {@code other}, if it is set. */
+    void move(String field, Map<String, Object> other) {
+        put(other, field, Objects.requireNonNullElse(body.remove(field), ""));
+    }
+
+    /** The same for a field of its {@code HostConfig}. */
+    void moveHost(String field, Map<String, Object> other) {
+        put(other, field, Objects.requireNonNullElse(host.remove(field), ""));
+    }
+
+    /** The namespace of its group, if the container is to join one. */
+    @Nullable
+    Path namespace() {
+        return isInGroupNetwork ? launch.network().namespace() : null;
+    }
+
+    boolean isInGroupNetwork() {
+        return isInGroupNetwork;
     }
 
     static void put(Map<String, Object> object, String field, Object value) {
@@ -309,9 +335,12 @@ final class ContainerSpec {
     }
 
     private void readNetwork() throws DriverFault {
-        String network = network(config);
+        String network = network();
         setHost("NetworkMode", network);
         setHost("ExtraHosts", config.texts("extra_hosts"));
+        if (!launch.network().isHost()) {
+            readGroupNetwork(launch.network());
+        }
         if (network.equals("host") && !portMap(config).isEmpty()) {
             warnings.add("port_map has no effect with the network_mode host");
         }
@@ -329,6 +358,37 @@ final class ContainerSpec {
         }
     }
 
+    private void readGroupNetwork(TaskLaunch.Network group) throws DriverFault {
+        String own = config.text("network_mode", "");
+        if (!isInGroupNetwork) {
+            if (!own.equals(group.mode()) && !own.startsWith(PodmanOptions.TASK_NETWORK)) {
+                warnings.add("network_mode " + own + " takes the task out of its group's network " + group.mode());
+            }
+            return;
+        } else if (!own.isEmpty() && !own.equals(group.mode())) {
+            warnings.add("network_mode has no effect: the task runs in its group's network " + group.mode());
+        }
+        // By default each container would have another name, which no resolver knows.
+        String id = launch.env().getOrDefault("NOMAD_SHORT_ALLOC_ID", "");
+        String hostname = config.text("hostname", group.hostname().isEmpty() ? id : group.hostname());
+        set("Hostname", hostname);
+        if (group.namespace() != null && !hostname.isEmpty()) {
+            List<String> hosts = new ArrayList<>(config.texts("extra_hosts"));
+            hosts.add(hostname + ":" + (group.address().isEmpty() ? "127.0.0.1" : group.address()));
+            setHost("ExtraHosts", hosts);
+        }
+    }
+
+    /** Whether a task names a network of its own. {@code bridge} is the default, and yields to that of a group. */
+    static boolean leavesGroupNetwork(TaskOptions config) throws DriverFault {
+        return !network(config).equals("bridge");
+    }
+
+    /** The engine's network; a {@link #namespace} replaces it. */
+    String network() throws DriverFault {
+        return isInGroupNetwork && launch.network().mode().equals("none") ? "none" : network(config);
+    }
+
     /** The network that a task names; {@code bridge} if none. */
     static String network(TaskOptions config) throws DriverFault {
         String network = config.text("network_mode", "bridge");
@@ -342,7 +402,7 @@ final class ContainerSpec {
     /** Sets the resolver: each list of the task that is not empty replaces that of its group. */
     void setDns(List<String> servers, List<String> searches, List<String> options) throws DriverFault {
         // Podman refuses a resolver for a container without a network of its own.
-        boolean hasNone = network(config).equals("none") || network(config).startsWith(PodmanOptions.TASK_NETWORK);
+        boolean hasNone = network().equals("none") || network().startsWith(PodmanOptions.TASK_NETWORK);
         TaskLaunch.Dns group = hasNone ? TaskLaunch.Dns.NONE : launch.dns();
         List<String> defaults = hasNone || !group.servers().isEmpty() ? group.servers() : settings.list("dns_servers");
         setHost("Dns", servers.isEmpty() ? defaults : servers);
@@ -375,6 +435,9 @@ final class ContainerSpec {
         Map<String, String> mapped = config.textMap("port_map");
         Set<String> published = new TreeSet<>(config.texts("ports"));
         published.addAll(mapped.keySet());
+        if (isInGroupNetwork) {
+            launch.ports().forEach(port -> published.add(port.label()));
+        }
         Map<String, List<Map<String, String>>> bindings = new TreeMap<>();
         Map<String, Object> exposed = new TreeMap<>();
         for (String label : published) {
@@ -392,7 +455,10 @@ final class ContainerSpec {
                         .add(address);
             }
         }
-        set("ExposedPorts", exposed);
-        setHost("PortBindings", bindings);
+        // The ports lead into a namespace already.
+        if (!isInGroupNetwork || (namespace() == null && network().equals("bridge"))) {
+            set("ExposedPorts", exposed);
+            setHost("PortBindings", bindings);
+        }
     }
 }

@@ -40,7 +40,11 @@ final class DockerOptions {
     private void readProcess() throws DriverFault {
         spec.set("WorkingDir", config.text("work_dir", ""));
         spec.set("OpenStdin", config.flag("interactive", false));
-        spec.set("MacAddress", config.text("mac_address", ""));
+        if (spec.isInGroupNetwork()) {
+            spec.ignore("mac_address", "the interface belongs to the network of the group");
+        } else {
+            spec.set("MacAddress", config.text("mac_address", ""));
+        }
         spec.setHost("GroupAdd", config.texts("group_add"));
         spec.setDns(config.texts("dns_servers"), config.texts("dns_search_domains"), config.texts("dns_options"));
         for (TaskOptions checks : config.objects("healthchecks")) {

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /**
  * A driver that can tell without a node what it would refuse. Servers ask it about each submitted task, and agents
  * about their configuration. They never open that instance, and call only these methods and {@link #name},
- * {@link #hasOwnFiles} and {@link #hasMounts}, from any thread.
+ * {@link #hasOwnFiles}, {@link #hasMounts} and those about networks, from any thread.
  */
 public interface DriverValidator extends TaskDriver {
     /** All options that an operator may configure. */

@@ -83,6 +83,16 @@ public interface TaskDriver extends AutoCloseable {
         return false;
     }
 
+    /** Whether tasks run in the {@link TaskLaunch#network}. A group that has one of its own is refused if not. */
+    default boolean hasGroupNetwork() {
+        return false;
+    }
+
+    /** Whether this config chooses another network for the task than that of its group. */
+    default boolean leavesGroupNetwork(TaskOptions config) throws DriverFault {
+        return false;
+    }
+
     /**
      * The ports in the task's own network that this config assigns to labels, in place of those of the group. The
      * config may still contain {@code ${…}}.

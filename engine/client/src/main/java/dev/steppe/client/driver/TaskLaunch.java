@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A task to start. Every text has its final value: {@code ${…}} is replaced where the client knows it.
@@ -24,6 +25,7 @@ import java.util.TreeMap;
  * @param dns the resolver that its group sets
  * @param fixedOwners the users and groups that the job has set for files; a driver that hands the task's files over to
  *     its user leaves these
+ * @param network that of its group
  */
 public record TaskLaunch(
         String runId,
@@ -38,7 +40,8 @@ public record TaskLaunch(
         List<Mount> mounts,
         TaskLimits limits,
         Dns dns,
-        Map<Path, FixedOwner> fixedOwners) {
+        Map<Path, FixedOwner> fixedOwners,
+        Network network) {
     /** Takes copies. */
     public TaskLaunch {
         env = Collections.unmodifiableSortedMap(new TreeMap<>(env));
@@ -46,6 +49,38 @@ public record TaskLaunch(
         devices = List.copyOf(devices);
         mounts = List.copyOf(mounts);
         fixedOwners = Map.copyOf(fixedOwners);
+    }
+
+    /** A task in the host's network. */
+    public TaskLaunch(
+            String runId,
+            String allocationId,
+            String task,
+            String user,
+            TaskOptions config,
+            SortedMap<String, String> env,
+            Directories directories,
+            List<Port> ports,
+            List<Device> devices,
+            List<Mount> mounts,
+            TaskLimits limits,
+            Dns dns,
+            Map<Path, FixedOwner> fixedOwners) {
+        this(
+                runId,
+                allocationId,
+                task,
+                user,
+                config,
+                env,
+                directories,
+                ports,
+                devices,
+                mounts,
+                limits,
+                dns,
+                fixedOwners,
+                Network.HOST);
     }
 
     /** A task whose job sets no owner of a file. */
@@ -111,7 +146,31 @@ public record TaskLaunch(
                 mounts,
                 limits,
                 dns,
-                fixedOwners);
+                fixedOwners,
+                network);
+    }
+
+    /**
+     * The network of a task's group.
+     *
+     * @param mode {@code host}, {@code bridge}, {@code none} or {@code cni/NAME}
+     * @param namespace the file of the network namespace that the group's tasks share; ports are already mapped into
+     *     it. Null for the host's network and before a start, and for the only task of a group if its driver
+     *     {@link TaskDriver#hasOwnNetwork} and is to provide the mode itself
+     * @param address of the allocation in the namespace; may be empty
+     * @param hostname that the job sets; may be empty
+     */
+    public record Network(String mode, @Nullable Path namespace, String address, String hostname) {
+        /** The mode of a group without a network of its own. */
+        public static final String HOST_MODE = "host";
+
+        /** The host's network. */
+        public static final Network HOST = new Network(HOST_MODE, null, "", "");
+
+        /** Whether the group has no network of its own. */
+        public boolean isHost() {
+            return mode.equals(HOST_MODE);
+        }
     }
 
     /**

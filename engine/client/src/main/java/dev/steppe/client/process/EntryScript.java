@@ -42,9 +42,9 @@ final class EntryScript {
         namespaceOptions.add("--mount=" + MOUNTS);
     }
 
-    /** Enters the pid or ipc namespace that {@code file} refers to. */
+    /** Enters the pid, ipc or net namespace that {@code file} refers to. */
     void enter(String namespace, String file) {
-        namespaceOptions.add("--" + namespace + "=" + file);
+        namespaceOptions.add("--" + namespace + "=" + quoted(file));
     }
 
     /**

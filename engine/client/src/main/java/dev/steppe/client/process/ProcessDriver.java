@@ -133,6 +133,11 @@ public abstract class ProcessDriver implements DriverValidator {
     }
 
     @Override
+    public final boolean hasGroupNetwork() {
+        return true;
+    }
+
+    @Override
     public final void prepareDirectories(TaskLaunch launch) throws DriverFault {
         opened(entry).onSetup();
         try {

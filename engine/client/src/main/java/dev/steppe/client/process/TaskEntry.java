@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds the commands that enter the groups, namespaces, user and environment of a task. Any thread. */
 final class TaskEntry {
     private static final String MOUNTS = "mnt";
+    private static final String NETWORK = "net";
     private static final String MOUNT_POINTS = "mount-points";
 
     private final Path directory;
@@ -56,6 +57,12 @@ final class TaskEntry {
         boolean hasMounts = isolation.hasOwnRoot() || !launch.mounts().isEmpty();
         List<String> namespaces = new ArrayList<>(hasMounts ? List.of(MOUNTS) : List.of());
         namespaces.addAll(isolation.namespaces());
+        Path network = launch.network().namespace();
+        if (network != null) {
+            namespaces.add(NETWORK);
+        } else if (!launch.network().isHost()) {
+            throw DriverFault.lasting("the network " + launch.network().mode() + " of the task's group is not set up");
+        }
         Membership membership = new Membership(user.isOwn() ? "" : user.name(), namespaces, isolation.capabilities());
         RunFiles run = new RunFiles(directory, launch.runId());
         TaskEnvironment environment = new TaskEnvironment(run);
@@ -82,6 +89,9 @@ final class TaskEntry {
         script.announceStart();
         if (mounts != null) {
             script.enterMounts(run.mounts());
+        }
+        if (network != null) {
+            script.enter(NETWORK, network.toString());
         }
         if (isolation.hasOwnPids()) {
             script.startInit();
