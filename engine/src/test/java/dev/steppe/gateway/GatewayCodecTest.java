@@ -151,6 +151,14 @@ final class GatewayCodecTest {
     }
 
     @Example
+    void keepsTheFormOfMessagesAboutIdentities() {
+        assertEquals(
+                "015b0700000000000000020402740261",
+                hex(new GatewayMessage.SignIdentity(7, new AllocationId(1, 2), "t", "a")));
+        assertEquals("01dd0700000000000000026a0900000000000000", hex(new GatewayMessage.SignedIdentity(7, "j", 9)));
+    }
+
+    @Example
     void keepsTheFormOfMessagesAboutDisks() throws MalformedBytes {
         AllocationId id = new AllocationId(1, 2);
         List<GatewayMessage> messages = List.of(

@@ -91,5 +91,11 @@ final class VariableRequestsTest {
 
         refuses(8, new GatewayMessage.ReadVariables(5, id), "does not run on the machine of this client");
         refuses(7, new GatewayMessage.ReadVariables(6, AllocationId.of(9, 9, 9)), "does not run on the machine");
+
+        refuses(
+                8,
+                new GatewayMessage.SignIdentity(7, id, "t", "default"),
+                "does not run on the machine of this client");
+        refuses(7, new GatewayMessage.SignIdentity(8, id, "t", "default"), "issues no workload identities");
     }
 }

@@ -188,6 +188,9 @@ final class WorkloadIdentityTest {
                 part(token, 1).path("nomad_allocation_id").asText());
 
         assertEquals(200, atSocket(token, OWN));
+        assertEquals(200, atSocket(token, "/v1/service/web"));
+        assertEquals(403, atSocket(token, "/v1/service/web?namespace=other"));
+        assertEquals(403, atSocket(token, "/v1/event/stream?topic=Job"));
         assertEquals(200, atSocket(ROOT, FOREIGN));
         assertEquals(401, atSocket("", "/v1/status/leader"));
         assertEquals(403, atSocket(token, FOREIGN));

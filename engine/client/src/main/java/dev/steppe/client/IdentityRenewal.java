@@ -59,12 +59,11 @@ final class IdentityRenewal implements Prerequisite {
     }
 
     private void request(Receiver receiver) {
-        long sentMs = parts.loop().nowMs();
         parts.identities()
                 .sign(task.workload(), identity.name())
                 .whenComplete((token, fault) -> parts.loop().execute(() -> {
                     if (!isClosed && fault == null) {
-                        onToken(receiver, token.jwt(), sentMs);
+                        onToken(receiver, token.jwt());
                     } else if (!isClosed) {
                         onFault(
                                 receiver,
@@ -75,13 +74,13 @@ final class IdentityRenewal implements Prerequisite {
                 }));
     }
 
-    private void onToken(Receiver receiver, String jwt, long sentMs) {
+    private void onToken(Receiver receiver, String jwt) {
         EventLoop loop = parts.loop();
         long nowMs = loop.nowMs();
         Supply supply = new Supply(
                 identity.variable().isEmpty() ? Map.of() : Map.of(identity.variable(), jwt),
                 identity.file().isEmpty() ? List.of() : List.of(new File(identity.file(), FILE_MODE, jwt)));
-        long dueMs = sentMs + lifeMs() / 2;
+        long dueMs = nowMs + lifeMs() / 2;
         if (nowMs >= notifyFromMs) {
             Change change = new Change(identity.changeMode(), identity.changeSignal(), List.of(), 0, false, 0);
             receiver.replace(supply, change, "Identity \"" + identity.name() + "\" renewed");

@@ -15,6 +15,7 @@ import dev.steppe.jobspec.GroupSettings.Service;
 import dev.steppe.jobspec.GroupSettings.Template;
 import dev.steppe.jobspec.JobFinding;
 import dev.steppe.jobspec.JobFinding.Severity;
+import dev.steppe.jobspec.TaskIdentity;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Preferences;
 import dev.steppe.model.condition.Spread;
@@ -71,7 +72,7 @@ final class TaskCheck {
     private final List<TaskLaunch.Port> ports;
     private final TaskLaunch.Network network;
     private final TaskEnvironment variables;
-    /** The names that the tasks of the group set in their own environments. */
+    /** The names that the tasks of the group set in their own environments, or get when they start. */
     private final Set<String> declared = new TreeSet<>();
 
     TaskCheck(Job job, TaskGroup group) {
@@ -81,6 +82,7 @@ final class TaskCheck {
                 .map(port -> new TaskLaunch.Port(port.label(), "127.0.0.1", 1, 1))
                 .toList();
         group.tasks().forEach(task -> declared.addAll(task.env().keySet()));
+        declared.add(TaskApiSocket.VARIABLE);
         Task bare = group.tasks().get(0).toBuilder()
                 .env(new TreeMap<>())
                 .meta(new TreeMap<>())
@@ -99,6 +101,7 @@ final class TaskCheck {
 
     /** @param driver null if it is not installed here */
     void task(Task task, GroupSettings.Task settings, @Nullable DriverValidator driver, Findings findings) {
+        settings.identities().forEach(identity -> identity(identity, findings));
         for (TaskRules.Rule rule : TaskRules.of(group, settings, DIRECTORIES, variables)) {
             apply(rule, findings);
         }
@@ -121,6 +124,19 @@ final class TaskCheck {
         targets("Meta", task.meta(), findings);
         targets("Env", task.env(), findings);
         targets("Config", settings.config(), findings);
+    }
+
+    private void identity(TaskIdentity identity, Findings findings) {
+        if (identity.variable().isEmpty()) {
+            return;
+        }
+        declared.add(identity.variable());
+        if (identity.ttlMs() > 0 && !identity.changeMode().equals("restart")) {
+            findings.add(
+                    Severity.IGNORED,
+                    identity.name().equals(TaskIdentity.DEFAULT_NAME) ? "Identity" : "Identities",
+                    "leaves an expired token in " + identity.variable() + " after its ttl; set change_mode to restart");
+        }
     }
 
     private static void apply(TaskRules.Rule rule, Findings findings) {
@@ -369,9 +385,6 @@ final class TaskCheck {
     }
 
     private static void absentServices(String field, String text, Findings findings) {
-        if (text.contains("api.sock")) {
-            findings.add(Severity.IGNORED, field, "names api.sock, but clients offer tasks no socket of the API");
-        }
         if (text.contains(".service.consul")) {
             findings.add(Severity.IGNORED, field, "looks up services, but those of jobs are not registered in Consul");
         }

@@ -52,7 +52,6 @@ final class JobCheckTest {
             UNSUPPORTED | so the check can never pass | service {; port = "web"; check { type = "tcp" }; } | ''
             UNSUPPORTED | service.connect | service {; connect {; sidecar_service {}; }; } | ''
             UNSUPPORTED | task "t": vault needs Vault | '' | vault {}
-            UNSUPPORTED | identity.file | '' | identity { file = true }
             UNSUPPORTED | only in the network of the host | network { mode = "bridge" } | driver = "qemu"; config { image_path = "a" }
             INVALID     | the CNI argument "a" | network {; mode = "cni/n"; cni { args = { a = "b=c" } }; } | ''
             IGNORED     | no plugin runs in the mode host | network {; cni { args = { a = "b" } }; } | ''
@@ -90,7 +89,14 @@ final class JobCheckTest {
             IGNORED     | uses attr.platform.aws.ami-id | '' | env { A = "${attr.platform.aws.ami-id}" }
             IGNORED     | uses NOMAD_PORT_htpp | '' | env { A = "${NOMAD_PORT_htpp}" }
             IGNORED     | spread (Spreads) uses attr.platform.aws.zone | spread { attribute = "${attr.platform.aws.zone}" } | ''
-            IGNORED     | api.sock | '' | env { A = "unix://${NOMAD_SECRETS_DIR}/api.sock" }
+            IGNORED     | uses NOMAD_TOKEN | '' | env { A = "${NOMAD_TOKEN}" }
+            IGNORED     | expired token in NOMAD_TOKEN_a | '' | identity {; name = "a"; env = true; ttl = "1h"; }
+            IGNORED     | identity.filepath | '' | identity { filepath = "local/a" }
+            INVALID     | leads out | '' | identity {; file = true; filepath = "../../a"; }
+            INVALID     | (Identity.ChangeSignal) is missing | '' | identity { change_mode = "signal" }
+            INVALID     | letters, digits | '' | identity { name = "a/b" }
+            INVALID     | twice | '' | identity { name = "a" }; identity { name = "a" }
+            INVALID     | at least 2s | '' | identity { ttl = "1s" }
             IGNORED     | looks up services | '' | env { A = "db.service.consul" }
             IGNORED     | read their secrets | '' | driver = "exec"; config {; command = "a"; pid_mode = "host"; }
             UNSUPPORTED | driver podman has no option "work_dir" | '' | driver = "podman"; config {; image = "a:1"; work_dir = "/"; }
@@ -124,6 +130,7 @@ final class JobCheckTest {
             network {; port "a" {}; } | driver = "docker"; config {; image = "a"; port_map { a = 80 }; logging { type = "journald" }; }
             network {; mode = "bridge"; port "a" {}; cni { args = { a = "b" } }; } | env { A = "${NOMAD_ALLOC_ADDR_a}" }
             network {; mode = "bridge"; hostname = "a"; } | driver = "docker"; config {; image = "a"; network_mode = "bridge"; }
+            '' | identity { env = true }; env {; A = "${NOMAD_UNIX_ADDR}"; B = "${NOMAD_TOKEN}"; C = "/secrets/api.sock"; }
             '' | driver = "plugin"; config { anything = 1 }
             '' | driver = "docker"; config {; image = "a:1"; privileged = true; volumes = ["/etc:/etc"]; }
             '' | artifact {; source = "https://${meta.host}/${attr.cpu.arch}.zip"; options { checksum = "sha256:${meta.sum}" }; }

@@ -22,6 +22,7 @@ import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.Regions;
 import dev.steppe.model.acl.Capability;
+import dev.steppe.model.acl.WorkloadIdentity;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
@@ -62,7 +63,8 @@ final class EventStreams {
             .anyMatch(topic ->
                     (!topic.equals("Node") && Rule.listing(Capability.READ_JOB).allows(call, view))
                             || ((topic.equals("Node") || topic.equals("*"))
-                                    && call.rights().allows(Capability.NODE_READ)));
+                                    && call.rights().allows(Capability.NODE_READ))
+                            || (topic.equals("Service") && seesServices(call)));
 
     private final Region region;
     private final ScheduledExecutorService executor;
@@ -93,8 +95,16 @@ final class EventStreams {
             Call current = call.withCurrentRights();
             Predicate<String> namespaces = current.namespaces(Capability.READ_JOB);
             boolean seesNodes = current.rights().allows(Capability.NODE_READ);
-            return event -> (event.topic().equals("Node") ? seesNodes : namespaces.test(event.namespace()))
-                    && (wants(event, topics.get("*")) || wants(event, topics.get(event.topic())));
+            String named = current.query().namespace();
+            Predicate<ApiEvent> isVisible = event -> switch (event.topic()) {
+                case "Node" -> seesNodes;
+                case "Service" ->
+                    (named.equals("*") || named.equals(event.namespace()))
+                            && current.rights().allowsServices(event.namespace());
+                default -> namespaces.test(event.namespace());
+            };
+            return event ->
+                    isVisible.test(event) && (wants(event, topics.get("*")) || wants(event, topics.get(event.topic())));
         }
 
         private static boolean wants(ApiEvent event, @Nullable List<String> keys) {
@@ -111,6 +121,13 @@ final class EventStreams {
         this.region = region;
         this.executor = executor;
         restoreIndex = region.feed().state().view().shift().restoreIndex();
+    }
+
+    /** A task sees the services of its namespace without {@code read-job}. */
+    private static boolean seesServices(Call call) {
+        WorkloadIdentity workload = call.rights().workload();
+        String named = call.query().namespace();
+        return workload != null && call.rights().allowsServices(named.equals("*") ? workload.namespace() : named);
     }
 
     /** Follows the state of each region from now on; returns the streams by region. */
