@@ -23,7 +23,8 @@ final class ArchitectureTest extends ArchitectureContract {
             client.process     | IO | client.driver client.files
             client.artifact    | IO | client.archive client.files download
             client.qemu        | IO | client.driver client.files client.process
-            client             | IO | client.archive client.artifact client.driver client.files client.fingerprint client.network client.provider client.template download
+            client.vault       | IO | client.driver client.provider
+            client             | IO | client.archive client.artifact client.driver client.files client.fingerprint client.network client.provider client.template client.vault download
             client.session     | IO | client client.driver client.link client.network client.provider download
             """);
     }

@@ -60,12 +60,7 @@ final class TaskCheck {
 
     /** Attributes that Nomad's clients report, and Steppe's do not. */
     private static final List<String> UNKNOWN_ATTRIBUTES = List.of(
-            "attr.consul.",
-            "attr.platform.",
-            "attr.plugins.cni.",
-            "attr.unique.consul.",
-            "attr.unique.platform.",
-            "attr.vault.");
+            "attr.consul.", "attr.platform.", "attr.plugins.cni.", "attr.unique.consul.", "attr.unique.platform.");
 
     private final Job job;
     private final TaskGroup group;
@@ -117,7 +112,7 @@ final class TaskCheck {
                     findings);
         }
         for (int i = 0; i < settings.templates().size(); i++) {
-            template("Templates[" + i + "]", settings.templates().get(i), findings);
+            template("Templates[" + i + "]", settings.templates().get(i), settings.vault() != null, findings);
         }
         services(settings.services(), true, findings);
         conditions(task.constraints(), new Preferences(task.affinities(), List.of()), findings);
@@ -231,7 +226,7 @@ final class TaskCheck {
                 network);
     }
 
-    private void template(String field, Template template, Findings findings) {
+    private void template(String field, Template template, boolean hasVault, Findings findings) {
         TemplateUses uses;
         try {
             uses = TemplateFiles.parsed(template, template.text()).uses();
@@ -244,10 +239,24 @@ final class TaskCheck {
                     new TaskRules.Rule(field, read.isConditional() ? Severity.IGNORED : Severity.UNSUPPORTED, readable),
                     findings);
         }
+        if (!hasVault) {
+            secretsWithoutToken(field, uses, findings);
+        }
         SortedSet<String> targets = new TreeSet<>();
         uses.callsOf("env", "mustEnv").forEach(call -> targets.add(call.argument()));
         unknown(field, targets, findings);
         absentServices(field, template.text(), findings);
+    }
+
+    private static void secretsWithoutToken(String field, TemplateUses uses, Findings findings) {
+        String[] functions = {"secret", "secrets", "pkiCert"};
+        List<TemplateUses.Call> calls = uses.callsOf(functions);
+        if (!calls.isEmpty() || Stream.of(functions).anyMatch(uses::computesArgumentOf)) {
+            findings.add(
+                    calls.stream().allMatch(TemplateUses.Call::isConditional) ? Severity.IGNORED : Severity.UNSUPPORTED,
+                    field,
+                    "reads from Vault, but the task has no token; add a vault block");
+        }
     }
 
     /** @param hasTask whether a script check that names no task has one to run in */

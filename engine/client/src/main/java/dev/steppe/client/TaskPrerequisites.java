@@ -5,6 +5,7 @@ import dev.steppe.client.Prerequisite.Supply;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.jobspec.GroupSettings.Change;
 import dev.steppe.jobspec.TaskIdentity;
+import dev.steppe.jobspec.TaskVault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,10 @@ final class TaskPrerequisites {
             if (identity.isExposed()) {
                 required.add(new IdentityRenewal(parts, task, identity));
             }
+        }
+        TaskVault vault = task.settings().vault();
+        if (vault != null) {
+            required.add(new VaultToken(parts, task, vault));
         }
         return required;
     }

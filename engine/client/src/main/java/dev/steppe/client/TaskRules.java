@@ -14,6 +14,7 @@ import dev.steppe.jobspec.GroupSettings.Mount;
 import dev.steppe.jobspec.GroupSettings.Template;
 import dev.steppe.jobspec.JobFinding.Severity;
 import dev.steppe.jobspec.TaskIdentity;
+import dev.steppe.jobspec.TaskVault;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.VolumeAsk;
 import java.nio.file.Path;
@@ -74,6 +75,10 @@ final class TaskRules {
         }
         if (!task.killSignal().isEmpty()) {
             rules.add(new Rule("KillSignal", Severity.INVALID, () -> SignalName.bare(task.killSignal())));
+        }
+        TaskVault vault = task.vault();
+        if (vault != null && vault.changeMode().equals("signal")) {
+            rules.add(new Rule("Vault.ChangeSignal", Severity.INVALID, () -> SignalName.bare(vault.changeSignal())));
         }
         if (!task.payloadFile().isEmpty()) {
             rules.add(new Rule(

@@ -51,7 +51,12 @@ final class JobCheckTest {
             INVALID     | check.command | '' | service {; check { type = "script" }; }
             UNSUPPORTED | so the check can never pass | service {; port = "web"; check { type = "tcp" }; } | ''
             UNSUPPORTED | service.connect | service {; connect {; sidecar_service {}; }; } | ''
-            UNSUPPORTED | task "t": vault needs Vault | '' | vault {}
+            INVALID     | vault.change_mode (Vault.ChangeMode) is script | '' | vault { change_mode = "script" }
+            INVALID     | no signal "SIGNO" | '' | vault {; change_mode = "signal"; change_signal = "SIGNO"; }
+            INVALID     | only one Vault | vault { cluster = "second" } | ''
+            INVALID     | vault.namespace must consist | '' | vault { namespace = "a b" }
+            IGNORED     | a token has the policies of its role | vault { policies = ["web"] } | ''
+            UNSUPPORTED | add a vault block | '' | template {; destination = "a"; data = "{{ secret `kv/a` }}"; }
             UNSUPPORTED | only in the network of the host | network { mode = "bridge" } | driver = "qemu"; config { image_path = "a" }
             INVALID     | the CNI argument "a" | network {; mode = "cni/n"; cni { args = { a = "b=c" } }; } | ''
             IGNORED     | no plugin runs in the mode host | network {; cni { args = { a = "b" } }; } | ''
@@ -132,6 +137,7 @@ final class JobCheckTest {
             network {; mode = "bridge"; hostname = "a"; } | driver = "docker"; config {; image = "a"; network_mode = "bridge"; }
             '' | identity { env = true }; env {; A = "${NOMAD_UNIX_ADDR}"; B = "${NOMAD_TOKEN}"; C = "/secrets/api.sock"; }
             '' | driver = "plugin"; config { anything = 1 }
+            vault {; role = "r"; env = false; disable_file = true; } | template {; destination = "a"; data = "{{ secret `kv/a` }}"; }
             '' | driver = "docker"; config {; image = "a:1"; privileged = true; volumes = ["/etc:/etc"]; }
             '' | artifact {; source = "https://${meta.host}/${attr.cpu.arch}.zip"; options { checksum = "sha256:${meta.sum}" }; }
             '' | template {; destination = "${NOMAD_SECRETS_DIR}/a"; data = "{{ nomadVar `shared/db` }}"; }

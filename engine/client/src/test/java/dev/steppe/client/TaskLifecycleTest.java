@@ -345,12 +345,14 @@ final class TaskLifecycleTest {
                     job(
                             "service",
                             script("main", "echo run", ""),
-                            script("other", "echo run", ", 'Vault': {'Role': 'web'}"),
+                            script("other", "echo run", ", 'Secrets': [{'Name': 'a'}]"),
                             script("third", "", ", 'Templates': [{'DestPath': 'x', 'EmbeddedTmpl': '{{ key `a` }}'}]")),
                     "web",
                     Held.NONE);
             AllocationUpdate refused = fixture.await(id, ClientStatus.FAILED);
-            assertEquals("task other: Vault needs Vault, which clients do not have; remove it", refused.description());
+            assertEquals(
+                    "task other: Secrets needs secret providers, which clients do not have; remove it",
+                    refused.description());
             assertEquals("", fixture.output(id, "main"));
         }
     }

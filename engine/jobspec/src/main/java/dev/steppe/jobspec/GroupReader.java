@@ -97,7 +97,7 @@ final class GroupReader {
     private static Task task(ObjectReader task, List<NetworkAsk.Port> ports) {
         String name = task.text("Name", "");
         String driver = task.text("Driver", "");
-        var constraints = ConditionReader.constraints(task);
+        var constraints = TaskVault.constraints(task, ConditionReader.constraints(task));
         var affinities = ConditionReader.affinities(task);
         var env = task.textMap("Env");
         var meta = task.textMap("Meta");

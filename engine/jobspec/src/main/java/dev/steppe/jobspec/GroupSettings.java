@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a client reads of a group: the fields of the job file that the scheduler does not interpret, with their
@@ -45,7 +46,8 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             List<Mount> mounts,
             List<TaskIdentity> identities,
             String payloadFile,
-            Network network) {
+            Network network,
+            @Nullable TaskVault vault) {
         /** Takes copies. */
         public Task {
             config = Collections.unmodifiableMap(new TreeMap<>(config));

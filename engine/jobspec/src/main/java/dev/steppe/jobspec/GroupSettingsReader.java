@@ -59,8 +59,7 @@ public final class GroupSettingsReader {
             "Consul", "Consul",
             "Kind", "Consul",
             "Schedule", "schedules of tasks",
-            "Secrets", "secret providers",
-            "Vault", "Vault");
+            "Secrets", "secret providers");
 
     private final String group;
     private final Consumer<JobFinding> findings;
@@ -196,7 +195,8 @@ public final class GroupSettingsReader {
                 blocks(task, "VolumeMounts").stream().map(this::mount).toList(),
                 TaskIdentity.read(task, blocks(task, "Identities")),
                 task.part("DispatchPayload").text("File", ""),
-                network);
+                network,
+                TaskVault.read(task, (field, message) -> add(Severity.IGNORED, field, message)));
     }
 
     private Mount mount(ObjectReader mount) {

@@ -56,13 +56,17 @@ final class GroupSettingsReaderTest {
         List<String> problems = new ArrayList<>();
         String services = ", 'Services': [{'Name': 's', 'Connect': {'Native': true},"
                 + " 'Checks': [{'Type': 'udp'}, {'Type': 'http', 'Interval': 'soon'}]}]";
-        read("service", services, ", 'Vault': {'Role': 'r'}, 'Identities': [{'Name': 'i', 'File': true}]", problems);
+        read(
+                "service",
+                services,
+                ", 'Secrets': [{'Name': 'a'}], 'Identities': [{'Name': 'i', 'File': true}]",
+                problems);
         assertEquals(
                 List.of(
                         "Services[0].Connect needs Consul, which clients do not have; remove it",
                         "Services[0].Checks[0].Type is udp; clients know tcp, http, grpc and script",
                         "Services[0].Checks[1].Interval is soon; write a time such as 30s or 1h30m",
-                        "task t: Vault needs Vault, which clients do not have; remove it"),
+                        "task t: Secrets needs secret providers, which clients do not have; remove it"),
                 problems);
     }
 

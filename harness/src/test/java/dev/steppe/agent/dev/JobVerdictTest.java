@@ -58,7 +58,7 @@ final class JobVerdictTest {
     void refusesWhatNoClientCouldRunAndWarnsOfWhatHasNoEffect() throws Exception {
         try (DevAgent agent = agent(0)) {
             ApiClient client = new ApiClient(agent.addresses().get("global"));
-            assertError(client, job("\"Vault\": {}"), "vault needs Vault");
+            assertError(client, job("\"Secrets\": [{\"Name\": \"a\"}]"), "needs secret providers");
             assertWarning(client, job("\"Resources\": {\"IOPS\": 5}"), "resources.iops");
             assertWarning(client, job("\"Resources\": {\"Networks\": [{\"MBits\": 5}]}"), "MBits has no effect");
         }
@@ -80,7 +80,7 @@ final class JobVerdictTest {
             ApiClient client = new ApiClient(agent.addresses().get("global"));
             client.await("/v1/nodes", nodes -> nodes.size() == 1);
             assertError(client, job("\"RestartPolicy\": {\"Mode\": \"sometimes\"}"), "write delay or fail");
-            assertWarning(client, job("\"Vault\": {}"), "vault needs Vault");
+            assertWarning(client, job("\"Secrets\": [{\"Name\": \"a\"}]"), "needs secret providers");
         }
     }
 

@@ -122,7 +122,7 @@ final class RequestOptionsTest {
         client.write("/v1/node/" + node + "/evaluate", json("{'NodeID': '" + node + "'}"));
         JsonNode reverted = client.write("/v1/job/repeated/revert", json("{'JobVersion': 0, 'VaultToken': 'x'}"));
         assertEquals(
-                "VaultToken has no effect: Steppe does not use Vault",
+                "VaultToken has no effect: tasks log in to Vault with their workload identity",
                 reverted.path("Warnings").asText());
     }
 

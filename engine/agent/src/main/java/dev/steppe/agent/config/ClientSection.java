@@ -28,11 +28,13 @@ final class ClientSection {
     private final ConfigSection section;
     private final Addresses addresses;
     private final DriverSections drivers;
+    private final VaultSection vault;
 
     ClientSection(ConfigSection root, Addresses addresses) {
         section = root.section("client");
         this.addresses = addresses;
         drivers = new DriverSections(root);
+        vault = new VaultSection(root);
     }
 
     /**
@@ -103,11 +105,10 @@ final class ClientSection {
 
     private ClientSettings settings(MachineView view) {
         ClientSettings defaults = ClientSettings.DEFAULT;
-        return ClientSettings.builder()
+        return vault.addTo(ClientSettings.builder().view(view))
                 .machine(machine())
                 .disk(DiskSettings.disk(section))
                 .artifacts(DiskSettings.artifacts(section.section("artifact")))
-                .view(view)
                 .network(NetworkSettings.read(section))
                 .disabledDrivers(drivers.disabled())
                 .remoteExecDisabled(section.flag("disable_remote_exec", false))

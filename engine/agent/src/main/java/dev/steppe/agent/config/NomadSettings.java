@@ -97,13 +97,7 @@ final class NomadSettings {
                             + " circonus_check_force_metric_activation circonus_check_instance_id"
                             + " circonus_check_search_tag circonus_check_tags circonus_check_display_name"
                             + " circonus_broker_id circonus_broker_select_tag",
-                    "metrics are always at /v1/metrics, and are sent nowhere"),
-            new IgnoredBlock(
-                    "vault",
-                    "name enabled address allow_unauthenticated ca_file ca_path cert_file key_file create_from_role"
-                            + " default_identity jwt_auth_backend_path namespace task_token_ttl tls_server_name"
-                            + " tls_skip_verify token",
-                    "Steppe does not use Vault"));
+                    "metrics are always at /v1/metrics, and are sent nowhere"));
 
     private static final String PROCESS_OPTIONS = "no_pivot_root no_cgroups default_pid_mode default_ipc_mode"
             + " allow_caps denied_envvars denied_host_uids denied_host_gids";

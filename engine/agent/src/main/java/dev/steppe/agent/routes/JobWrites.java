@@ -161,7 +161,7 @@ final class JobWrites {
                         .reading(JOB_ID, Field.number("JobVersion"), Field.number("EnforcePriorVersion"))
                         .reading(
                                 Field.warned("ConsulToken", "Steppe does not use Consul"),
-                                Field.warned("VaultToken", "Steppe does not use Vault")),
+                                Field.warned("VaultToken", "tasks log in to Vault with their workload identity")),
                 Route.write(
                                 "PUT",
                                 "/v1/job/{job}/stable",

@@ -54,7 +54,7 @@ final class KnownTemplatesTest {
             "{'': 'x'}",
             "{'a': 1}",
             "{'a': '', 'a': ''}",
-            "{'a': '${attr.vault.version}'}",
+            "{'a': '${attr.platform.aws.ami-id}'}",
             "{'a': 'db.service.consul'}",
             "{'a': '1',}",
             "'text'");

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 
 /** A job that was accepted with a field that clients refuse can still be submitted. */
 final class StoredErrorsTest {
-    private static final String VAULT = "\"Vault\": {}";
-    private static final String PLAIN = "\"Vault\": null";
+    private static final String REFUSED = "\"Secrets\": [{\"Name\": \"a\"}]";
+    private static final String PLAIN = "\"Secrets\": null";
 
     private static JobReading.Accepted job(String firstTask, String secondTask) throws Exception {
         String body = """
@@ -30,7 +30,8 @@ final class StoredErrorsTest {
 
     @Test
     void warnsOfAnErrorThatTheStoredVersionHasAndRefusesANewOne() throws Exception {
-        JobVerdict verdict = JobVerdict.of(job(VAULT, VAULT), job(VAULT, PLAIN).job(), () -> false);
+        JobVerdict verdict =
+                JobVerdict.of(job(REFUSED, REFUSED), job(REFUSED, PLAIN).job(), () -> false);
         assertEquals(List.of("group \"a\""), groups(verdict.warnings()));
         assertEquals(List.of("group \"b\""), groups(verdict.errors()));
     }

@@ -3,6 +3,7 @@ package dev.steppe.client.fingerprint;
 import com.sun.management.OperatingSystemMXBean;
 import dev.steppe.client.driver.DriverStatus;
 import dev.steppe.ip.InterfaceAddress;
+import dev.steppe.jobspec.TaskVault;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
@@ -76,6 +77,7 @@ public final class NodeFingerprint {
         attributes.put("cpu.reservablecores", Integer.toString(cores.size()));
         attributes.put("cpu.usablecompute", Integer.toString(left(usableMhz, reserved.cpuMhz())));
         attributes.putAll(SystemAttributes.of(files));
+        attributes.put(TaskVault.ATTRIBUTE, "false"); // Vault's provider overrides it.
         attributes.put("memory.totalbytes", Long.toString(memoryBytes));
         attributes.put("unique.storage.volume", store.name());
         attributes.put("unique.storage.bytestotal", Long.toString(store.getTotalSpace()));

@@ -38,9 +38,8 @@ final class ProviderFunctions {
                     Object value = key(given, names);
                     return Values.isTrue(value) ? value : given.text(1);
                 })),
-                entry("secret", new Known(1, Functions.ANY, (given, names) -> {
-                    return required(read(Providers.VAULT, "secret", given, names), given);
-                })),
+                entry("secret", secret("secret")),
+                entry("pkiCert", secret("pkiCert")),
                 entry("secrets", list(Providers.VAULT, "secrets", 1, 1)),
                 entry("byKey", new Known(1, 1, (given, names) -> byKey(given))),
                 entry("byTag", new Known(1, 1, (given, names) -> byTag(given))),
@@ -59,6 +58,12 @@ final class ProviderFunctions {
             Object pairs = read(Providers.CONSUL, query, given, names);
             return required(Values.isTrue(pairs) ? pairs : null, given);
         });
+    }
+
+    /** A function that waits until Vault has the secret. */
+    private static Known secret(String query) {
+        return new Known(
+                1, Functions.ANY, (given, names) -> required(read(Providers.VAULT, query, given, names), given));
     }
 
     private static Object orEmpty(@Nullable Object list) {

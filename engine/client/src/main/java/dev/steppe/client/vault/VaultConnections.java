@@ -1,0 +1,229 @@
+package dev.steppe.client.vault;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.http.HttpClientAgent;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.SocketAddress;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends requests to Vault. The JDK's client could neither verify another name than the address's nor read keys in PEM.
+ * Owned by the provider's thread.
+ */
+final class VaultConnections implements AutoCloseable {
+    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.USE_LONG_FOR_INTS);
+    private static final int CONNECT_MAX_MS = 10_000;
+    private static final long RESPONSE_MAX_MS = 60_000;
+    private static final int CONNECTIONS_MAX = 32;
+    private static final int REDIRECTIONS_MAX = 2;
+    private static final int REDIRECTION = 307;
+
+    private final VaultConfig config;
+    private final Vertx vertx = Vertx.vertx(new VertxOptions()
+            .setUseDaemonThread(true)
+            .setEventLoopPoolSize(1)
+            .setWorkerPoolSize(1)
+            .setInternalBlockingPoolSize(1)
+            .setFileSystemOptions(
+                    new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+
+    private @Nullable HttpClientAgent client;
+    private @Nullable Pem pem;
+    /** Set by any thread when a connection fails, which a renewed certificate may cure. */
+    private volatile boolean hasFailed;
+
+    /** The contents of the files of {@link VaultConfig.Tls}; {@code identity} is a certificate and a key, or empty. */
+    private record Pem(List<Buffer> authorities, List<Buffer> identity) {}
+
+    VaultConnections(VaultConfig config) {
+        this.config = config;
+    }
+
+    /** The stage completes on any thread, and never with a fault. */
+    CompletionStage<VaultResponse> send(VaultRequest request) {
+        HttpClientAgent current;
+        try {
+            current = client();
+        } catch (IOException | RuntimeException fault) {
+            return CompletableFuture.completedFuture(
+                    VaultResponse.none("the TLS files in the vault block of the agent cannot be read: " + fault));
+        }
+        String base = config.address().toASCIIString();
+        URI url = URI.create(base + (base.endsWith("/") ? "v1/" : "/v1/") + request.target());
+        return exchange(current, url, request, REDIRECTIONS_MAX)
+                .timeout(RESPONSE_MAX_MS, TimeUnit.MILLISECONDS)
+                .otherwise(this::unreachable)
+                .toCompletionStage();
+    }
+
+    private Future<VaultResponse> exchange(HttpClientAgent via, URI url, VaultRequest request, int redirectionCount) {
+        Buffer body = request.fields() == null
+                ? Buffer.buffer()
+                : Buffer.buffer(JSON.valueToTree(request.fields()).toString());
+        // Names are resolved as for every other program of the machine, not by the resolver of Vert.x.
+        return vertx.executeBlocking(() -> InetAddress.getByName(url.getHost()))
+                .compose(server -> via.request(options(url, server, request)))
+                .compose(open -> (body.length() == 0 ? open.send() : open.send(body))
+                        .compose(response -> response.body().compose(bytes -> {
+                            URI active = redirectionCount == 0 ? null : redirection(url, response);
+                            return active != null
+                                    ? exchange(via, active, request, redirectionCount - 1)
+                                    : Future.succeededFuture(response(request, response.statusCode(), bytes));
+                        })));
+    }
+
+    private RequestOptions options(URI url, InetAddress server, VaultRequest request) {
+        boolean isHttps = url.getScheme().equals("https");
+        int port = url.getPort() >= 0 ? url.getPort() : isHttps ? 443 : 80;
+        String serverName = config.tls().serverName();
+        RequestOptions options = new RequestOptions()
+                .setMethod(request.fields() == null ? HttpMethod.GET : HttpMethod.POST)
+                .setServer(SocketAddress.inetSocketAddress(new InetSocketAddress(server, port)))
+                .setHost(isHttps && !serverName.isEmpty() ? serverName : url.getHost())
+                .setPort(port)
+                .setSsl(isHttps)
+                .setURI(url.getRawPath() + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery()))
+                .setTimeout(RESPONSE_MAX_MS)
+                .putHeader("User-Agent", "steppe")
+                .putHeader("X-Vault-Request", "true");
+        if (!request.token().isEmpty()) {
+            options.putHeader("X-Vault-Token", request.token());
+        }
+        if (!request.namespace().isEmpty()) {
+            options.putHeader("X-Vault-Namespace", request.namespace());
+        }
+        return options;
+    }
+
+    /** Where a standby sends the request; null if nowhere, or if the token would leave TLS. */
+    private static @Nullable URI redirection(URI from, HttpClientResponse response) {
+        String location = response.getHeader("Location");
+        URI to = response.statusCode() == REDIRECTION && location != null ? from.resolve(location) : null;
+        return to != null && (to.getScheme().equals("https") || to.getScheme().equals(from.getScheme())) ? to : null;
+    }
+
+    private VaultResponse response(VaultRequest request, int status, Buffer bytes) {
+        JsonNode body;
+        try {
+            body = JSON.readTree(bytes.getBytes());
+        } catch (IOException noJson) { // Its message would quote the body.
+            body = MissingNode.getInstance();
+        }
+        return status == 200 && !body.isObject()
+                ? VaultResponse.none(config.address() + " responds without JSON; is it the address of Vault?")
+                : VaultResponse.of(request, status, body);
+    }
+
+    private VaultResponse unreachable(Throwable fault) {
+        hasFailed = true;
+        Throwable cause = fault;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        String reason = cause instanceof TimeoutException
+                ? "no response in time"
+                : Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+        return VaultResponse.none("Vault at " + config.address() + " is out of reach: " + reason);
+    }
+
+    private HttpClientAgent client() throws IOException {
+        if (client != null && !hasFailed) {
+            return client;
+        }
+        Pem files = read(config.tls());
+        if (client == null || !files.equals(pem)) {
+            HttpClientAgent before = client;
+            client = vertx.httpClientBuilder()
+                    .with(clientOptions(files))
+                    .with(new PoolOptions().setHttp1MaxSize(CONNECTIONS_MAX))
+                    // The request has the fault; without a handler it would be logged as well.
+                    .withConnectHandler(connection -> connection.exceptionHandler(fault -> {}))
+                    .build();
+            pem = files;
+            if (before != null) {
+                Future<Void> unused = before.shutdown(RESPONSE_MAX_MS, TimeUnit.MILLISECONDS);
+            }
+        }
+        hasFailed = false;
+        return client;
+    }
+
+    private HttpClientOptions clientOptions(Pem files) {
+        HttpClientOptions options = new HttpClientOptions()
+                .setConnectTimeout(CONNECT_MAX_MS)
+                .setForceSni(!config.tls().serverName().isEmpty());
+        if (config.tls().isTrusting()) {
+            options.setTrustAll(true).setVerifyHost(false);
+        } else if (!files.authorities().isEmpty()) {
+            PemTrustOptions trusted = new PemTrustOptions();
+            files.authorities().forEach(trusted::addCertValue);
+            options.setTrustOptions(trusted);
+        }
+        if (!files.identity().isEmpty()) {
+            options.setKeyCertOptions(new PemKeyCertOptions()
+                    .setCertValue(files.identity().get(0))
+                    .setKeyValue(files.identity().get(1)));
+        }
+        return options;
+    }
+
+    private static Pem read(VaultConfig.Tls tls) throws IOException {
+        List<Buffer> authorities = new ArrayList<>();
+        if (tls.authority() != null) {
+            authorities.add(read(tls.authority()));
+        } else if (tls.authorities() != null) {
+            try (Stream<Path> files = Files.walk(tls.authorities())) {
+                for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+                    authorities.add(read(file));
+                }
+            }
+            authorities.removeIf(content -> !content.toString().contains("BEGIN CERTIFICATE"));
+            if (authorities.isEmpty()) {
+                throw new IOException(tls.authorities() + " has no certificate");
+            }
+        }
+        return new Pem(
+                authorities,
+                tls.certificate() == null || tls.key() == null
+                        ? List.of()
+                        : List.of(read(tls.certificate()), read(tls.key())));
+    }
+
+    private static Buffer read(Path file) throws IOException {
+        return Buffer.buffer(Files.readAllBytes(file));
+    }
+
+    /** Abandons all requests. Any thread. */
+    @Override
+    public void close() {
+        Future<Void> unused = vertx.close();
+    }
+}
