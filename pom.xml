@@ -674,6 +674,10 @@
             <excludedEnvironmentVariables>
               <excludedEnvironmentVariable>JAVA_TOOL_OPTIONS</excludedEnvironmentVariable>
             </excludedEnvironmentVariables>
+            <!-- An agent that a test starts must not find the Consul of the machine. -->
+            <environmentVariables>
+              <CONSUL_HTTP_ADDR>off</CONSUL_HTTP_ADDR>
+            </environmentVariables>
             <systemPropertyVariables>
               <jqwik.database>target/jqwik-${surefire.forkNumber}.db</jqwik.database>
               <junit.jupiter.execution.timeout.default>${steppe.test.timeout}</junit.jupiter.execution.timeout.default>

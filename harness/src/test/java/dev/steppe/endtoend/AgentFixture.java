@@ -81,6 +81,7 @@ final class AgentFixture implements AutoCloseable {
         command.addAll(List.of("agent", "-config", file(name).toString()));
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("STEPPE_JAVA_OPTIONS", HEAP);
+        builder.environment().put("CONSUL_HTTP_ADDR", "off"); // Only a file may name a Consul.
         RunningAgent agent = new RunningAgent(builder, Files.createTempFile(directory, name + "-", ".err"));
         agents.add(agent);
         return agent;

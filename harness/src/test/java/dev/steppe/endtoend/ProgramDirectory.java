@@ -49,7 +49,9 @@ public final class ProgramDirectory {
                 .map(word -> word.equals(USER_OPTIONS) ? word : "'" + word + "'")
                 .collect(Collectors.joining(" "));
         Path program = Files.createDirectories(scratch.resolve("bin")).resolve("steppe");
-        Files.writeString(program, "#!/bin/sh\nexec " + command + " \"$@\"\n");
+        Files.writeString(
+                program,
+                "#!/bin/sh\nexport CONSUL_HTTP_ADDR=\"${CONSUL_HTTP_ADDR:-off}\"\nexec " + command + " \"$@\"\n");
         assertTrue(program.toFile().setExecutable(true));
         return program.getParent();
     }

@@ -83,8 +83,11 @@ final class ServerProcess implements AutoCloseable {
         this.directory = directory;
         this.port = port;
         calls = new AgentCalls("http://127.0.0.1:" + port);
-        process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
+        ProcessBuilder builder = new ProcessBuilder(command);
+        if (!command.get(0).endsWith("nomad")) {
+            builder.environment().put("CONSUL_HTTP_ADDR", "off");
+        }
+        process = builder.redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log").toFile())
                 .start();
     }

@@ -7,6 +7,7 @@ import dev.steppe.client.provider.ServiceInstance;
 import dev.steppe.client.provider.ServiceInstance.CheckState;
 import dev.steppe.client.provider.ServiceInstance.Health;
 import dev.steppe.client.provider.Workload;
+import dev.steppe.jobspec.ConsulOptions;
 import dev.steppe.jobspec.GroupSettings;
 import dev.steppe.jobspec.GroupSettings.AddressMode;
 import dev.steppe.jobspec.GroupSettings.Check;
@@ -81,6 +82,7 @@ final class AllocationServices {
             String portLabel,
             String address,
             Labels labels,
+            ConsulOptions consul,
             List<Check> checks,
             List<TaskLaunch.Port> ports,
             SortedMap<String, String> variables) {}
@@ -212,7 +214,8 @@ final class AllocationServices {
                 endpoint.port(),
                 service.labels().tags(),
                 service.labels().meta(),
-                checkStates(entry, service, checks, known.get(id)));
+                checkStates(entry, service, checks, known.get(id)),
+                service.consul());
     }
 
     private Resolved resolve(Entry entry) throws DriverFault {
@@ -226,6 +229,7 @@ final class AllocationServices {
                 values.apply(service.portLabel()),
                 values.apply(service.address()),
                 (allocation.isCanary() ? service.canaryLabels() : service.labels()).replaced(values),
+                service.consul().replaced(values),
                 service.checks().stream().map(check -> check.replaced(values)).toList(),
                 setup.ports(),
                 variables);

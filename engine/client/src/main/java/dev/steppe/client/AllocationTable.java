@@ -3,6 +3,7 @@ package dev.steppe.client;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.AllocationStore.Stored;
 import dev.steppe.client.driver.RunningTask;
+import dev.steppe.client.provider.Workload;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
@@ -287,6 +288,19 @@ final class AllocationTable {
                 .filter(runner -> !runner.isDead())
                 .map(runner -> parts.publicId(runner.allocation().id()))
                 .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Adds an event to a task that has not ended. */
+    void record(Workload about, String type, String message) {
+        AllocationRunner runner = runners.get(about.id());
+        if (runner != null) {
+            runner.allocation().group().tasks().stream()
+                    .filter(task -> about.task().isEmpty() || task.name().equals(about.task()))
+                    .flatMap(task -> runner.task(task.name()).stream())
+                    .filter(task -> !task.isDead())
+                    .findFirst()
+                    .ifPresent(task -> task.record(type, message));
+        }
     }
 
     void contacted() {

@@ -39,7 +39,7 @@ record ClientParts(
         long epochOffsetMs) {
     /** This machine as a node, with the metadata that it has now. */
     Node node() {
-        return nodes.get();
+        return providers.withFormerAttributes(nodes.get());
     }
 
     /** Where the node is reached, unless a port has an address of its own. */

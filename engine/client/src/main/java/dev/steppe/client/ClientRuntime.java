@@ -109,7 +109,8 @@ public final class ClientRuntime implements AutoCloseable {
                 config.region(),
                 declared.id(),
                 listener.identities(),
-                () -> machine.loop().execute(this::announce));
+                () -> machine.loop().execute(this::announce),
+                (about, type, message) -> machine.loop().execute(() -> allocations.record(about, type, message)));
         List<Provider> all = new ArrayList<>(listener.providers());
         config.settings().providers().forEach(provider -> all.add(provider.open(context)));
         return new Providers(all);
@@ -164,6 +165,7 @@ public final class ClientRuntime implements AutoCloseable {
                     .forEach(driver -> new RunSweeper(runtime.parts, driver, runtime.allocations).start());
             runtime.lookLater();
             runtime.providers.all().forEach(provider -> provider.start(runtime.allocations.livePublicIds()));
+            runtime.announcement = new Announcement(runtime.published(runtime.node()), 0);
             runtime.loop.start();
             isOpen = true;
             return runtime;

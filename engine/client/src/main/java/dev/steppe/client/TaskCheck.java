@@ -239,13 +239,14 @@ final class TaskCheck {
                     new TaskRules.Rule(field, read.isConditional() ? Severity.IGNORED : Severity.UNSUPPORTED, readable),
                     findings);
         }
+        ConsulUses.template(field, uses, findings);
         if (!hasVault) {
             secretsWithoutToken(field, uses, findings);
         }
         SortedSet<String> targets = new TreeSet<>();
         uses.callsOf("env", "mustEnv").forEach(call -> targets.add(call.argument()));
         unknown(field, targets, findings);
-        absentServices(field, template.text(), findings);
+        ConsulUses.text(field, template.text(), findings);
     }
 
     private static void secretsWithoutToken(String field, TemplateUses uses, Findings findings) {
@@ -276,6 +277,7 @@ final class TaskCheck {
     }
 
     private void service(String field, Service service, Findings findings) {
+        ConsulUses.service(field, service, findings);
         if (!service.portLabel().isEmpty() && !isPort(service.portLabel())) {
             findings.add(
                     Severity.IGNORED,
@@ -356,7 +358,7 @@ final class TaskCheck {
             start = text.indexOf(TARGET, end);
         }
         unknown(field, targets, findings);
-        absentServices(field, text, findings);
+        ConsulUses.text(field, text, findings);
     }
 
     /** Whether {@link #targets} finds nothing in the values, whatever their job is. */
@@ -364,7 +366,7 @@ final class TaskCheck {
         List<JobFinding> found = new ArrayList<>();
         Findings findings = new Findings(found::add, "", "");
         for (String text : values.values()) {
-            absentServices("", text, findings);
+            ConsulUses.text("", text, findings);
             if (text.contains(TARGET) || !found.isEmpty()) {
                 return false;
             }
@@ -381,6 +383,9 @@ final class TaskCheck {
 
     private void unknown(String field, SortedSet<String> targets, Findings findings) {
         for (String target : targets) {
+            if (ConsulUses.target(field, target, findings)) {
+                continue;
+            }
             // A colon begins a default, which a shell fills in.
             boolean isOfClient = target.startsWith("NOMAD_")
                     && !target.contains(":")
@@ -390,12 +395,6 @@ final class TaskCheck {
                     || UNKNOWN_ATTRIBUTES.stream().anyMatch(target::startsWith)) {
                 findings.add(Severity.IGNORED, field, "uses " + target + ", to which clients give no value");
             }
-        }
-    }
-
-    private static void absentServices(String field, String text, Findings findings) {
-        if (text.contains(".service.consul")) {
-            findings.add(Severity.IGNORED, field, "looks up services, but those of jobs are not registered in Consul");
         }
     }
 }

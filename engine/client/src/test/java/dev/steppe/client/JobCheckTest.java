@@ -77,7 +77,14 @@ final class JobCheckTest {
             UNSUPPORTED | reads the variable db@other | '' | template {; destination = "a"; data = "{{ nomadVar `db@other` }}"; }
             UNSUPPORTED | cannot be fetched | '' | artifact { source = "git::file:///srv/a" }
             UNSUPPORTED | cannot be fetched | '' | artifact { source = "s3://${meta.bucket}/a" }
-            IGNORED     | "web" is not registered in Consul | service { name = "web" } | ''
+            NEEDS_CONSUL | so the service is not registered | service { name = "web" } | ''
+            NEEDS_CONSUL | calls services, but no node | '' | template {; destination = "a"; data = "{{ services }}"; }
+            UNSUPPORTED | must not have the parts | '' | template {; destination = "a"; data = "{{ key `../agent/self` }}"; }
+            UNSUPPORTED | names only a datacenter | '' | template {; destination = "a"; data = "{{ nodes `a` }}"; }
+            UNSUPPORTED | consul.namespace | consul { namespace = "team" } | ''
+            IGNORED     | write consul or nomad | service { provider = "dns" } | ''
+            IGNORED     | service.weights | service {; provider = "nomad"; weights { passing = 2 }; } | ''
+            IGNORED     | uses attr.consul.connect | '' | env { A = "${attr.consul.connect}" }
             IGNORED     | cannot be used in DNS | service {; name = "a_b"; provider = "nomad"; } | ''
             IGNORED     | so the service is not registered | service {; port = "web"; provider = "nomad"; } | ''
             IGNORED     | service.kind (Services[0].Kind) has no effect | service { kind = "a" } | ''
@@ -90,7 +97,7 @@ final class JobCheckTest {
             INVALID     | (Actions[0].Command) is missing | '' | action "a" { args = ["b"] }
             INVALID     | (Actions[0].Name) must have 1 to 128 | '' | action "a b" { command = "b" }
             IGNORED     | logs.max_files | '' | logs { max_files = 0 }
-            IGNORED     | uses attr.consul.version | '' | template {; destination = "a"; data = "{{ env `attr.consul.version` }}"; }
+            NEEDS_CONSUL | uses attr.consul.version | '' | template {; destination = "a"; data = "{{ env `attr.consul.version` }}"; }
             IGNORED     | uses attr.platform.aws.ami-id | '' | env { A = "${attr.platform.aws.ami-id}" }
             IGNORED     | uses NOMAD_PORT_htpp | '' | env { A = "${NOMAD_PORT_htpp}" }
             IGNORED     | spread (Spreads) uses attr.platform.aws.zone | spread { attribute = "${attr.platform.aws.zone}" } | ''
@@ -102,7 +109,7 @@ final class JobCheckTest {
             INVALID     | letters, digits | '' | identity { name = "a/b" }
             INVALID     | twice | '' | identity { name = "a" }; identity { name = "a" }
             INVALID     | at least 2s | '' | identity { ttl = "1s" }
-            IGNORED     | looks up services | '' | env { A = "db.service.consul" }
+            NEEDS_CONSUL | looks up services | '' | env { A = "db.service.consul" }
             IGNORED     | read their secrets | '' | driver = "exec"; config {; command = "a"; pid_mode = "host"; }
             UNSUPPORTED | driver podman has no option "work_dir" | '' | driver = "podman"; config {; image = "a:1"; work_dir = "/"; }
             UNSUPPORTED | lacks "image_path" | '' | driver = "qemu"; config { accelerator = "tcg" }
@@ -172,8 +179,8 @@ final class JobCheckTest {
         assertEquals(2 * JobCheck.FINDINGS_MAX + 2, findings.size());
         findings = findingsOfTask(service.formatted("{},".repeat(10_000)));
         assertTrue(
-                findings.get(1).text().endsWith("may have 10000 in all"),
-                findings.get(1).text());
+                findings.get(0).text().endsWith("may have 10000 in all"),
+                findings.get(0).text());
 
         String template = "\"Templates\": [{\"DestPath\": \"a\", \"EmbeddedTmpl\": \"{{ %s }}\"}]";
         for (String deep : List.of(".a".repeat(200_000), "1" + "|not".repeat(200_000))) {

@@ -209,7 +209,8 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             AddressMode addressMode,
             Labels labels,
             Labels canaryLabels,
-            List<Check> checks) {
+            List<Check> checks,
+            ConsulOptions consul) {
         /** The provider that is the catalog of the region. */
         public static final String CATALOG = "nomad";
 

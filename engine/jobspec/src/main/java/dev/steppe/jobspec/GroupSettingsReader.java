@@ -50,14 +50,10 @@ public final class GroupSettingsReader {
     private static final long SCRIPT_TIMEOUT_MS = 5_000;
     private static final CheckRestart NO_RESTART = new CheckRestart(0, 1_000, false);
 
-    /** Fields of a group that need something which clients do not have, and what that is. */
-    private static final Map<String, String> UNSUPPORTED_OF_GROUP = Map.of("Consul", "Consul");
-
-    /** The same for tasks. */
+    /** Fields of a task that need something which clients do not have, and what that is. */
     private static final Map<String, String> UNSUPPORTED_OF_TASK = Map.of(
             "CSIPluginConfig", "CSI plugins",
-            "Consul", "Consul",
-            "Kind", "Consul",
+            "Kind", "Consul Connect",
             "Schedule", "schedules of tasks",
             "Secrets", "secret providers");
 
@@ -98,7 +94,7 @@ public final class GroupSettingsReader {
 
     private GroupSettings group(JobType type, TaskGroup group) {
         ObjectReader fields = fields(JobBlocks.GROUP, group.opaque(), group.loose());
-        refuse(fields, UNSUPPORTED_OF_GROUP);
+        refuseOtherConsul(fields);
         Restart restart = restart(fields.part("RestartPolicy"), defaultRestart(type));
         long shutdownDelayMs = fields.timeMs("ShutdownDelay", 0);
         List<Service> services = services(fields);
@@ -110,6 +106,7 @@ public final class GroupSettingsReader {
             task = spec.name();
             ObjectReader own = fields(JobBlocks.TASK, spec.opaque(), spec.loose());
             refuse(own, UNSUPPORTED_OF_TASK);
+            refuseOtherConsul(own);
             own.part("Resources");
             own.drop(TaskAction.FIELD); // Read when an action is run: a malformed one must not fail the task.
             tasks.put(task, task(own, restart(own.part("RestartPolicy"), restart), network));
@@ -226,6 +223,16 @@ public final class GroupSettingsReader {
         });
     }
 
+    /** A client has one Consul, without the namespaces and partitions of Consul Enterprise. */
+    private void refuseOtherConsul(ObjectReader owner) {
+        ObjectReader consul = owner.part("Consul");
+        for (String name : List.of("Cluster", "Namespace", "Partition")) {
+            if (!List.of("", "default").contains(consul.text(name, ""))) {
+                unsupported(consul, name, "is not default, which is the only one that clients use; remove it");
+            }
+        }
+    }
+
     private static Restart defaultRestart(JobType type) {
         boolean isBatch = type == JobType.BATCH || type == JobType.SYSBATCH;
         return isBatch ? new Restart(3, 24 * 3_600_000L, 15_000, false) : new Restart(2, 30 * 60_000L, 15_000, false);
@@ -303,16 +310,15 @@ public final class GroupSettingsReader {
         List<Service> services = new ArrayList<>();
         for (ObjectReader service : blocks(owner, "Services")) {
             if (service.has("Connect")) {
-                unsupported(service, "Connect", "needs Consul, which clients do not have; remove it");
+                unsupported(service, "Connect", "needs Consul Connect, which clients do not have; remove it");
             }
             String provider = service.keyword("Provider", "consul");
-            if (!provider.equals(Service.CATALOG)) {
+            if (!provider.equals(Service.CATALOG) && !provider.equals("consul")) {
                 add(
                         Severity.IGNORED,
                         service.pathOf("Provider"),
-                        "is " + JsonText.printable(provider) + ", but the service \""
-                                + JsonText.printable(service.text("Name", ""))
-                                + "\" is not registered in Consul; clients only run its checks");
+                        "is " + JsonText.printable(provider)
+                                + ", so the service is not registered; write consul or nomad");
             }
             services.add(service(service, provider));
         }
@@ -322,6 +328,7 @@ public final class GroupSettingsReader {
     private Service service(ObjectReader service, String provider) {
         Labels labels = new Labels(service.texts("Tags", List.of()), service.textMap("Meta"));
         SortedMap<String, String> canaryMeta = service.textMap("CanaryMeta");
+        List<ObjectReader> checks = blocks(service, "Checks");
         return new Service(
                 service.text("Name", ""),
                 service.text("PortLabel", ""),
@@ -332,14 +339,14 @@ public final class GroupSettingsReader {
                 labels,
                 new Labels(
                         service.texts("CanaryTags", labels.tags()), canaryMeta.isEmpty() ? labels.meta() : canaryMeta),
-                checks(service));
+                checks(service, checks),
+                provider.equals("consul") ? ConsulOptions.read(service, checks) : ConsulOptions.DEFAULT);
     }
 
     /** What a service says for those of its checks that do not. */
     private record CheckDefaults(String name, String task, Effect effect, CheckRestart restart) {}
 
-    private List<Check> checks(ObjectReader service) {
-        List<ObjectReader> checks = blocks(service, "Checks");
+    private List<Check> checks(ObjectReader service, List<ObjectReader> checks) {
         if (checks.isEmpty()) {
             return List.of();
         }

@@ -18,7 +18,9 @@ public record JobFinding(Severity severity, String group, String task, String fi
         /** Steppe's client cannot run the job on any node. */
         UNSUPPORTED,
         /** The job runs, but not as the field says. */
-        IGNORED
+        IGNORED,
+        /** The field works only with Consul. The message is for a region in which no node has it. */
+        NEEDS_CONSUL
     }
 
     /** The whole message. It names the field as a file in HCL has it, and as one in JSON. */

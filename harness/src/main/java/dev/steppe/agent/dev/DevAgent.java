@@ -115,13 +115,7 @@ public final class DevAgent implements AutoCloseable {
                         .onAssignments(registrations::onAssignment));
             }
             if (options.hasClient()) {
-                LocalClient local = new LocalClient(
-                        region,
-                        localClients.size(),
-                        options.regions().size(),
-                        options.directory(),
-                        client,
-                        world.clock());
+                LocalClient local = new LocalClient(region, localClients.size(), options, client, world.clock());
                 localClients.add(local);
                 clients.add(local.session());
             }

@@ -1,5 +1,6 @@
 package dev.steppe.agent.dev;
 
+import dev.steppe.client.provider.ProviderConfig;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -12,12 +13,26 @@ import java.util.List;
  * @param httpPort HTTP port of the first region; the others follow. 0 = any free ones
  * @param directory for the data of the servers
  * @param hasAcls whether requests need tokens
+ * @param providers that the clients use, such as Consul
  */
 public record DevOptions(
-        List<String> regions, boolean hasClient, int nodeCount, int httpPort, Path directory, boolean hasAcls) {
+        List<String> regions,
+        boolean hasClient,
+        int nodeCount,
+        int httpPort,
+        Path directory,
+        boolean hasAcls,
+        List<ProviderConfig> providers) {
     /** Takes an ordered copy. */
     public DevOptions {
         regions = List.copyOf(regions);
+        providers = List.copyOf(providers);
+    }
+
+    /** Without providers. */
+    public DevOptions(
+            List<String> regions, boolean hasClient, int nodeCount, int httpPort, Path directory, boolean hasAcls) {
+        this(regions, hasClient, nodeCount, httpPort, directory, hasAcls, List.of());
     }
 
     /** Without ACLs. */

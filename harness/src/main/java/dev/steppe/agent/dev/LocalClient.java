@@ -32,20 +32,21 @@ final class LocalClient implements NodeClient, AutoCloseable {
     /**
      * The client of a region.
      *
-     * @param number of the region from 0, out of {@code count}: each has its own ports
-     * @param directory the agent's, which isolated tasks do not see
+     * @param number of the region from 0: each has its own ports
      */
-    LocalClient(String region, int number, int count, Path directory, GatewayClient servers, NanoClock clock)
+    LocalClient(String region, int number, DevOptions options, GatewayClient servers, NanoClock clock)
             throws OperatingFault {
+        Path directory = options.directory();
         Path own = directory.resolve("client-" + region);
         AgentDirectory.admitTasks(own);
-        ClientSettings settings = ClientSettings.builder().hide(directory).build();
+        ClientSettings.Builder settings = ClientSettings.builder().hide(directory);
+        options.providers().forEach(settings::provider);
         machine = MachineClient.open(
                 ClientConfig.in(own)
                         .withRegion(region)
-                        .withSettings(settings)
+                        .withSettings(settings.build())
                         .withDriver("raw_exec", Map.of("enabled", "true")),
-                declared(ClientIdentity.in(own), number, count),
+                declared(ClientIdentity.in(own), number, options.regions().size()),
                 new ClientSession(servers, clock, System.err::println));
     }
 

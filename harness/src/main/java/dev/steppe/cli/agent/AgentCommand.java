@@ -2,6 +2,7 @@ package dev.steppe.cli.agent;
 
 import dev.steppe.agent.config.AgentConfig;
 import dev.steppe.agent.config.AgentConfigReader;
+import dev.steppe.agent.config.ConsulSection;
 import dev.steppe.agent.dev.DevAgent;
 import dev.steppe.agent.dev.DevOptions;
 import dev.steppe.agent.log.AgentLog;
@@ -9,6 +10,7 @@ import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.cli.options.DataDirectory;
 import dev.steppe.cli.options.DirectoryOption;
+import dev.steppe.client.provider.ProviderConfig;
 import dev.steppe.console.Console;
 import dev.steppe.console.ProcessSignals;
 import dev.steppe.console.Range;
@@ -16,6 +18,7 @@ import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -91,7 +94,8 @@ public final class AgentCommand implements Callable<Integer> {
         StopSignal signal = StopSignal.install();
         try (DataDirectory data = directory.open();
                 DevAgent agent = DevAgent.start(
-                        new DevOptions(regions, hasClient, nodes, httpPort, data.path(), flags.hasAcls()),
+                        new DevOptions(
+                                regions, hasClient, nodes, httpPort, data.path(), flags.hasAcls(), devProviders()),
                         ServerWorld.real().with(DataDirectory.haltSwitch()))) {
             PrintWriter out = spec.commandLine().getOut();
             agent.addresses()
@@ -101,6 +105,16 @@ public final class AgentCommand implements Callable<Integer> {
             signal.await();
         }
         return 0;
+    }
+
+    /** A development agent has no files, so only the environment can tell it where Consul is. */
+    private static List<ProviderConfig> devProviders() {
+        List<String> problems = new ArrayList<>();
+        List<ProviderConfig> providers = new ArrayList<>();
+        ConsulSection.of(ConsulSection.withDefaultAddress(System.getenv()), problems)
+                .ifPresent(providers::add);
+        problems.forEach(problem -> System.getLogger("dev.steppe").log(System.Logger.Level.WARNING, problem));
+        return providers;
     }
 
     private void runConfigured() throws OperatingFault, IOException, InterruptedException {

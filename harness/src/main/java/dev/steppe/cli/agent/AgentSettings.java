@@ -1,6 +1,7 @@
 package dev.steppe.cli.agent;
 
 import dev.steppe.agent.config.AgentConfigReader;
+import dev.steppe.agent.config.ConsulSection;
 import dev.steppe.base.OperatingFault;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,6 +36,6 @@ final class AgentSettings {
     AgentConfigReader.Reading read(Map<String, String> more) throws OperatingFault, IOException {
         Map<String, String> options = new LinkedHashMap<>(more);
         options.putAll(settings);
-        return AgentConfigReader.read(places, System.getenv(), options);
+        return AgentConfigReader.read(places, ConsulSection.withDefaultAddress(System.getenv()), options);
     }
 }

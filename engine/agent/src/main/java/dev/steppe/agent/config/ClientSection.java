@@ -27,12 +27,14 @@ final class ClientSection {
 
     private final ConfigSection section;
     private final Addresses addresses;
+    private final ConsulSection consul;
     private final DriverSections drivers;
     private final VaultSection vault;
 
     ClientSection(ConfigSection root, Addresses addresses) {
         section = root.section("client");
         this.addresses = addresses;
+        consul = new ConsulSection(root);
         drivers = new DriverSections(root);
         vault = new VaultSection(root);
     }
@@ -105,7 +107,7 @@ final class ClientSection {
 
     private ClientSettings settings(MachineView view) {
         ClientSettings defaults = ClientSettings.DEFAULT;
-        return vault.addTo(ClientSettings.builder().view(view))
+        return vault.addTo(consul.addTo(ClientSettings.builder().view(view), addresses))
                 .machine(machine())
                 .disk(DiskSettings.disk(section))
                 .artifacts(DiskSettings.artifacts(section.section("artifact")))

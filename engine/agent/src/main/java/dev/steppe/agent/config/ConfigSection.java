@@ -7,6 +7,7 @@ import dev.steppe.model.node.Equipment.PortRange;
 import dev.steppe.text.DurationText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -25,11 +26,20 @@ final class ConfigSection {
         this.layers = layers;
     }
 
+    /** The variables of the agent's environment. */
+    Map<String, String> environment() {
+        return sources.environment();
+    }
+
     private String pathOf(String name) {
         return path.isEmpty() ? name : path + "." + name;
     }
 
     private <T> T value(String name, T whenAbsent, Function<HclSection, T> read) {
+        return value(name, whenAbsent, read, String::valueOf);
+    }
+
+    private <T> T value(String name, T whenAbsent, Function<HclSection, T> read, Function<T, String> shown) {
         T value = whenAbsent;
         String source = "default";
         for (HclSection layer : layers) {
@@ -43,12 +53,17 @@ final class ConfigSection {
             value = read.apply(override.section());
             source = override.source();
         }
-        sources.record(new Setting(pathOf(name), String.valueOf(value), source));
+        sources.record(new Setting(pathOf(name), shown.apply(value), source));
         return value;
     }
 
     String text(String name, String whenAbsent) {
         return value(name, whenAbsent, layer -> layer.text(name, whenAbsent));
+    }
+
+    /** A text that is never shown. */
+    String secret(String name, String whenAbsent) {
+        return value(name, whenAbsent, layer -> layer.text(name, whenAbsent), text -> text.isEmpty() ? "" : "(hidden)");
     }
 
     boolean flag(String name, boolean whenAbsent) {
@@ -126,7 +141,7 @@ final class ConfigSection {
         for (int i = layers.size() - 1; i >= 0 && source.isEmpty(); i--) {
             source = layers.get(i).source(name);
         }
-        sources.warn(source + ": " + pathOf(name) + " " + message);
+        sources.warn((source.isEmpty() ? "" : source + ": ") + pathOf(name) + " " + message);
     }
 
     /** Records a warning about this section, which a file has. */
@@ -150,6 +165,22 @@ final class ConfigSection {
                 sources,
                 pathOf(name),
                 layers.stream().flatMap(layer -> layer.sections(name).stream()).toList());
+    }
+
+    /** The section {@code name} of the cluster called default. Warns of the blocks that name other clusters. */
+    ConfigSection defaultSection(String name) {
+        List<HclSection> own = new ArrayList<>();
+        for (HclSection block : section(name).layers) {
+            String cluster = block.text("name", "default");
+            if (cluster.equals("default")) {
+                own.add(block);
+            } else {
+                block.skipContent();
+                sources.warn(block.source() + ": " + pathOf(name) + " is ignored: Steppe uses only the cluster named"
+                        + " default, not " + cluster);
+            }
+        }
+        return new ConfigSection(sources, pathOf(name), own);
     }
 
     /** The section that contains the setting at {@code dottedPath}, counted from here. */

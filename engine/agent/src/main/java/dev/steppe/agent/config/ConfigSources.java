@@ -50,6 +50,10 @@ final class ConfigSources {
         this.options = options;
     }
 
+    Map<String, String> environment() {
+        return environment;
+    }
+
     ConfigSection root() {
         return new ConfigSection(this, "", files.stream().map(HclDocument::root).toList());
     }

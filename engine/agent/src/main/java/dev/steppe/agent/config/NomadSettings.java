@@ -75,16 +75,6 @@ final class NomadSettings {
                             + " enable_custom_upgrades",
                     "set it with steppe operator autopilot set-config instead"),
             new IgnoredBlock(
-                    "consul",
-                    "name address allow_unauthenticated auth auto_advertise ca_file cert_file key_file"
-                            + " checks_use_advertise client_auto_join client_service_name client_http_check_name"
-                            + " client_failures_before_critical client_failures_before_warning server_auto_join"
-                            + " server_service_name server_http_check_name server_serf_check_name"
-                            + " server_rpc_check_name server_failures_before_critical server_failures_before_warning"
-                            + " grpc_address grpc_ca_file namespace share_ssl ssl tags timeout token verify_ssl"
-                            + " service_auth_method task_auth_method service_identity task_identity",
-                    "Steppe does not use Consul"),
-            new IgnoredBlock(
                     "telemetry",
                     "collection_interval disable_hostname use_node_name publish_allocation_metrics"
                             + " publish_node_metrics include_alloc_metadata_in_metrics allowed_metadata_keys_in_metrics"

@@ -38,20 +38,32 @@ record JobVerdict(List<String> errors, List<String> warnings) {
         }
         RegionState state = region.feed().state();
         JobVersion stored = new JobWriter(state.rows()).newest(accepted.job().key());
-        return of(accepted, stored == null ? null : stored.spec(), () -> hasOtherNodes(state.view()));
+        return of(
+                accepted,
+                stored == null ? null : stored.spec(),
+                () -> hasOtherNodes(state.view()),
+                () -> hasConsul(state.view()));
     }
 
     /**
      * Two kinds of errors are only warnings. What Steppe's own client cannot run may run on other nodes. What the
      * stored version has as well must not keep a job, whose other groups may be running, from being started or changed.
      */
-    static JobVerdict of(JobReading.Accepted reading, @Nullable Job stored, BooleanSupplier hasOtherNodes) {
+    static JobVerdict of(
+            JobReading.Accepted reading,
+            @Nullable Job stored,
+            BooleanSupplier hasOtherNodes,
+            BooleanSupplier hasConsul) {
         List<JobFinding> findings = CHECK.findings(reading.job());
         if (findings.isEmpty()) {
             return new JobVerdict(List.of(), reading.warnings());
         }
+        if (findings.stream().anyMatch(JobVerdict::needsConsul) && hasConsul.getAsBoolean()) {
+            findings =
+                    findings.stream().filter(finding -> !needsConsul(finding)).toList();
+        }
         List<JobFinding> errors = new ArrayList<>(findings);
-        errors.removeIf(finding -> finding.severity() == Severity.IGNORED);
+        errors.removeIf(finding -> finding.severity() == Severity.IGNORED || needsConsul(finding));
         if (!errors.isEmpty() && hasOtherNodes.getAsBoolean()) {
             errors.removeIf(finding -> finding.severity() == Severity.UNSUPPORTED);
         }
@@ -90,6 +102,15 @@ record JobVerdict(List<String> errors, List<String> warnings) {
         return warnings.isEmpty() || !(response.body() instanceof ApiJob.Changed body)
                 ? response
                 : new Written(response.index(), body.withWarnings((warningText() + "\n" + body.warnings()).strip()));
+    }
+
+    private static boolean needsConsul(JobFinding finding) {
+        return finding.severity() == Severity.NEEDS_CONSUL;
+    }
+
+    private static boolean hasConsul(StateView region) {
+        return IntStream.range(0, region.nodeCount())
+                .anyMatch(ordinal -> region.nodeAt(ordinal).node().attributes().containsKey("consul.version"));
     }
 
     /** Steppe's client lists its drivers. A simulated node lists none, and takes every task. */

@@ -65,7 +65,7 @@ final class NomadConfigTest {
                 List.of(
                         "a.hcl:10: plugin.nomad-device-nvidia",
                         "a.hcl:4: disable_update_check",
-                        "a.hcl:5: consul",
+                        "a.hcl:6: consul",
                         "a.hcl:7: acl.token_ttl",
                         "a.hcl:8: server.encrypt",
                         "a.hcl:9: plugin.exec.config has no_pivot_root, which"),

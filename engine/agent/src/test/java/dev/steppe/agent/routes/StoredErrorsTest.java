@@ -31,7 +31,7 @@ final class StoredErrorsTest {
     @Test
     void warnsOfAnErrorThatTheStoredVersionHasAndRefusesANewOne() throws Exception {
         JobVerdict verdict =
-                JobVerdict.of(job(REFUSED, REFUSED), job(REFUSED, PLAIN).job(), () -> false);
+                JobVerdict.of(job(REFUSED, REFUSED), job(REFUSED, PLAIN).job(), () -> false, () -> false);
         assertEquals(List.of("group \"a\""), groups(verdict.warnings()));
         assertEquals(List.of("group \"b\""), groups(verdict.errors()));
     }

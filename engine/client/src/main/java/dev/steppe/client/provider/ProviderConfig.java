@@ -18,5 +18,18 @@ public interface ProviderConfig {
      * @param attributesChanged to be called, on any thread, when {@link Provider#attributes} has changed
      */
     @Internal
-    record Context(Path directory, String region, String nodeId, Identities identities, Runnable attributesChanged) {}
+    record Context(
+            Path directory,
+            String region,
+            String nodeId,
+            Identities identities,
+            Runnable attributesChanged,
+            Events events) {}
+
+    /** Adds to the events of tasks. Any thread. */
+    @Internal
+    interface Events {
+        /** An event about an allocation as a whole goes to its first task. */
+        void record(Workload about, String type, String message);
+    }
 }

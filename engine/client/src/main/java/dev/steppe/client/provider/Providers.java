@@ -4,11 +4,11 @@ import dev.steppe.model.node.Node;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /** The providers of a node, by name. Any thread. */
 public final class Providers implements AutoCloseable {
@@ -19,8 +19,8 @@ public final class Providers implements AutoCloseable {
     public static final String VAULT = "vault";
 
     private final SortedMap<String, Provider> byName = new TreeMap<>();
-    /** Every attribute that a provider has had; guarded by itself. */
-    private final Set<String> attributeNames = new TreeSet<>();
+    /** Every attribute that a provider has had, with its latest value. */
+    private final Map<String, String> latestAttributes = new ConcurrentSkipListMap<>();
 
     /** Takes over the providers, whose names differ. */
     public Providers(List<Provider> providers) {
@@ -42,19 +42,27 @@ public final class Providers implements AutoCloseable {
     }
 
     /** {@code node} with the current attributes of the providers, and without their former ones. */
-    public Node publishedBy(Node node) {
+    public synchronized Node publishedBy(Node node) {
         TreeMap<String, String> attributes = new TreeMap<>(node.attributes());
-        synchronized (attributeNames) {
-            attributes.keySet().removeAll(attributeNames);
-            byName.values()
-                    .forEach(provider -> provider.attributes().forEach((name, value) -> {
-                        attributeNames.add(name);
-                        attributes.put(name, value);
-                    }));
+        attributes.keySet().removeAll(latestAttributes.keySet());
+        for (Provider provider : byName.values()) {
+            Map<String, String> current = provider.attributes();
+            latestAttributes.putAll(current);
+            attributes.putAll(current);
         }
         return attributes.equals(node.attributes())
                 ? node
                 : node.toBuilder().attributes(attributes).build();
+    }
+
+    /** {@code node} also with the former attributes: an outage must not change the environment of tasks. */
+    public Node withFormerAttributes(Node node) {
+        if (node.attributes().keySet().containsAll(latestAttributes.keySet())) {
+            return node;
+        }
+        TreeMap<String, String> attributes = new TreeMap<>(latestAttributes);
+        attributes.putAll(node.attributes());
+        return node.toBuilder().attributes(attributes).build();
     }
 
     @Override

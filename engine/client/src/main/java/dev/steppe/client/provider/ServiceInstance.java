@@ -1,5 +1,6 @@
 package dev.steppe.client.provider;
 
+import dev.steppe.jobspec.ConsulOptions;
 import dev.steppe.jobspec.GroupSettings.Check;
 import java.util.List;
 import java.util.SortedMap;
@@ -20,7 +21,8 @@ public record ServiceInstance(
         int port,
         List<String> tags,
         SortedMap<String, String> meta,
-        List<CheckState> checks) {
+        List<CheckState> checks,
+        ConsulOptions consul) {
     /** The result of a check. */
     public enum Health {
         /** It has not run yet. */

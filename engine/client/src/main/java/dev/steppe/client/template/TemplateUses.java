@@ -11,6 +11,7 @@ import java.util.TreeSet;
 public final class TemplateUses {
     private final List<Call> calls = new ArrayList<>();
     private final SortedSet<String> computedCalls = new TreeSet<>();
+    private final SortedSet<String> functions = new TreeSet<>();
 
     /**
      * A call whose first argument is a literal text.
@@ -25,9 +26,14 @@ public final class TemplateUses {
     }
 
     /** The calls of these functions, in the order of the text. */
-    public List<Call> callsOf(String... functions) {
-        List<String> names = List.of(functions);
+    public List<Call> callsOf(String... wanted) {
+        List<String> names = List.of(wanted);
         return calls.stream().filter(call -> names.contains(call.function())).toList();
+    }
+
+    /** Whether it calls {@code function} anywhere. */
+    public boolean calls(String function) {
+        return functions.contains(function);
     }
 
     /** Whether some call of {@code function} has a first argument that only a rendering knows. */
@@ -56,8 +62,11 @@ public final class TemplateUses {
     private void visit(Expression expression, boolean isConditional) {
         if (expression instanceof Expression.Member field) {
             visit(field.of(), isConditional);
-        } else if (expression instanceof Expression.Call call
-                && !call.arguments().isEmpty()) {
+        } else if (expression instanceof Expression.Call call) {
+            functions.add(call.function());
+            if (call.arguments().isEmpty()) {
+                return;
+            }
             if (call.arguments().get(0) instanceof Expression.Constant first && first.value() instanceof String text) {
                 calls.add(new Call(call.function(), text, isConditional));
             } else {

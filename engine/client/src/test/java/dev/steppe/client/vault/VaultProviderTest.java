@@ -106,7 +106,8 @@ final class VaultProviderTest implements TokenListener {
         Identities identities = (task, name) -> CompletableFuture.completedFuture(new Identities.Token("signed", 0));
         VaultProvider provider = new VaultProvider(
                 new VaultConfig(address, "jwt", "agent", 1_000, tls),
-                new ProviderConfig.Context(directory, "global", "node", identities, () -> {}));
+                new ProviderConfig.Context(
+                        directory, "global", "node", identities, () -> {}, (about, type, message) -> {}));
         provider.start(Set.of(TASK.publicId()));
         endProvider = provider::close;
         return provider;

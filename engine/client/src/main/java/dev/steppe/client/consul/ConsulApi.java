@@ -1,0 +1,239 @@
+package dev.steppe.client.consul;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.jobspec.Jackson;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.SocketAddress;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Sends requests to the HTTP API of one Consul agent. Has no thread until it is needed. Any thread. */
+final class ConsulApi implements AutoCloseable {
+    /** How long a blocking query waits for a change. Consul adds up to a sixteenth. */
+    static final long WAIT_S = 60;
+
+    /** Requests that may block at a time. By default Consul takes 200 connections from one address. */
+    static final int BLOCKING_MAX = 100;
+
+    private static final System.Logger LOG = System.getLogger(ConsulApi.class.getName());
+    private static final int OK = 200;
+    private static final int FORBIDDEN = 403;
+    private static final int QUICK_CONNECTIONS_MAX = 8;
+    private static final int QUOTE_MAX_CHARS = 200;
+
+    private final ConsulConfig config;
+    private @Nullable Vertx loop;
+    private @Nullable Connections connections;
+    private boolean isClosed;
+
+    /** Blocking queries have a pool of their own, so that no other request waits for one. */
+    private record Connections(Vertx loop, HttpClient quick, HttpClient blocking) {}
+
+    /** @param index of the data, for the next blocking query; 0 if the response has none */
+    record Response(int status, long index, String text) {
+        boolean isOk() {
+            return status == OK;
+        }
+
+        JsonNode json() throws IOException {
+            return Jackson.MAPPER.readTree(text);
+        }
+
+        /** For people, if it is not {@link #isOk}. */
+        String refusal() {
+            String line = text.lines().findFirst().orElse("").strip();
+            return "Consul responds " + status + " " + line.substring(0, Math.min(line.length(), QUOTE_MAX_CHARS))
+                    + (status == FORBIDDEN ? "; check the node's consul.token" : "");
+        }
+    }
+
+    ConsulApi(ConsulConfig config) {
+        this.config = config;
+    }
+
+    /** A name as a part of a path or query. */
+    static String encoded(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    /** For people, about a request that has failed without a response. */
+    String unreachable(Throwable fault) {
+        Throwable cause = fault;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return "Consul at " + config.address() + " cannot be reached: "
+                + Objects.requireNonNullElse(
+                        cause.getMessage(), cause.getClass().getSimpleName());
+    }
+
+    /**
+     * Sends a request and waits for its response.
+     *
+     * @param target the path after {@code /v1/}, with its query
+     */
+    Response call(HttpMethod method, String target, @Nullable JsonNode body) throws IOException, InterruptedException {
+        knock();
+        CompletableFuture<Response> response = send(method, target, body, false);
+        try {
+            // An event loop that is closed meanwhile may never complete it.
+            return response.get(3 * config.timeoutMs(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException(unreachable(e), e);
+        }
+    }
+
+    /** Most nodes have no Consul, and should not pay for an event loop. */
+    private void knock() throws IOException {
+        synchronized (this) {
+            if (connections != null) {
+                return;
+            }
+        }
+        try (Socket socket = new Socket()) {
+            socket.connect(server(), (int) Math.min(Integer.MAX_VALUE, config.timeoutMs()));
+        } catch (IOException e) {
+            throw new IOException(unreachable(e), e);
+        }
+    }
+
+    /** Names are resolved as for every other program of the machine, not by the resolver of Vert.x. */
+    private InetSocketAddress server() throws IOException {
+        return new InetSocketAddress(
+                InetAddress.getByName(config.address().getHost()),
+                config.address().getPort());
+    }
+
+    /** Sends a request; {@code isBlocking} if Consul may hold it for {@link #WAIT_S}. Does not block. */
+    CompletableFuture<Response> send(HttpMethod method, String target, @Nullable JsonNode body, boolean isBlocking) {
+        long silenceMaxMs = config.timeoutMs() + (isBlocking ? TimeUnit.SECONDS.toMillis(WAIT_S) * 17 / 16 : 0);
+        Buffer content = Buffer.buffer(body == null ? "" : body.toString());
+        try {
+            Connections open = connections();
+            HttpClient client = isBlocking ? open.blocking : open.quick;
+            return open.loop
+                    .executeBlocking(this::server)
+                    .compose(server -> client.request(options(method, target, server, silenceMaxMs)))
+                    .compose(request ->
+                            (body == null ? request.send() : request.send(content)).compose(ConsulApi::whole))
+                    .toCompletionStage()
+                    .toCompletableFuture();
+        } catch (RuntimeException e) { // The client has ended, or a file of the certificates is unusable.
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private RequestOptions options(HttpMethod method, String target, InetSocketAddress server, long silenceMaxMs) {
+        RequestOptions options = new RequestOptions()
+                .setMethod(method)
+                .setServer(SocketAddress.inetSocketAddress(server))
+                .setHost(config.address().getHost())
+                .setPort(server.getPort())
+                .setURI("/v1/" + target)
+                .setConnectTimeout(config.timeoutMs())
+                .setIdleTimeout(silenceMaxMs);
+        if (!config.token().isEmpty()) {
+            options.putHeader("X-Consul-Token", config.token());
+        }
+        if (!config.auth().isEmpty()) {
+            byte[] credentials = config.auth().getBytes(StandardCharsets.UTF_8);
+            options.putHeader("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
+        }
+        return options;
+    }
+
+    private static Future<Response> whole(HttpClientResponse response) {
+        String index = response.getHeader("X-Consul-Index");
+        return response.body()
+                .map(body -> new Response(
+                        response.statusCode(), index == null ? 0 : Long.parseLong(index), body.toString()));
+    }
+
+    /** Runs {@code action} on the event loop after {@code delayMs}, unless the client ends before. */
+    void after(long delayMs, Runnable action) {
+        try {
+            loop().setTimer(Math.max(1, delayMs), timer -> action.run());
+        } catch (RejectedExecutionException closed) {
+            LOG.log(Level.DEBUG, "the client has ended", closed);
+        }
+    }
+
+    private synchronized Vertx loop() {
+        if (isClosed) {
+            throw new RejectedExecutionException("the client has ended");
+        } else if (loop == null) {
+            loop = Vertx.vertx(new VertxOptions()
+                    .setUseDaemonThread(true)
+                    .setEventLoopPoolSize(1)
+                    .setWorkerPoolSize(1)
+                    .setInternalBlockingPoolSize(1)
+                    .setFileSystemOptions(
+                            new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+        }
+        return loop;
+    }
+
+    private synchronized Connections connections() {
+        Vertx running = loop();
+        if (connections == null) {
+            connections =
+                    new Connections(running, client(running, QUICK_CONNECTIONS_MAX), client(running, BLOCKING_MAX));
+        }
+        return connections;
+    }
+
+    private HttpClient client(Vertx running, int connectionsMax) {
+        ConsulConfig.Tls tls = config.tls();
+        HttpClientOptions options = new HttpClientOptions();
+        if (config.address().getScheme().equals("https")) {
+            options.setSsl(true).setTrustAll(!tls.isVerifying()).setVerifyHost(tls.isVerifying());
+            if (!tls.caFile().isEmpty() && tls.isVerifying()) {
+                options.setTrustOptions(new PemTrustOptions().addCertPath(tls.caFile()));
+            }
+            if (!tls.certFile().isEmpty()) {
+                options.setKeyCertOptions(
+                        new PemKeyCertOptions().setCertPath(tls.certFile()).setKeyPath(tls.keyFile()));
+            }
+        }
+        return running.httpClientBuilder()
+                .with(options)
+                .with(new PoolOptions().setHttp1MaxSize(connectionsMax))
+                // The request has the fault; without a handler it would be logged as well.
+                .withConnectHandler(connection -> connection.exceptionHandler(fault -> {}))
+                .build();
+    }
+
+    /** Ends all requests. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        if (loop != null) {
+            Future<Void> unused = loop.close();
+        }
+    }
+}
