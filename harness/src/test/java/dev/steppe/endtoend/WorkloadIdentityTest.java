@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpServer;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.dev.ApiClient.Reply;
 import dev.steppe.agent.process.AgentProcess;
@@ -15,6 +16,8 @@ import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
@@ -26,6 +29,7 @@ import java.security.Signature;
 import java.security.spec.RSAPublicKeySpec;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +61,7 @@ final class WorkloadIdentityTest {
     private ApiClient api;
     private int port;
     private Path task;
+    private String clientSettings = "";
 
     @AfterEach
     void end() {
@@ -74,6 +79,12 @@ final class WorkloadIdentityTest {
               oidc_issuer           = "https://steppe.example"
               root_key_gc_interval  = "100ms"
               root_key_gc_threshold = "100ms"
+            }
+            vault {
+              default_identity {
+                aud          = ["vault.test"]
+                extra_claims = { place = "$${job.id}@$${node.datacenter}" }
+              }
             }
             acl { enabled = %s }
             """.formatted(port, hasAcls)));
@@ -105,7 +116,7 @@ final class WorkloadIdentityTest {
               servers = ["127.0.0.1:%d"]
             }
             plugin "raw_exec" { config { enabled = true } }
-            """.formatted(port));
+            """.formatted(port) + clientSettings);
         LocalAgents.ready(client);
     }
 
@@ -226,6 +237,9 @@ final class WorkloadIdentityTest {
     }
 
     private void keepsAKeyWhileItsTokensLive(String token) throws Exception {
+        assertEquals(
+                "https://steppe.example/.well-known/jwks.json",
+                api.read("/.well-known/openid-configuration").path("jwks_uri").asText());
         assertTrue(verifies(token));
         String oldKey = part(token, 0).path("kid").asText();
         assertEquals(
@@ -262,8 +276,42 @@ final class WorkloadIdentityTest {
         return Eventually.value(() -> read("secrets/nomad_token"), text -> !text.equals(token));
     }
 
+    /** One region for all three, as making its key takes seconds. */
     @Test
-    void withoutAclsTheSocketStillDemandsATokenAndARenewalRestartsTheTask() throws Exception {
+    void withoutAclsTheSocketDemandsATokenARenewalRestartsTheTaskAndVaultGetsItsClaims() throws Exception {
+        CompletableFuture<String> login = new CompletableFuture<>();
+        HttpServer vault = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        vault.createContext("/v1/auth/jwt-nomad/login", exchange -> {
+            login.complete(
+                    MAPPER.readTree(exchange.getRequestBody()).path("jwt").asText());
+            exchange.sendResponseHeaders(503, -1);
+            exchange.close();
+        });
+        vault.start();
+        try {
+            clientSettings = "vault {\nenabled = true\naddress = \"http://127.0.0.1:%d\"\n}"
+                    .formatted(vault.getAddress().getPort());
+            demandsATokenAndRestartsTheTask();
+            manage(
+                    "PUT",
+                    "/v1/jobs",
+                    JOB.formatted("")
+                            .replace("shop", "safe")
+                            .replace("'Identity':", "'Vault': {'Role': 'r'}, 'Identity':"));
+            JsonNode claims = part(login.get(), 1);
+            assertEquals(
+                    "global:default:safe:g:t:vault_default", claims.path("sub").asText());
+            assertEquals("vault.test", claims.path("aud").asText());
+            assertEquals("r", claims.path("vault_role").asText());
+            assertEquals(3_600, claims.path("exp").asLong() - claims.path("iat").asLong());
+            assertEquals("safe@dc1", claims.at("/extra_claims/place").asText());
+            assertEquals(401, atSocket(login.get(), "/v1/jobs"));
+        } finally {
+            vault.stop(0);
+        }
+    }
+
+    private void demandsATokenAndRestartsTheTask() throws Exception {
         start(false, "{'Name': 'brief', 'Audience': ['a'], 'TTL': '2s', 'Env': true, 'ChangeMode': 'restart'}");
         assertEquals(401, atSocket("", "/v1/jobs"));
         assertEquals(401, atSocket(ROOT, "/v1/jobs"));

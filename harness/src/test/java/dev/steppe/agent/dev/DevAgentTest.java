@@ -481,6 +481,7 @@ final class DevAgentTest {
             if (schema.isMissingNode()
                     || path.equals("/v1/event/stream")
                     || path.equals("/v1/agent/monitor")
+                    || path.startsWith("/.well-known/") // Standards give their forms; WorkloadIdentityTest reads them.
                     || path.contains("{pool}")
                     || path.equals("/v1/volume/csi/{id}") // Nothing registers CSI volumes over HTTP.
                     || path.equals("/v1/client/metadata") // Only a client keeps it, and these nodes are simulated.

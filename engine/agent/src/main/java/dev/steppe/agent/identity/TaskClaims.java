@@ -8,10 +8,9 @@ import dev.steppe.jobspec.GroupSettings;
 import dev.steppe.jobspec.GroupSettingsReader;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.jobspec.TaskIdentity;
-import dev.steppe.jobspec.VaultClaims;
+import dev.steppe.jobspec.TaskVault;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Task;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.state.StateView;
@@ -21,7 +20,6 @@ import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,7 +44,7 @@ record TaskClaims(String region, IdentityConfig config) {
      * @param extraClaims with their targets
      */
     record Terms(
-            List<String> audience, long ttlMs, @Nullable VaultClaims vault, SortedMap<String, String> extraClaims) {}
+            List<String> audience, long ttlMs, @Nullable TaskVault vault, SortedMap<String, String> extraClaims) {}
 
     /** The version of its job that an allocation runs; null if that is gone. */
     static @Nullable Job jobOf(Allocation allocation, StateView view) {
@@ -58,29 +56,28 @@ record TaskClaims(String region, IdentityConfig config) {
     /** The identities of each task of the group, by the names of both. No other identity is ever signed. */
     SortedMap<String, SortedMap<String, Terms>> identitiesOf(Job job, String groupName) {
         SortedMap<String, SortedMap<String, Terms>> byTask = new TreeMap<>();
-        job.group(groupName).ifPresent(group -> {
-            GroupSettings settings = GroupSettingsReader.read(job.type(), group, new ArrayList<>());
-            for (Task task : group.tasks()) {
-                GroupSettings.Task own = Objects.requireNonNull(settings.tasks().get(task.name()));
-                byTask.put(task.name(), identitiesOf(own, VaultClaims.of(task)));
-            }
-        });
+        job.group(groupName)
+                .ifPresent(group -> GroupSettingsReader.read(job.type(), group, new ArrayList<>())
+                        .tasks()
+                        .forEach((name, task) -> byTask.put(name, identitiesOf(task))));
         return byTask;
     }
 
-    private SortedMap<String, Terms> identitiesOf(GroupSettings.Task task, @Nullable VaultClaims vault) {
+    private SortedMap<String, Terms> identitiesOf(GroupSettings.Task task) {
         SortedMap<String, Terms> identities = new TreeMap<>();
-        String vaultName = vault == null ? "" : vault.identityName();
+        TaskVault vault = task.vault();
         if (vault != null) {
             IdentityConfig.VaultIdentity defaults = config.vault();
-            identities.put(vaultName, new Terms(defaults.audience(), defaults.ttlMs(), vault, defaults.extraClaims()));
+            identities.put(
+                    TaskVault.IDENTITY,
+                    new Terms(defaults.audience(), defaults.ttlMs(), vault, defaults.extraClaims()));
         }
         for (TaskIdentity identity : task.identities()) {
             Set<String> audience = new LinkedHashSet<>(identity.audience());
             if (identity.name().equals(TaskIdentity.DEFAULT_NAME)) {
                 audience.add(API_AUDIENCE);
             }
-            boolean isForVault = identity.name().equals(vaultName);
+            boolean isForVault = vault != null && identity.name().equals(TaskVault.IDENTITY);
             identities.put(
                     identity.name(),
                     new Terms(
@@ -122,7 +119,7 @@ record TaskClaims(String region, IdentityConfig config) {
                 .claim(JOB_ID, jobId)
                 .claim(ALLOCATION_ID, new PublicIds(region).text(allocation.id()))
                 .claim(TASK, request.task());
-        VaultClaims vault = terms.vault();
+        TaskVault vault = terms.vault();
         if (vault != null) {
             claims.claim("vault_role", vault.role().isEmpty() ? null : vault.role());
             claims.claim("vault_namespace", vault.namespace().isEmpty() ? null : vault.namespace());
