@@ -30,6 +30,12 @@ final class AllocationPageTest {
                 network {
                   port "http" {}
                 }
+                service {
+                  provider = "nomad"
+                  name     = "shop"
+                  port     = "http"
+                  tags     = ["<u>tag"]
+                }
                 task "<u>task" {
                   driver = "raw_exec"
                   config {
@@ -79,6 +85,8 @@ final class AllocationPageTest {
         page.awaitText("main table", "Started");
         page.awaitText(".job-gauge", "of 300 MiB");
         page.awaitText(".facts", "http");
+        page.awaitText("main table", "<u>tag");
+        page.awaitText("main table", "passing");
         assertEquals(0, page.count("main img, main u"));
         page.checkLayout("allocation");
 

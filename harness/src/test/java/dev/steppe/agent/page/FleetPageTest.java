@@ -4,12 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.dev.DevOptions;
 import dev.steppe.agent.dev.GpuNodes;
 import dev.steppe.model.node.Node;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -128,23 +129,7 @@ final class FleetPageTest {
             assertTrue(page.count("main *") < 1_000);
             page.checkLayout("fleet-large");
 
-            JsonNode frameTimesMs = page.eval("""
-                    (async () => {
-                      const times = [];
-                      for (const at of [1, 2, 0, 1, 2, 0]) {
-                        const startMs = performance.now();
-                        document.querySelectorAll('main [aria-pressed]')[at].click();
-                        await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
-                        times.push(Math.round(performance.now() - startMs));
-                      }
-                      return times;
-                    })()""");
-            String fleet = site.api().get("/v1/fleet").text();
-            String again =
-                    "/v1/fleet?nodes_index=" + site.api().read("/v1/fleet").path("NodesIndex");
-            System.out.printf(
-                    "changes of the colour, in ms: %s; bytes of the fleet: %d, then %d%n",
-                    frameTimesMs, fleet.length(), site.api().get(again).text().length());
+            reportCosts(page, site);
 
             String before = page.eval(FIRST_GPU_CELL).asText();
             page.type("input[type=search]", "node-9876");
@@ -154,5 +139,28 @@ final class FleetPageTest {
             page.awaitText("h1", "east-node-9876");
             page.leave();
         }
+    }
+
+    /** Processor time of the page's thread, which other programs on the machine do not prolong. */
+    private static void reportCosts(Page page, Site site) throws Exception {
+        page.call("Performance.enable", Map.of("timeDomain", "threadTicks"));
+        for (String measure : List.of("Memory", "GPUs", "CPU", "Memory", "GPUs", "CPU")) {
+            double beforeSeconds = busySeconds(page);
+            page.click(measure);
+            page.eval("new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)))");
+            System.out.printf("colouring by %s: %.0f ms%n", measure, 1_000 * (busySeconds(page) - beforeSeconds));
+        }
+        ApiClient.Reply fleet = site.api().get("/v1/fleet");
+        ApiClient.Reply again = site.api().get("/v1/fleet?nodes_index=" + fleet.json().path("NodesIndex"));
+        System.out.printf("the fleet: %d bytes, then %d%n", fleet.text().length(), again.text().length());
+    }
+
+    private static double busySeconds(Page page) {
+        return page.call("Performance.getMetrics", Map.of())
+                .path("metrics")
+                .valueStream()
+                .filter(metric -> metric.path("name").asText().equals("TaskDuration"))
+                .mapToDouble(metric -> metric.path("value").asDouble())
+                .sum();
     }
 }

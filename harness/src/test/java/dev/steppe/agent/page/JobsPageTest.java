@@ -109,6 +109,7 @@ final class JobsPageTest {
     }
 
     @Test
+    @Tag("extended")
     void refusesToRunAJobThatHasChangedSinceItsPlan(Page page, Site site) throws Exception {
         page.allowFailedRequests();
         site.run(job("raced", "priority = 10", ""));
@@ -127,6 +128,7 @@ final class JobsPageTest {
     }
 
     @Test
+    @Tag("extended")
     void showsVersionsAndPromotesAndFailsDeployments(Page page, Site site) throws Exception {
         ApiClient api = site.api();
         site.run(job("canaries", "update { canary = 1 }", "env { RELEASE = \"one\" }"));
@@ -156,6 +158,54 @@ final class JobsPageTest {
     }
 
     @Test
+    @Tag("extended")
+    void explainsAConstraintOfADispatchedJob(Page page, Site site) throws Exception {
+        String constraint = "constraint {\nattribute = \"${attr.kernel.name}\"\nvalue = \"plan9\"\n}";
+        site.run("""
+                job "report" {
+                  type = "batch"
+                  parameterized {}
+                  %s
+                  task "t" {
+                    driver = "docker"
+                    config { image = "a" }
+                  }
+                }
+                """.formatted(constraint));
+        String child = site.write("/v1/job/report/dispatch", "{}").path("DispatchedJobID").asText();
+        page.open(site.url("/ui/jobs/report@default"));
+        page.click(child);
+        page.awaitText(".notice", "without the constraint ${attr.kernel.name} = plan9");
+        page.open(site.url("/ui/jobs/" + child + "@default")); // As nomad prints it, with a slash.
+        page.awaitText("h1", child);
+        page.awaitText(".job-obstacle", "6 nodes");
+        page.checkLayout("job-constraint");
+    }
+
+    @Test
+    @Tag("extended")
+    void editsAJobWithoutAFileAsJsonAndStopsItEverywhere(Page page, Site site) throws Exception {
+        page.allowFailedRequests(); // The file is not found.
+        site.run(job("fileless", OF_TWO_REGIONS, ""));
+        site.api("west").await("/v1/job/fileless/deployment", row -> row.path("Status").asText().equals("successful"));
+        page.open(site.url("/ui/run?job=fileless"));
+        page.await("document.querySelector('textarea').value");
+        String json = page.eval("document.querySelector('textarea').value").asText();
+        page.type(FILE, json.replace("\"Priority\": 50", "\"Priority\": 60"));
+        page.click("Plan");
+        page.awaitText(".job-diff", "Priority: 50 → 60");
+        page.click("Run");
+        page.confirm("Run");
+        site.api("west").await("/v1/job/fileless", job -> job.path("Priority").asInt() == 60);
+
+        page.open(site.url("/ui/jobs/fileless@default"));
+        page.click("Stop everywhere");
+        page.confirm("Stop everywhere");
+        site.api("west").await("/v1/job/fileless", job -> job.path("Stop").asBoolean());
+    }
+
+    @Test
+    @Tag("extended")
     void searchesAndPagesTheList(Page page, Site site) throws Exception {
         for (int number = 100; number <= 150; number++) {
             site.write("/v1/jobs", """

@@ -115,7 +115,7 @@ final class QueueRoutes {
                 new PlacementWriter(rows, call.rights().allows(Capability.NODE_READ)).unplaced(run));
     }
 
-    /** A job that runs on every node has failures without a blocked evaluation. */
+    /** A job that runs on every node may have failures without a blocked evaluation. */
     private static boolean lacksNodes(List<Evaluation> evaluations) {
         return evaluations.stream()
                 .anyMatch(row -> row.status() == Evaluation.Status.BLOCKED

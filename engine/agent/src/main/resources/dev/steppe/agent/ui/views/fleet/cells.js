@@ -15,7 +15,7 @@ export const MARKS = {
 
 const DIMMED_ALPHA = 0.15;
 /** Pairs of the largest fleet and the distance of its cells in pixels. */
-const PITCHES = [[48, 40], [400, 24], [2500, 14], [Infinity, 9]];
+const PITCHES = [[48, 40], [400, 24], [2500, 14], [Infinity, 8]];
 
 export const pitchFor = (nodeCount) => PITCHES.find(([limit]) => nodeCount <= limit)[1];
 
@@ -40,23 +40,36 @@ export class Grid {
   }
 }
 
-/** Resolves colour tokens through an element, since a canvas knows no custom properties. */
-function paletteOf(element) {
-  const colours = new Map();
-  return (token) => {
-    if (!colours.has(token)) {
-      element.style.color = `var(--${token})`;
-      colours.set(token, getComputedStyle(element).color);
-    }
-    return colours.get(token);
-  };
+/** A canvas knows no custom properties, so its element resolves them. */
+function colourOf(canvas, token) {
+  canvas.style.color = `var(--${token})`;
+  return getComputedStyle(canvas).color;
 }
 
-function paintMark(context, { strokes }, [x, y], size) {
+/** A status with a mark, the number of a shade, or -1 for a node without the resource. */
+function lookOf(node, measure) {
+  const share = shareOf(node, measure);
+  return node.status in MARKS ? node.status : SHADES.findIndex((bound) => share <= bound);
+}
+
+function paintCells(context, corners, size, look) {
+  const { tone = `shade-${look}`, strokes = [] } = MARKS[look] ?? {};
+  if (look === -1) {
+    context.strokeStyle = colourOf(context.canvas, 'line');
+    context.lineWidth = 1;
+    corners.forEach(([x, y]) => context.strokeRect(x + 0.5, y + 0.5, size - 1, size - 1));
+    return;
+  }
+  context.fillStyle = colourOf(context.canvas, tone);
+  context.strokeStyle = colourOf(context.canvas, 'surface');
+  context.lineWidth = Math.max(1.25, size / 10);
   context.beginPath();
-  for (const [fromX, fromY, toX, toY] of strokes) {
-    context.moveTo(x + fromX * size, y + fromY * size);
-    context.lineTo(x + toX * size, y + toY * size);
+  for (const [x, y] of corners) {
+    context.fillRect(x, y, size, size);
+    for (const [fromX, fromY, toX, toY] of strokes) {
+      context.moveTo(x + fromX * size, y + fromY * size);
+      context.lineTo(x + toX * size, y + toY * size);
+    }
   }
   context.stroke();
 }
@@ -65,28 +78,20 @@ function paintMark(context, { strokes }, [x, y], size) {
 export function paint(canvas, grid, nodes, measure, matches) {
   canvas.width = grid.width * devicePixelRatio;
   canvas.height = grid.height * devicePixelRatio;
-  const colour = paletteOf(canvas);
   const context = canvas.getContext('2d');
   context.scale(devicePixelRatio, devicePixelRatio);
   context.lineCap = 'round';
+  // Cells of one look are painted together: a change of the colour costs more than a cell.
+  const [bright, dimmed] = [new Map(), new Map()];
   nodes.forEach((node, index) => {
-    const corner = grid.cornerOf(index);
-    const share = shareOf(node, measure);
-    const mark = MARKS[node.status];
-    context.globalAlpha = matches(node) ? 1 : DIMMED_ALPHA;
-    if (mark) {
-      context.fillStyle = colour(mark.tone);
-      context.fillRect(...corner, grid.size, grid.size);
-      context.strokeStyle = colour('surface');
-      context.lineWidth = Math.max(1.25, grid.size / 10);
-      paintMark(context, mark, corner, grid.size);
-    } else if (Number.isNaN(share)) {
-      context.strokeStyle = colour('line');
-      context.lineWidth = 1;
-      context.strokeRect(corner[0] + 0.5, corner[1] + 0.5, grid.size - 1, grid.size - 1);
-    } else {
-      context.fillStyle = colour(`shade-${SHADES.findIndex((bound) => share <= bound)}`);
-      context.fillRect(...corner, grid.size, grid.size);
+    const cornersByLook = matches(node) ? bright : dimmed;
+    const look = lookOf(node, measure);
+    if (!cornersByLook.has(look)) {
+      cornersByLook.set(look, []);
     }
+    cornersByLook.get(look).push(grid.cornerOf(index));
   });
+  bright.forEach((corners, look) => paintCells(context, corners, grid.size, look));
+  context.globalAlpha = DIMMED_ALPHA;
+  dimmed.forEach((corners, look) => paintCells(context, corners, grid.size, look));
 }

@@ -5,6 +5,9 @@ import { href, navigate } from '../../frame/router.js';
 import { Grid, MARKS, SHADES, paint } from './cells.js';
 import { amountsText, shareOf, totalOf } from './fleet.js';
 
+/** A group is so wide that its cells have this height, as far as the page allows. */
+const WANTED_HEIGHT_PX = 120;
+
 function useWidth(element) {
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {
@@ -51,6 +54,7 @@ export function FleetMap({ group: { pool, datacenter, nodes }, pitch, measure, m
       open(cursor);
     } else if (event.key in steps && !event.altKey) {
       event.preventDefault();
+      requestAnimationFrame(() => frame.current?.querySelector('.fleet-tip').scrollIntoView({ block: 'nearest' }));
       setCursor((index) => Math.max(0, Math.min(nodes.length - 1, (index ?? 0) + steps[event.key])));
     }
   };
@@ -58,8 +62,8 @@ export function FleetMap({ group: { pool, datacenter, nodes }, pitch, measure, m
   const [left, top] = grid.cornerOf(cursor ?? 0);
   const summary = plural(nodes.length, 'node') + (Number.isNaN(share) ? '' : `, ${percent(share)} allocated`);
   return html`
-    <section class="fleet-group">
-      <div class="spread">
+    <section class="fleet-group" style=${{ flexBasis: nodes.length * pitch ** 2 / WANTED_HEIGHT_PX }}>
+      <div class="row">
         <h3><span class="muted">${pool} / </span>${datacenter}</h3>
         <span class="muted small">${summary}</span>
       </div>

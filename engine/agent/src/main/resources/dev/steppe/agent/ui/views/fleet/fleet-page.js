@@ -21,7 +21,7 @@ export function FleetPage({ query }) {
 }
 
 const matcher = (search, status) => (node) => (!status || node.status === status)
-  && [node.name, node.id, node.pool, node.datacenter].some((text) => text.toLowerCase().includes(search));
+  && (!search || `${node.name} ${node.id} ${node.pool} ${node.datacenter}`.toLowerCase().includes(search));
 
 function Fleet({ nodes, query: { by, search = '', status = '', page } }) {
   const total = useMemo(() => totalOf(nodes), [nodes]);
@@ -74,8 +74,9 @@ function shareCell(node, measure) {
 
 function NodeTable({ nodes, measures, measure, matches, page }) {
   const rows = useMemo(() => {
-    const rank = (node) => Number.isNaN(shareOf(node, measure)) ? -1 : shareOf(node, measure);
-    return nodes.filter(matches).sort((first, second) => rank(second) - rank(first));
+    const ranked = nodes.filter(matches).map((node) => ({ node, share: shareOf(node, measure) }));
+    const rank = ({ share }) => Number.isNaN(share) ? -1 : share;
+    return ranked.sort((first, second) => rank(second) - rank(first)).map(({ node }) => node);
   }, [nodes, measure, matches]);
   const columns = [
     { title: 'Node', cell: (node) => html`<a href=${href(['clients', node.id])}>${node.name}</a>` },

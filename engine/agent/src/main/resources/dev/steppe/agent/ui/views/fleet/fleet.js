@@ -1,6 +1,6 @@
 // Reads the use of the fleet, and computes its shares.
 import { useEffect, useMemo, useState } from '../../frame/preact.js';
-import { mebibytes, megahertz } from '../../frame/format.js';
+import { count, mebibytes, megahertz } from '../../frame/format.js';
 import { useRead } from '../../frame/live.js';
 import { sum } from '../jobs/parts.js';
 
@@ -9,7 +9,7 @@ const REFRESH_MS = 3000;
 export const MEASURES = [
   { key: 'cpu', label: 'CPU', field: 'CPU', format: megahertz },
   { key: 'memory', label: 'Memory', field: 'MemoryMB', format: mebibytes },
-  { key: 'gpus', label: 'GPUs', field: 'GPUs', format: (amount) => String(Math.round(amount * 100) / 100) },
+  { key: 'gpus', label: 'GPUs', field: 'GPUs', format: (amount) => count(Math.round(amount * 100) / 100) },
 ];
 
 /** The fraction of a node that is allocated; NaN if the node has none of the resource. */

@@ -1,7 +1,7 @@
 // The page of a node: what is allocated on it, its allocations, and what its client has found.
 import { html } from '../../frame/preact.js';
 import { path } from '../../frame/api.js';
-import { Ago, Card, Facts, Loaded, Meter, Notice, Page, Status } from '../../frame/components.js';
+import { Ago, Card, Facts, Loaded, Meter, Notice, Page, Status, Table } from '../../frame/components.js';
 import { count, mebibytes, megahertz } from '../../frame/format.js';
 import { useRead } from '../../frame/live.js';
 import { href, jobHref } from '../../frame/router.js';
@@ -37,10 +37,8 @@ export function NodePage({ params: { id } }) {
           <${Details} node=${node} />
         </div>
         <${Allocations} id=${id} />
-        <div class="grid">
-          <${Pairs} title="Attributes" pairs=${node.Attributes} />
-          <${Pairs} title="Meta" pairs=${node.Meta} />
-        </div>`}
+        <${Pairs} title="Meta" pairs=${node.Meta} />
+        <${Pairs} title="Attributes" pairs=${node.Attributes} />`}
       <//>
     <//>`;
 }
@@ -107,6 +105,10 @@ function Allocations({ id }) {
 }
 
 function Pairs({ title, pairs }) {
-  const facts = Object.entries(pairs);
-  return facts.length > 0 && html`<${Card} title=${title}><${Facts} facts=${facts} /><//>`;
+  const rows = Object.entries(pairs);
+  const columns = [{ title: 'Name', cell: ([name]) => name }, { title: 'Value', cell: ([, value]) => value }];
+  return rows.length > 0 && html`
+    <${Card} title=${title} flush>
+      <div class="fleet-pairs"><${Table} rows=${rows} rowKey=${([name]) => name} columns=${columns} /></div>
+    <//>`;
 }

@@ -3,7 +3,7 @@ import { html, useEffect, useState } from '../../frame/preact.js';
 import { path, request } from '../../frame/api.js';
 import { Card, Facts, Loaded, Meter, Page, Sparkline, Status, Table } from '../../frame/components.js';
 import { Action } from '../../frame/confirm.js';
-import { mebibytes, megahertz, plural, shortId } from '../../frame/format.js';
+import { bytes, megahertz, plural, shortId } from '../../frame/format.js';
 import { useRead } from '../../frame/live.js';
 import { href } from '../../frame/router.js';
 import { can } from '../../frame/session.js';
@@ -86,8 +86,8 @@ function Use({ allocation }) {
         <div class="stack">
           <${Gauge} label="CPU" format=${megahertz} reserved=${allocation.Resources.CPU}
             values=${samples.map((usage) => Math.round(usage.CpuStats.TotalTicks))} />
-          <${Gauge} label="Memory" format=${mebibytes} reserved=${allocation.Resources.MemoryMB}
-            values=${samples.map((usage) => usage.MemoryStats.Usage / MEBIBYTE)} />
+          <${Gauge} label="Memory" format=${bytes} reserved=${allocation.Resources.MemoryMB * MEBIBYTE}
+            values=${samples.map((usage) => usage.MemoryStats.Usage)} />
         </div>`}
       <//>
     <//>`;
@@ -111,10 +111,12 @@ function Ports({ ports }) {
   return html`<${Card} title="Ports"><${Facts} facts=${ports.map((port) => [port.Label, target(port)])} /><//>`;
 }
 
+const TONES = { passing: 'ok', warning: 'wait', critical: 'bad' };
+
 const SERVICE_COLUMNS = [
   { title: 'Service', cell: (service) => service.ServiceName },
   { title: 'Address', cell: (service) => address(service.Address, service.Port) },
-  { title: 'Health', cell: (service) => html`<${Status} status=${service.Health} />` },
+  { title: 'Health', cell: (service) => html`<${Status} status=${service.Health} tone=${TONES[service.Health]} />` },
   { title: 'Tags', optional: true, cell: (service) => service.Tags?.join(', ') },
 ];
 

@@ -9,6 +9,9 @@ import { IdLink, NodeLink, PAGE_ROWS, Pager, When, ofJob, sum } from './parts.js
 export const hasEnded = (allocation) => ['complete', 'failed', 'lost'].includes(allocation.ClientStatus);
 
 export function AllocationStatus({ allocation }) {
+  if (allocation.ClientStatus === 'complete' && allocation.DesiredStatus !== 'run') {
+    return html`<${Status} status="stopped" />`;
+  }
   if (hasEnded(allocation)) {
     return html`<${Status} status=${allocation.ClientStatus} />`;
   }

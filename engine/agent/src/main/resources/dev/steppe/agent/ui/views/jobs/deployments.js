@@ -53,10 +53,12 @@ export function Deployment({ deployment }) {
     <${Card} title="Deployment of version ${deployment.JobVersion}" actions=${actions} flush>
       <div class="row job-card-note">
         <${Status} status=${deployment.Status} />
-        <span>${deployment.StatusDescription}</span>
+        ${deployment.StatusDescription !== deployment.Status && html`<span>${deployment.StatusDescription}</span>`}
         <span class="muted small"><${When} nanos=${deployment.ModifyTime} /></span>
       </div>
-      <${Table} rows=${groups} rowKey=${(group) => group.name} columns=${COLUMNS} />
+      <div class="job-deployment">
+        <${Table} rows=${groups} rowKey=${(group) => group.name} columns=${COLUMNS} />
+      </div>
     <//>`;
 }
 

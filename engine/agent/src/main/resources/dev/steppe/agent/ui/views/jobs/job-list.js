@@ -61,8 +61,7 @@ const JOB_COLUMNS = [
 export function AllJobs({ namespace, search = '', prefix, page, hrefOf }) {
   const read = useRead('/v1/jobs', {
     query: { namespace, prefix, search: useAfterPause(search), per_page: PAGE_ROWS, next_token: page },
-    topics: ['Job'],
-    everyMs: REFRESH_MS,
+    everyMs: REFRESH_MS, // No topic: in a busy region, events would repeat the read every second.
   });
   const empty = search ? `No job's ID contains “${search}”.` : 'There are no jobs.';
   return html`

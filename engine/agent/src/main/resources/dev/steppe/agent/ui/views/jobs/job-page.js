@@ -1,11 +1,11 @@
 // The page of a job: its heading, its actions, and the choice of a tab.
-import { html } from '../../frame/preact.js';
+import { html, useLayoutEffect } from '../../frame/preact.js';
 import { path, request } from '../../frame/api.js';
 import { Card, Loaded, Page, Tabs } from '../../frame/components.js';
 import { Action } from '../../frame/confirm.js';
 import { useRead } from '../../frame/live.js';
-import { href, jobHref } from '../../frame/router.js';
-import { can } from '../../frame/session.js';
+import { address, href, jobHref, navigate } from '../../frame/router.js';
+import { can, isGlobal } from '../../frame/session.js';
 import { JobAllocations } from './allocations.js';
 import { JobDeployments } from './deployments.js';
 import { JobEvaluations } from './evaluations.js';
@@ -23,7 +23,20 @@ const TABS = [
   { segment: 'definition', label: 'Definition', view: Definition },
 ];
 
-export function JobPage({ params, query, region, namespace }) {
+/** The nomad command leaves the slashes in the ID of a launched job unescaped, which would show the job's parent. */
+export function JobPage(props) {
+  const [, ...segments] = address.value.segments;
+  const tab = segments.length > 1 && TABS.some(({ segment }) => segment === segments.at(-1)) ? [segments.pop()] : [];
+  const isSplit = segments.length > 1 && !segments[0].includes('@');
+  useLayoutEffect(() => {
+    if (isSplit) {
+      navigate(href(['jobs', segments.join('/'), ...tab]), { replace: true });
+    }
+  });
+  return !isSplit && html`<${Job} ...${props} />`;
+}
+
+function Job({ params, query, region, namespace }) {
   const key = { ID: params.job, Namespace: namespace };
   const read = useRead(path`/v1/job/${key.ID}`, ofJob(key, 'Job', 'Evaluation', 'Allocation'));
   const job = read.data;
@@ -55,7 +68,7 @@ function JobActions({ job, region }) {
     ${mayStop && html`
       <${Action} label=${regions.length > 0 ? 'Stop here' : 'Stop'} danger title="Stop ${job.ID}?"
         body=${effect(`region ${region}`)} verb="Stop" action=${stop()} done="The job stops" />`}
-    ${mayStop && regions.length > 0 && html`
+    ${mayStop && regions.length > 0 && isGlobal() && html`
       <${Action} label="Stop everywhere" danger title="Stop ${job.ID} in all regions?"
         body=${effect(regions.join(', '))} verb="Stop everywhere" action=${stop(true)} done="The job stops" />`}`;
 }

@@ -20,7 +20,8 @@ function QueuePlace({ queue }) {
   const reserved = queue.ReservedNodes ?? [];
   return html`
     <p>
-      <strong>Number ${count(queue.Place)} of ${count(queue.QueueLength)}</strong>
+      ${queue.JobID ? 'The job is ' : 'The job would be '}
+      <strong>number ${count(queue.Place)} of ${count(queue.QueueLength)}</strong>
       ${` in the queue of node pool ${queue.NodePool}`}
       ${queue.Since && html`; it began to wait <${Ago} ms=${Date.parse(queue.Since)} />`}.
       ${reserved.length > 0 && html`

@@ -1,12 +1,12 @@
 // What a submission would do in each region, and the button that submits it.
-import { html } from '../../frame/preact.js';
+import { html, useEffect, useRef } from '../../frame/preact.js';
 import { Card, Notice, Status } from '../../frame/components.js';
 import { Action } from '../../frame/confirm.js';
 import { count } from '../../frame/format.js';
 import { href, navigate } from '../../frame/router.js';
-import { can } from '../../frame/session.js';
+import { can, isGlobal } from '../../frame/session.js';
 import { Diff } from './diff.js';
-import { run } from './job-file.js';
+import { regionsOf, run } from './job-file.js';
 import { sum } from './parts.js';
 import { Unplaced } from './placement.js';
 
@@ -36,19 +36,26 @@ function effectsOf(plans) {
 export function Plans({ checked, plans }) {
   const { id, query } = checked;
   const unplaced = unplacedCount(plans);
+  const isRollout = regionsOf(checked.job).length > 0;
+  const content = useRef();
+  useEffect(() => {
+    content.current.closest('.card').scrollIntoView({ block: 'nearest' });
+  }, [plans]);
   const submit = async () => {
     await run(checked, plans);
-    navigate(href([plans.length > 1 ? 'rollouts' : 'jobs', `${id}@${query.namespace}`], { region: query.region }));
+    navigate(href([isRollout ? 'rollouts' : 'jobs', `${id}@${query.namespace}`], { region: query.region }));
   };
   const body = html`
     <p>${effectsOf(plans)}${unplaced > 0 && ` ${count(unplaced)} of them find no node for now.`}</p>
     <p>The job is submitted to namespace ${query.namespace} of ${plans.map((plan) => plan.region).join(', ')}.
       ${' '}It is refused if the job has changed since this plan.</p>`;
-  const action = can('register-job', query.namespace) && html`
+  const action = can('register-job', query.namespace) && (isGlobal() || !isRollout) && html`
     <${Action} label="Run" primary title="Run ${id}?" body=${body} verb="Run" action=${submit} done="Submitted" />`;
   return html`
     <${Card} title="Plan of ${id}" actions=${action}>
-      <div class="stack">${plans.map((plan) => html`<${RegionPlan} key=${plan.region} plan=${plan} />`)}</div>
+      <div class="stack" ref=${content}>
+        ${plans.map((plan) => html`<${RegionPlan} key=${plan.region} plan=${plan} />`)}
+      </div>
     <//>`;
 }
 

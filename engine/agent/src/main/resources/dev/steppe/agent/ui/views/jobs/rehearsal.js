@@ -79,6 +79,7 @@ function Outcome({ result, fault }) {
     <//>
     ${result.Regions.map((region) => html`
       <${Lane} region=${region} endMs=${endMs} events=${result.Events.filter((row) => row.Region === region.Name)} />`)}
+    <div class="spread muted small" aria-hidden="true"><span>submitted</span><span>${duration(endMs)}</span></div>
     <details>
       <summary>All events</summary>
       <${Table} rows=${result.Events} columns=${EVENT_COLUMNS} />
