@@ -202,6 +202,45 @@ final class PlacementApiTest {
     }
 
     @Test
+    void rehearsesWithoutTouchingTheMachine() throws Exception {
+        Path trace = directory.resolve("trace");
+        String file = """
+                job "real" {
+                  multiregion {
+                    region "a" {}
+                  }
+                  group "g" {
+                    network {
+                      port "http" {}
+                    }
+                    service {
+                      name = "web"
+                      port = "http"
+                    }
+                    task "t" {
+                      driver = "raw_exec"
+                      config {
+                        command = "touch"
+                        args    = ["%s"]
+                      }
+                      vault {}
+                      identity { file = true }
+                      template {
+                        source      = "%s"
+                        destination = "local/copy"
+                      }
+                    }
+                  }
+                }
+                """.formatted(trace, trace);
+        String source = ApiJson.MAPPER.createObjectNode().put("JobHCL", file).toString();
+        JsonNode result =
+                manage("PUT", "/v1/rehearsal", "{'Nodes': 1, 'Job': " + manage("PUT", "/v1/jobs/parse", source) + "}");
+        assertEquals("successful", result.path("Outcome").asText());
+        assertFalse(Files.exists(trace));
+    }
+
+    @Test
     void refusesRehearsalsThatAreWrongOrTooLarge() throws Exception {
         assertRefused(rehearsal().put("Nodes", 51), "at most 50 nodes in a region, not 51");
         assertRefused(edited("/Faults/0", "Region", "'rome'"), "Faults.Region must be one of tokyo, bangalore");

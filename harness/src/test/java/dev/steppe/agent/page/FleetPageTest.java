@@ -151,8 +151,11 @@ final class FleetPageTest {
             System.out.printf("colouring by %s: %.0f ms%n", measure, 1_000 * (busySeconds(page) - beforeSeconds));
         }
         ApiClient.Reply fleet = site.api().get("/v1/fleet");
-        ApiClient.Reply again = site.api().get("/v1/fleet?nodes_index=" + fleet.json().path("NodesIndex"));
-        System.out.printf("the fleet: %d bytes, then %d%n", fleet.text().length(), again.text().length());
+        ApiClient.Reply again =
+                site.api().get("/v1/fleet?nodes_index=" + fleet.json().path("NodesIndex"));
+        System.out.printf(
+                "the fleet: %d bytes, then %d%n",
+                fleet.text().length(), again.text().length());
     }
 
     private static double busySeconds(Page page) {

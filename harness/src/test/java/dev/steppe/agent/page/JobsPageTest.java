@@ -172,7 +172,9 @@ final class JobsPageTest {
                   }
                 }
                 """.formatted(constraint));
-        String child = site.write("/v1/job/report/dispatch", "{}").path("DispatchedJobID").asText();
+        String child = site.write("/v1/job/report/dispatch", "{}")
+                .path("DispatchedJobID")
+                .asText();
         page.open(site.url("/ui/jobs/report@default"));
         page.click(child);
         page.awaitText(".notice", "without the constraint ${attr.kernel.name} = plan9");
@@ -187,7 +189,10 @@ final class JobsPageTest {
     void editsAJobWithoutAFileAsJsonAndStopsItEverywhere(Page page, Site site) throws Exception {
         page.allowFailedRequests(); // The file is not found.
         site.run(job("fileless", OF_TWO_REGIONS, ""));
-        site.api("west").await("/v1/job/fileless/deployment", row -> row.path("Status").asText().equals("successful"));
+        site.api("west")
+                .await(
+                        "/v1/job/fileless/deployment",
+                        row -> row.path("Status").asText().equals("successful"));
         page.open(site.url("/ui/run?job=fileless"));
         page.await("document.querySelector('textarea').value");
         String json = page.eval("document.querySelector('textarea').value").asText();

@@ -96,6 +96,7 @@ export function Legend({ measure, statuses }) {
   return html`
     <div class="row fleet-legend muted small">
       <span>${measure.label}: idle ${SHADES.map(shade)} over ${percent(SHADES.at(-2))} allocated</span>
+      ${measure.key === 'gpus' && html`<span><i class="fleet-hollow" /> no GPUs</span>`}
       ${Object.entries(MARKS).filter(([status]) => statuses.includes(status)).map(mark)}
     </div>`;
 }

@@ -129,7 +129,7 @@ function Services({ id }) {
     <${Card} title="Services" flush>
       <${Loaded} read=${read}>${(services) => html`
         <${Table} rows=${services ?? []} rowKey=${(service) => service.ID} columns=${SERVICE_COLUMNS}
-          empty="No service is registered." />`}
+          empty="Steppe's own catalog has no service of this allocation." />`}
       <//>
     <//>`;
 }
