@@ -81,7 +81,7 @@ record AllocationProgress(
     /**
      * A template that was written.
      *
-     * @param readHash of the values that it has read
+     * @param readHash of the values that it has read; empty if its file is not what {@code textHash} says
      * @param textHash of what it wrote
      * @param isWatching whether it is to be written again when variables of the servers change
      * @param readsProviders whether it is to be written again when data of providers change
@@ -101,6 +101,11 @@ record AllocationProgress(
         /** The same, whose file has to be written again. */
         WrittenTemplate lost() {
             return new WrittenTemplate(readHash, textHash, isWatching, readsProviders, NONE.variables, NONE.missing);
+        }
+
+        /** The same, whose file has a newer text. It is written again, even if the data return to what they were. */
+        WrittenTemplate overwritten() {
+            return new WrittenTemplate("", textHash, isWatching, readsProviders, variables, missing);
         }
 
         WrittenTemplate withVariables(SortedMap<String, String> newVariables) {

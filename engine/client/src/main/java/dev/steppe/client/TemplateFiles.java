@@ -169,7 +169,7 @@ final class TemplateFiles {
         Map<String, String> variables =
                 template.isEnvironment() ? TaskTemplate.variables(template.destination(), text) : Map.of();
         String textHash = hash(text);
-        if (!isThere || !before.textHash().equals(textHash)) {
+        if (!isThere || before.readHash().isEmpty() || !before.textHash().equals(textHash)) {
             store(template.destination(), mode(template), new Owner(template.uid(), template.gid()), text);
         }
         return new WrittenTemplate(

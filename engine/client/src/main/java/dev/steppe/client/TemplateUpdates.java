@@ -121,7 +121,14 @@ final class TemplateUpdates implements TemplateQueries.Listener {
 
     /** What a later client must know. */
     List<WrittenTemplate> known() {
-        return known.stream().map(WrittenTemplate::withoutVariables).toList();
+        List<WrittenTemplate> records = new ArrayList<>();
+        for (int i = 0; i < known.size(); i++) {
+            WrittenTemplate record = known.get(i).withoutVariables();
+            boolean isOverwritten =
+                    i < written.size() && !written.get(i).textHash().equals(record.textHash());
+            records.add(isOverwritten ? record.overwritten() : record);
+        }
+        return records;
     }
 
     /** Whether a change of a variable of the servers matters. */
@@ -297,11 +304,11 @@ final class TemplateUpdates implements TemplateQueries.Listener {
         List<Change> changes = changes();
         if (changes.isEmpty() || task.running().isEmpty()) {
             known = written;
-            task.changed();
         } else if (splay == null) {
             long maxMs = changes.stream().mapToLong(Change::splayMaxMs).max().orElse(0);
             splay = parts.loop().after(ThreadLocalRandom.current().nextLong(maxMs + 1), this::tell);
         }
+        task.changed();
     }
 
     /** What the task should learn. */

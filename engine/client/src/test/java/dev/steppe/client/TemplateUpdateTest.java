@@ -7,6 +7,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -141,6 +142,23 @@ final class TemplateUpdateTest {
         assertEquals("W=one\n", Files.readString(file(id, "word")));
         change(id, "three");
         fixture.advanceUntil(TimeUnit.HOURS.toMillis(1), () -> fixture.output(id, "main"), "W=one\nW=three\n"::equals);
+    }
+
+    @Test
+    void theNextClientTakesBackAChangeThatWasUndone() throws Exception {
+        AllocationId id = run("echo up; exec sleep 600", ", 'Splay': '1000h'");
+        fixture.awaitOutput(id, "main", "up\n");
+        change(id, "two");
+        Path state = directory.resolve("state").resolve(id.toString());
+        Eventually.holds("the change is recorded", () -> {
+            String first = Files.readString(state.resolve("progress-0"), StandardCharsets.ISO_8859_1);
+            String second = Files.readString(state.resolve("progress-1"), StandardCharsets.ISO_8859_1);
+            return (first + second).contains("\"readHash\":\"\"");
+        });
+        awaitText(file(id, "word"), "W=two\n");
+        fixture.restart(() -> {});
+        change(id, "one");
+        awaitText(file(id, "word"), "W=one\n");
     }
 
     /** The client ends after it has written the file, and before the task has learnt of it. */
