@@ -359,7 +359,7 @@ public final class AgentConfigReader {
         String authoritativeRegion = authoritativeRegion(section);
         ReservationConfig reservation = ReservationSection.read(section.section("reservation"));
         IdentityConfig identities =
-                IdentityConfig.read(section, root.section("vault").section("default_identity"));
+                IdentityConfig.read(section, root.defaultSection("vault").section("default_identity"));
         if (!isEnabled) {
             return null;
         }

@@ -20,7 +20,7 @@ final class VaultSection {
     private final ConfigSection section;
 
     VaultSection(ConfigSection root) {
-        section = root.section("vault");
+        section = root.defaultSection("vault");
     }
 
     /** Adds Vault to the settings if the block enables it, and hides the client's key from tasks. */
@@ -38,10 +38,6 @@ final class VaultSection {
             section.ignore(name, "tasks log in with their workload identity, at a role of Vault's JWT auth method");
         }
         boolean isEnabled = section.flag("enabled", false);
-        if (!section.text("name", "default").equals("default")) {
-            section.warn("name", "is not default, so the block is ignored: a client uses only one Vault");
-            isEnabled = false;
-        }
         String address = section.text("address", DEFAULT_ADDRESS);
         String authPath = section.text("jwt_auth_backend_path", VaultConfig.DEFAULT_AUTH_PATH);
         String namespace = section.text("namespace", "");

@@ -59,6 +59,24 @@ final class VaultSectionTest {
         assertFalse(reading.toString().contains("hvs.secret"));
     }
 
+    @Test
+    void ignoresTheBlockOfAnotherCluster() throws Exception {
+        Reading reading = read("""
+                enabled = true; address = "http://127.0.0.1:1"; default_identity { aud = ["first"] }
+                }; vault {
+                name = "second"; enabled = true; address = "http://127.0.0.1:2"; default_identity { aud = ["second"] }
+                """);
+        VaultConfig config = (VaultConfig) settings(reading).providers().get(0);
+        assertEquals(1, config.address().getPort());
+        assertEquals(
+                List.of("first"),
+                Objects.requireNonNull(reading.config().server())
+                        .identities()
+                        .vault()
+                        .audience());
+        assertEquals(1, reading.warnings().size(), reading.warnings().toString());
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             address = "vault:8200"  | vault.address must be a URL
