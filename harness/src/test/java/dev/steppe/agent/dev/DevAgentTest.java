@@ -299,6 +299,8 @@ final class DevAgentTest {
     void keepsWebPagesOut() throws Exception {
         Reply foreign = client.send("PUT", "/v1/system/gc", "", "Origin", "https://example.org");
         assertEquals(403, foreign.status());
+        Reply ofAnotherPort = client.send("PUT", "/v1/system/gc", "", "Origin", "http://127.0.0.1:1");
+        assertEquals(403, ofAnotherPort.status());
         assertEquals(
                 200, client.send("PUT", "/v1/system/gc", "", "Origin", address).status());
     }

@@ -10,12 +10,13 @@ import java.util.Locale;
 public final class LoopbackGuard {
     private LoopbackGuard() {}
 
-    /** Whether the request asks for this machine by one of its own names, and comes from no page of another one. */
+    /**
+     * Whether the request asks for this machine by one of its own names, and comes from no page but the agent's. A task
+     * may serve pages on this machine too.
+     */
     public static boolean isAllowed(Request request) {
         String origin = request.origin();
-        return isLoopback(request.host())
-                && (origin == null
-                        || (origin.contains("://") && isLoopback(origin.substring(origin.indexOf(':') + 3))));
+        return isLoopback(request.host()) && (origin == null || origin.equalsIgnoreCase("http://" + request.host()));
     }
 
     /** Whether {@code HOST} or {@code HOST:PORT} is this machine by one of its own names. */

@@ -106,7 +106,7 @@ public final class VertxHttpServer implements HttpServer {
             Vertx loops, Path socket, int bodyMaxBytes, OpenConnections connections, Handler handler)
             throws IOException {
         io.vertx.core.http.HttpServer server = loops.createHttpServer(options());
-        serve(server, loops, new Binding(HOST, 0, bodyMaxBytes), null, connections, handler);
+        serve(server, loops, new Binding(socket.toString(), 0, bodyMaxBytes), null, connections, handler);
         Path directory = Files.createTempDirectory("steppe-");
         Path link = directory.resolve("d");
         try {
@@ -172,7 +172,10 @@ public final class VertxHttpServer implements HttpServer {
             if (HttpTls.lacksCertificate(connection)) { // Once for a connection, since it costs an exception.
                 uncertified.add(connection);
             }
-            admit(loops, connection, connections, refused, uncertified);
+            // Each task's socket counts as an address, so that one task cannot use up the connections of all.
+            SocketAddress peer = connection.remoteAddress();
+            String address = peer == null || peer.isDomainSocket() ? binding.host() : VertxExchange.hostOf(peer);
+            admit(loops, connection, address, connections, refused, uncertified);
         });
     }
 
@@ -221,10 +224,10 @@ public final class VertxHttpServer implements HttpServer {
     private static void admit(
             Vertx loops,
             HttpConnection connection,
+            String address,
             OpenConnections connections,
             Set<HttpConnection> refused,
             Set<HttpConnection> uncertified) {
-        String address = VertxExchange.hostOf(connection.remoteAddress());
         Verdict verdict = connections.open(address);
         connection.closeHandler(closed -> {
             refused.remove(connection);

@@ -133,11 +133,15 @@ record TaskClaims(String region, IdentityConfig config) {
         return claims.build();
     }
 
-    /** Children share the identity of their parent, as nobody can write a policy for ids that are yet to be made. */
-    private static String publicJobId(Job job) {
-        return job.lineage().parentId().isEmpty()
-                ? job.key().id()
-                : job.lineage().parentId();
+    /**
+     * Children share the identity of their parent, as nobody can write a policy for ids that are yet to be made. A
+     * submitter may name any parent, so that counts only for a job with the ID of a child.
+     */
+    static String publicJobId(Job job) {
+        String parentId = job.lineage().parentId();
+        return !parentId.isEmpty() && job.key().id().startsWith(parentId + "/")
+                ? parentId
+                : job.key().id();
     }
 
     private SortedMap<String, String> targets(Allocation allocation, Job job, String task, StateView view) {
