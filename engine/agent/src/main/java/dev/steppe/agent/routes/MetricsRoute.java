@@ -75,7 +75,7 @@ final class MetricsRoute {
         String scope = call.query().choice("scope", "all", "process", "stages");
         Scrape scrape =
                 ofProcess(call.region(), scope.equals("stages") ? Scrape.Resolution.FINE : Scrape.Resolution.COARSE);
-        if (!scope.equals("all")) {
+        if (!scope.isEmpty() && !scope.equals("all")) {
             return CompletableFuture.completedFuture(written(scrape, isText, call));
         }
         addRows(scrape, call);
