@@ -11,6 +11,7 @@ import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.File;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -122,7 +123,8 @@ final class TraefikTest {
                     "--providers.nomad.exposedByDefault=false",
                     "--providers.nomad.watch=true");
             ApiClient balancer = new ApiClient("http://" + front);
-            Eventually.passes(() -> assertEquals(Set.of("one"), versions(balancer)));
+            Eventually.holds("Traefik listens", () -> isListening(balancer));
+            Eventually.equal(Set.of("one"), () -> versions(balancer));
             Files.writeString(directory.resolve("paced.lua"), "function delay() return 10 end\n");
             Process load =
                     start("wrk.log", wrk, "-t1", "-c4", "-d10m", "--timeout=60s", "-s", "paced.lua", "http://" + front);
@@ -176,6 +178,14 @@ final class TraefikTest {
                 rows -> rows.size() == 3
                         && ApiClient.allRowsHave("Health", "passing").test(rows));
         api.await("/v1/job/shop/deployment", row -> row.path("Status").asText().equals("successful"));
+    }
+
+    private static boolean isListening(ApiClient balancer) throws Exception {
+        try {
+            return balancer.get("/").status() == 200;
+        } catch (ConnectException notYet) {
+            return false;
+        }
     }
 
     private static Set<String> versions(ApiClient balancer) throws Exception {
