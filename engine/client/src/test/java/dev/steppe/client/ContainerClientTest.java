@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import static dev.steppe.client.ClientFixture.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -107,6 +108,8 @@ final class ContainerClientTest {
                     "Networks": [{ "DynamicPorts": [{ "Label": "http", "To": 8080 }] }],
                     "Services": [{
                       "Name": "shop",
+                      "Provider": "nomad",
+                      "AddressMode": "driver",
                       "PortLabel": "http",
                       "Checks": [{ "Type": "http", "Path": "/page", "Interval": "1s", "Timeout": "30s" },
                                  { "Type": "tcp", "AddressMode": "driver", "Interval": "1s", "Timeout": "30s" }]
@@ -137,8 +140,13 @@ final class ContainerClientTest {
                             .map(CheckResult::passes)
                             .toList(),
                     List.of(true, true)::equals);
+            List<Registration> registered =
+                    fixture.await(id, ClientStatus.RUNNING).registrations();
+            assertEquals(8080, registered.get(0).port());
+            assertFalse(registered.get(0).address().startsWith("127."), "the container's own address");
 
             fixture.restart(() -> {});
+            assertEquals(registered, fixture.await(id, first -> true).registrations());
             // The clock stands still, so these are the first results of the new client.
             AllocationUpdate update = fixture.await(
                     id,

@@ -126,6 +126,33 @@ final class GroupNetworkTest {
 
     @Test
     @ExtendWith(OwnNetwork.class)
+    void aServiceIsRegisteredAndCheckedAtTheAddressOfItsNetwork(@TempDir Path directory) throws Exception {
+        try (ClientFixture fixture = fixture(directory)) {
+            String services = "'Services': [{'Provider': 'nomad', 'PortLabel': 'http', 'AddressMode': 'alloc',"
+                    + " 'Checks': [{'Type': 'tcp', 'AddressMode': 'alloc', 'Interval': '1s'}]}],";
+            String server = "{" + services.replace('\'', '"')
+                    + task("server", "exec", SERVE).substring(1);
+            AllocationId id = run(fixture, ADDRESS, "'Mode': 'bridge'", server);
+            List<Registration> registered = fixture.advanceUntil(
+                    1_000,
+                    () -> fixture.await(id, ClientStatus.RUNNING).registrations(),
+                    found -> !found.isEmpty() && found.get(0).health().equals("passing"));
+            assertEquals(
+                    exec(fixture, id, "server", "echo $NOMAD_ALLOC_IP_http"),
+                    registered.get(0).address());
+            assertEquals(80, registered.get(0).port());
+
+            fixture.restart(() -> {});
+            assertEquals(registered, fixture.await(id, first -> true).registrations());
+            fixture.awaitCheckAfter(id, 0);
+            assertEquals(registered, fixture.await(id, checked -> true).registrations());
+            stop(fixture, id);
+            assertNoLeftovers(directory);
+        }
+    }
+
+    @Test
+    @ExtendWith(OwnNetwork.class)
     void processesShareABridgeNetworkThatOutlivesTheirClient(@TempDir Path directory) throws Exception {
         try (ClientFixture fixture = fixture(directory)) {
             AllocationId id = run(
