@@ -26,7 +26,7 @@ final class ArchitectureTest extends ArchitectureContract {
             text.table   | IO |
             workload     | IO |
             agent.dev    | IO | cluster
-            demo         | IO | cluster
+            demo         | IO | agent.dev cluster
             place        | IO | place.world
             replay       | IO | text.table
             bench.place  | IO | replay workload
@@ -34,8 +34,8 @@ final class ArchitectureTest extends ArchitectureContract {
             cli.agent    | IO | agent.dev cli.options
             cli.operator | IO | agent.remote cli.agent cli.options
             load         | IO | agent.remote cluster doctor text.table workload
-            cli.tools    | IO | agent.remote bench cli.operator cli.options demo doctor load load.report place \
-                                place.world replay text.table
+            cli.tools    | IO | agent.remote bench cli.agent cli.operator cli.options demo doctor load load.report \
+                                place place.world replay text.table
             cli          | IO | cli.agent cli.operator cli.tools
             """);
     }

@@ -7,6 +7,7 @@ import dev.steppe.cli.agent.TlsCommand;
 import dev.steppe.cli.operator.AclCommands;
 import dev.steppe.cli.operator.CommandGroup;
 import dev.steppe.cli.operator.StatusCommand;
+import dev.steppe.cli.operator.UiCommand;
 import dev.steppe.cli.tools.BenchCommand;
 import dev.steppe.cli.tools.DemoCommand;
 import dev.steppe.cli.tools.DoctorCommand;
@@ -82,6 +83,7 @@ public final class SteppeMain implements Runnable {
             CommandGroup.Operators.class,
             CommandGroup.Systems.class,
             StatusCommand.class,
+            UiCommand.class,
             CompletionCommand.class);
 
     @Spec

@@ -23,6 +23,11 @@ final class DemoJob {
         this.options = options;
     }
 
+    /** The same job, at no less than {@code speed}. */
+    DemoJob atLeastAt(double speed) {
+        return new DemoJob(job, options.withSpeed(Math.max(speed, options.speed())));
+    }
+
     /** Version 0: the given job, with the operator's update policy and all durations divided by the speed. */
     Job first() {
         List<TaskGroup> groups = new ArrayList<>();

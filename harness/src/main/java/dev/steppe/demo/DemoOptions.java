@@ -36,4 +36,8 @@ public record DemoOptions(
                     "--fail names region " + failing.get() + ", which is not one of " + regions);
         }
     }
+
+    DemoOptions withSpeed(double newSpeed) {
+        return new DemoOptions(regions, servers, nodes, maxParallel, onFailure, failing, newSpeed, directory, seed);
+    }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.demo;
 
+import dev.steppe.agent.dev.FederationApi;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.link.GatewayClient;
 import dev.steppe.cluster.Federation;
@@ -36,6 +37,7 @@ public final class DemoRun {
     private static final long SYNC_MS = 20;
     private static final long BEAT_MS = 2_000;
     private static final long HEARTBEAT_MS = 20_000;
+    private static final double UNWATCHED_SPEED = 20;
 
     private final DemoOptions options;
     private final DemoJob job;
@@ -61,33 +63,73 @@ public final class DemoRun {
         return DemoJob.hindrance(job);
     }
 
+    /** Watches the regions through their HTTP API. */
+    public interface Audience {
+        /** Blocks for as long as the regions shall run. {@code address} has no path. */
+        void watch(String address) throws InterruptedException;
+    }
+
+    /** What happens while the regions and their machines run. */
+    private interface Steps {
+        void run(GatewayClient operator, AgentHost machines) throws OperatingFault;
+    }
+
     /** Runs the demo; a fault names the step that did not complete. */
     public DemoReport run() throws OperatingFault {
-        FederationConfig config = new FederationConfig(
+        try (Federation federation = Federation.start(config(), world, timeline::onView)) {
+            withMachines(federation, (operator, machines) -> {
+                roll(federation, operator, machines, 0, job.first());
+                roll(federation, operator, machines, 1, job.second());
+            });
+            return new DemoReportBuilder(options, timeline, federation).report(rollouts);
+        }
+    }
+
+    /** Deploys version 0 quickly, submits version 1, and leaves its rollout to the audience. */
+    public void show(int httpPort, Audience audience) throws OperatingFault {
+        try (Federation federation = Federation.start(config(), world, timeline::onView)) {
+            withMachines(federation, (operator, machines) -> {
+                try (FederationApi api = new FederationApi(federation, config(), world, httpPort)) {
+                    roll(
+                            federation,
+                            operator,
+                            machines,
+                            0,
+                            job.atLeastAt(UNWATCHED_SPEED).first());
+                    begin(operator, machines, 1, job.second());
+                    audience.watch(api.address());
+                } catch (InterruptedException interrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            });
+        }
+    }
+
+    private FederationConfig config() {
+        return new FederationConfig(
                 options.regions(),
                 options.servers(),
                 options.directory(),
                 RaftConfig.Timing.DEFAULT,
                 new ServerConfig.Work(ThreadLayout.SHARED, IdleChoice.BACK_OFF, 1, HEARTBEAT_MS),
                 new TreeMap<>());
-        try (Federation federation = Federation.start(config, world, timeline::onView)) {
-            List<Agent> agents = new ArrayList<>();
-            AtomicInteger registeredCount = new AtomicInteger();
-            GatewayClient operator = federation.client(options.regions().get(0), "operator", TIMEOUT_MS);
-            agents.add(operator);
-            for (String region : options.regions()) {
-                addMachines(federation, region, registeredCount, agents);
-            }
-            try (AgentHost machines =
-                    AgentHost.start("machines", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), agents)) {
-                await(
-                        () -> registeredCount.get() == options.regions().size(),
-                        machines,
-                        "the machines of every region to register");
-                roll(federation, operator, machines, 0, job.first());
-                roll(federation, operator, machines, 1, job.second());
-            }
-            return new DemoReportBuilder(options, timeline, federation).report(rollouts);
+    }
+
+    private void withMachines(Federation federation, Steps steps) throws OperatingFault {
+        List<Agent> agents = new ArrayList<>();
+        AtomicInteger registeredCount = new AtomicInteger();
+        GatewayClient operator = federation.client(options.regions().get(0), "operator", TIMEOUT_MS);
+        agents.add(operator);
+        for (String region : options.regions()) {
+            addMachines(federation, region, registeredCount, agents);
+        }
+        try (AgentHost machines =
+                AgentHost.start("machines", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), agents)) {
+            await(
+                    () -> registeredCount.get() == options.regions().size(),
+                    machines,
+                    "the machines of every region to register");
+            steps.run(operator, machines);
         }
     }
 
@@ -107,13 +149,7 @@ public final class DemoRun {
 
     private void roll(Federation federation, GatewayClient operator, AgentHost machines, long version, Job spec)
             throws OperatingFault {
-        timeline.begin(version);
-        long startNs = world.clock().nanoTime();
-        Answer response = submit(operator, machines, spec);
-        long submitMs = TimeUnit.NANOSECONDS.toMillis(world.clock().nanoTime() - startNs);
-        if (!(response instanceof GatewayMessage.Accepted accepted) || accepted.version() != version) {
-            throw new OperatingFault("version " + version + " of the job was not accepted: " + message(response));
-        }
+        long submitMs = begin(operator, machines, version, spec);
         RolloutEnd end = new RolloutEnd(timeline, options.regions(), onFailure, version);
         await(end::isReached, machines, "version " + version + " to come to rest in every region");
         rollouts.add(new DemoReportBuilder(options, timeline, federation).rollout(version, submitMs, end.outcome()));
@@ -121,6 +157,18 @@ public final class DemoRun {
             throw new OperatingFault("version 0 did not become healthy everywhere, it ended " + end.outcome()
                     + ": give the regions more nodes, or the job less to ask for");
         }
+    }
+
+    /** Returns the time until the submission was accepted. */
+    private long begin(GatewayClient operator, AgentHost machines, long version, Job spec) throws OperatingFault {
+        timeline.begin(version);
+        long startNs = world.clock().nanoTime();
+        Answer response = submit(operator, machines, spec);
+        long submitMs = TimeUnit.NANOSECONDS.toMillis(world.clock().nanoTime() - startNs);
+        if (!(response instanceof GatewayMessage.Accepted accepted) || accepted.version() != version) {
+            throw new OperatingFault("version " + version + " of the job was not accepted: " + message(response));
+        }
+        return submitMs;
     }
 
     private Answer submit(GatewayClient operator, AgentHost machines, Job spec) throws OperatingFault {

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Agents in this process, each configured by a file. */
-final class LocalAgents implements AutoCloseable {
+public final class LocalAgents implements AutoCloseable {
     /** What a link to any agent must present. */
     static final long FEDERATION_ID = 1;
 
@@ -26,7 +26,7 @@ final class LocalAgents implements AutoCloseable {
 
     private final ServerWorld world;
 
-    LocalAgents(Path directory) {
+    public LocalAgents(Path directory) {
         this(directory, ServerWorld.real());
     }
 
@@ -42,7 +42,7 @@ final class LocalAgents implements AutoCloseable {
     }
 
     /** The same with a chosen port. */
-    AgentProcess start(String name, int httpPort, String content) throws OperatingFault, IOException {
+    public AgentProcess start(String name, int httpPort, String content) throws OperatingFault, IOException {
         Path file = Files.writeString(
                 directory.resolve(name + ".hcl"),
                 "name = \"%s\"\ndata_dir = \"%s\"\nports { http = %d }\n"
@@ -55,18 +55,18 @@ final class LocalAgents implements AutoCloseable {
     }
 
     /** The API of an agent as soon as it takes requests. */
-    static ApiClient ready(AgentProcess agent) {
+    public static ApiClient ready(AgentProcess agent) {
         Eventually.holds("the agent at " + agent.address() + " is ready", agent::isReady);
         return new ApiClient(agent.address());
     }
 
     /** {@code count} free ports in a row. */
-    static int firstOf(int count) throws OperatingFault {
+    public static int firstOf(int count) throws OperatingFault {
         return PortReservations.reserve(count);
     }
 
     /** Ends one of them now. */
-    void end(AgentProcess agent) {
+    public void end(AgentProcess agent) {
         agents.remove(agent);
         agent.close();
     }

@@ -97,6 +97,15 @@ public final class OperatorClient {
         return http.send(request, BodyHandlers.ofString());
     }
 
+    /** The status of a write without a body that a browser sends for a page of {@code origin}. */
+    int statusOfWriteFrom(String origin, String path) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(address + path))
+                .header("Origin", origin)
+                .PUT(BodyPublishers.noBody())
+                .build();
+        return http.send(request, BodyHandlers.discarding()).statusCode();
+    }
+
     /** Begins to read {@code path}. */
     CompletableFuture<HttpResponse<String>> start(String path) {
         return http.sendAsync(HttpRequest.newBuilder(URI.create(address + path)).build(), BodyHandlers.ofString());

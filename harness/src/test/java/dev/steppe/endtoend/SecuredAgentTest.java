@@ -110,6 +110,7 @@ final class SecuredAgentTest {
                     assertThrows(OperatingFault.class, () -> reader(serving, "").read("/v1/jobs"))
                             .getMessage());
             assertTrue(refusal.contains("--client-cert"), refusal);
+            admitsOnlyItsOwnPage(operator, serving.address());
             try (AgentProcess first = start("client", client)) {
                 assertTrue(first.isReady());
                 String variable = "{\"Items\": {\"word\": \"secret\"}}";
@@ -159,6 +160,14 @@ final class SecuredAgentTest {
         return Eventually.value(
                 () -> MAPPER.readTree(operator.get(path).body()),
                 found -> found.at(place).asText().equals(value));
+    }
+
+    private static void admitsOnlyItsOwnPage(OperatorClient operator, String address) throws Exception {
+        assertEquals(200, operator.get("/ui/").statusCode());
+        assertEquals(200, operator.statusOfWriteFrom(address, "/v1/system/gc"));
+        for (String origin : List.of("https://127.0.0.1", address.replace("https", "http"), "null")) {
+            assertEquals(403, operator.statusOfWriteFrom(origin, "/v1/system/gc"), origin);
+        }
     }
 
     /** A blocking query goes on, and new connections meet the new certificate. */

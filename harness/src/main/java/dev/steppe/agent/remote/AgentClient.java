@@ -248,7 +248,8 @@ public final class AgentClient {
         return path + (path.contains("?") ? "&" : "?") + parameters;
     }
 
-    private URI uri(String path) {
+    /** The address of {@code path} at the agent, with the region and the namespace. */
+    public URI uri(String path) {
         String whole = region.isEmpty() ? path : with(path, "region=" + encoded(region));
         return URI.create(address + (namespace.isEmpty() ? whole : with(whole, "namespace=" + encoded(namespace))));
     }

@@ -9,13 +9,13 @@ import java.util.concurrent.TimeUnit;
  * Waits until the process is asked to end, by Ctrl-C or by a service manager. A command that serves ends in order then,
  * and with success.
  */
-final class StopSignal {
+public final class StopSignal {
     private final CountDownLatch stopped = new CountDownLatch(1);
 
     private StopSignal() {}
 
     /** From now on receives the signals. */
-    static StopSignal install() {
+    public static StopSignal install() {
         StopSignal signal = new StopSignal();
         ProcessSignals.on(List.of("INT", "TERM"), signal.stopped::countDown);
         return signal;
@@ -27,7 +27,7 @@ final class StopSignal {
     }
 
     /** Blocks until a signal arrives. */
-    void await() throws InterruptedException {
+    public void await() throws InterruptedException {
         stopped.await();
     }
 }

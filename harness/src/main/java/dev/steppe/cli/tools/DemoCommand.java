@@ -38,6 +38,7 @@ import picocli.CommandLine.Spec;
         exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 public final class DemoCommand implements Callable<Integer> {
     private static final List<String> EXAMPLE_REGIONS = List.of("tokyo", "bangalore", "amsterdam", "sao-paulo");
+    private static final double WATCHED_SPEED = 2;
     private static final String BUILT_IN_JOB = "/examples/multiregion.json";
 
     @Spec
@@ -89,7 +90,10 @@ public final class DemoCommand implements Callable<Integer> {
             description = "The region whose clients report version 1 as unhealthy.")
     private @Nullable String failing;
 
-    @Option(names = "--speed", paramLabel = "N", description = "Divides the job's durations; 1 is real time.")
+    @Option(
+            names = "--speed",
+            paramLabel = "N",
+            description = "Divides the job's durations; 1 is real time. With --ui, the default is 2.")
     @Range(to = 10_000)
     private double speed = 20;
 
@@ -100,12 +104,24 @@ public final class DemoCommand implements Callable<Integer> {
             description = "Carries out a script and compares what the regions come to with what it expects.")
     private @Nullable Path script;
 
+    @Option(names = "--ui", description = "Shows the rollout on the web page, and runs until Ctrl-C.")
+    private boolean hasPage;
+
+    @Option(names = "--http", paramLabel = "PORT", description = "With --ui: the port of the page; 0 is any free one.")
+    @Range(from = 0, to = 65_535)
+    private int httpPort = 4_646;
+
     @Override
     public Integer call() throws OperatingFault, IOException {
         if (script != null) {
             return new ScriptedDemo(spec, output, directory).run(script, speed, seed.choose());
         }
         Job job = job();
+        if (hasPage) {
+            return show(job);
+        } else if (isGiven("--http")) {
+            throw usage("--http is the port of the web page: add --ui, or leave it out");
+        }
         try (DataDirectory data = directory.open()) {
             DemoOptions options = options(job, data.path());
             List<String> story = Collections.synchronizedList(new ArrayList<>());
@@ -123,6 +139,24 @@ public final class DemoCommand implements Callable<Integer> {
                     out -> new DemoScreen(out).print(report, List.copyOf(story)));
         }
         return 0;
+    }
+
+    private int show(Job job) throws OperatingFault, IOException {
+        if (output.isJson()) {
+            throw usage("--ui prints no report: leave out --json, or --ui");
+        }
+        speed = isGiven("--speed") ? speed : WATCHED_SPEED;
+        try (DataDirectory data = directory.open()) {
+            DemoOptions options = options(job, data.path());
+            ServerWorld world =
+                    ServerWorld.real().with(DataDirectory.haltSwitch()).seeded(options.seed());
+            new DemoRun(options, job, world, output::progress).show(httpPort, new DemoAudience(job, output));
+        }
+        return 0;
+    }
+
+    private boolean isGiven(String option) {
+        return spec.commandLine().getParseResult().hasMatchedOption(option);
     }
 
     private Job job() throws OperatingFault, IOException {

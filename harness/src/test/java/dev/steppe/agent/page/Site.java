@@ -76,11 +76,12 @@ final class Site implements AutoCloseable {
         return write("/v1/jobs", "{\"Job\": " + job + "}");
     }
 
-    /** The secret of a new token with one policy. */
+    /** The secret of a new global token with one policy. */
     String token(String rules) throws IOException, InterruptedException {
         String name = "policy-" + ++policyCount;
         write("/v1/acl/policy/" + name, "{\"Name\": \"%s\", \"Rules\": %s}".formatted(name, Page.quoted(rules)));
-        String token = "{\"Name\": \"tester\", \"Type\": \"client\", \"Policies\": [\"%s\"]}".formatted(name);
+        String token = "{\"Name\": \"tester\", \"Type\": \"client\", \"Global\": true, \"Policies\": [\"%s\"]}"
+                .formatted(name);
         return write("/v1/acl/token", token).path("SecretID").asText();
     }
 

@@ -53,6 +53,7 @@ import org.jspecify.annotations.Nullable;
 final class EventStreams {
     private static final int VIEWS_MAX = 256;
     private static final int STREAMS_MAX = 1_000;
+    private static final int UUID_CHARS = 36;
     private static final long HEARTBEAT_SECONDS = 10;
     private static final Content HEARTBEAT = Content.of("{}\n");
     private static final Set<String> TOPICS =
@@ -88,6 +89,20 @@ final class EventStreams {
 
         private boolean wantsAllocations() {
             return topics.containsKey("*") || topics.containsKey("Allocation");
+        }
+
+        /** False only if no event of {@code topic} about this job can be wanted. */
+        private boolean mayWant(String topic, String jobId) {
+            return mayWant(topics.get("*"), jobId) || mayWant(topics.get(topic), jobId);
+        }
+
+        private static boolean mayWant(@Nullable List<String> keys, String jobId) {
+            for (String key : keys == null ? List.<String>of() : keys) {
+                if (key.equals("*") || key.isEmpty() || key.equals(jobId) || key.length() == UUID_CHARS) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         /** Selects the events that the client wants, and may see now. */
@@ -176,6 +191,7 @@ final class EventStreams {
                 return;
             }
             Subscriber subscriber = new Subscriber(exchange.stream("application/json"), call, topics);
+            subscribers.add(subscriber);
             subscriber.stream().write(HEARTBEAT);
             for (Shown shown : views) {
                 if (from != 0 && shown.view().index() >= from) {
@@ -186,7 +202,6 @@ final class EventStreams {
                                     .toList());
                 }
             }
-            subscribers.add(subscriber);
             exchange.onClosed(() -> executor.execute(() -> subscribers.remove(subscriber)));
         });
     }
@@ -242,27 +257,27 @@ final class EventStreams {
         long since = journal.sinceIndex();
         List<ApiEvent> events = new ArrayList<>();
         for (JobKey key : journal.jobs()) {
-            JobVersion row = new JobWriter(rows).newest(key);
+            JobVersion row = isWanted("Job", key) ? new JobWriter(rows).newest(key) : null;
             if (row != null && row.indexes().jobModifyIndex() > since) {
                 events.add(ApiEvent.ofJob(row, new JobWriter(rows).job(row)));
             }
         }
         for (long id : journal.evaluations()) {
             Evaluation row = view.evaluation(id);
-            if (row != null && row.modifyIndex() > since) {
+            if (row != null && row.modifyIndex() > since && isWanted("Evaluation", row.job())) {
                 events.add(ApiEvent.of(new EvaluationWriter(rows).evaluation(row)));
             }
         }
         AllocationWriter allocations = new AllocationWriter(rows);
         for (AllocationId id : withAllocations ? ReportedTasks.changedAllocations(view) : List.<AllocationId>of()) {
             Allocation row = view.allocation(id);
-            if (row != null && allocations.modifyIndex(row) > since) {
+            if (row != null && isWanted("Allocation", row.slot().job()) && allocations.modifyIndex(row) > since) {
                 events.add(ApiEvent.of(allocations.stub(row, true, true)));
             }
         }
         for (long id : journal.deployments()) {
             Deployment row = view.deployment(id);
-            if (row != null && row.modifyIndex() > since) {
+            if (row != null && row.modifyIndex() > since && isWanted("Deployment", row.job())) {
                 events.add(ApiEvent.of(new DeploymentWriter(rows).deployment(row)));
             }
         }
@@ -274,5 +289,15 @@ final class EventStreams {
         }
         events.addAll(shown.services());
         return events;
+    }
+
+    /** Spares a busy region the writing of all events for a client, such as a web page, that follows one job. */
+    private boolean isWanted(String topic, JobKey job) {
+        for (Subscriber subscriber : subscribers) {
+            if (subscriber.mayWant(topic, job.id())) {
+                return true;
+            }
+        }
+        return false;
     }
 }

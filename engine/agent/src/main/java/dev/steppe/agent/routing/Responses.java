@@ -2,6 +2,7 @@ package dev.steppe.agent.routing;
 
 import static dev.steppe.agent.http.HttpStatus.ERROR;
 import static dev.steppe.agent.http.HttpStatus.OK;
+import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectWriter;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
 
 /** Puts results into the form of an HTTP response: JSON for objects, plain text for errors. */
 public final class Responses {
@@ -105,6 +107,8 @@ public final class Responses {
             return refused;
         } else if (cause instanceof OperatingFault known) {
             return new RequestRefused(ERROR, String.valueOf(known.getMessage()));
+        } else if (cause instanceof RejectedExecutionException) {
+            return new RequestRefused(UNAVAILABLE, "the agent is busy, or shutting down: try again");
         }
         System.getLogger("dev.steppe").log(System.Logger.Level.ERROR, "a request failed", cause);
         return new RequestRefused(ERROR, "internal error: " + cause);

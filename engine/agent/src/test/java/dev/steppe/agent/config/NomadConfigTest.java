@@ -47,6 +47,28 @@ final class NomadConfigTest {
     }
 
     @Test
+    void honoursTheUiBlockAndWarnsOfItsOtherSettings() throws Exception {
+        Reading reading = read(BOTH + """
+                ui {
+                  show_cli_hints = true
+                  label {
+                    text       = "staging"
+                    text_color = "white"
+                  }
+                  content_security_policy { img_src = ["*"] }
+                  consul { ui_url = "https://consul.example.org/ui" }
+                }
+                """);
+        assertEquals(new UiConfig(true, true, "staging"), reading.config().ui());
+        assertEquals(3, reading.warnings().size(), reading.warnings().toString());
+        assertEquals(
+                new UiConfig(false, false, ""),
+                read(BOTH + "ui {\n enabled = false\n show_cli_hints = true\n}")
+                        .config()
+                        .ui());
+    }
+
+    @Test
     void warnsOnceOfEachHarmlessSetting() throws Exception {
         Reading reading = read(BOTH + """
                 disable_update_check = true

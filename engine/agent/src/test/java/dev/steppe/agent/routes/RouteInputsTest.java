@@ -19,6 +19,7 @@ import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.RouteTable;
 import dev.steppe.agent.state.FeedExecutor;
 import dev.steppe.agent.state.Regions;
+import dev.steppe.agent.ui.UiHandler;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -131,9 +132,7 @@ final class RouteInputsTest {
     void answersEveryRecordedRouteThatItDoesNotServeWith501() throws IOException {
         Set<String> misleading = new TreeSet<>();
         for (Recorded request : recorded()) {
-            if (request.status() >= 400
-                    || request.path().startsWith("/v1/acl/")
-                    || request.path().equals("/")) {
+            if (request.status() >= 400 || request.path().startsWith("/v1/acl/") || UiHandler.serves(request.path())) {
                 continue;
             }
             RouteTable.Match match = request.match();

@@ -29,7 +29,7 @@ export function path(texts, ...values) {
 /** The address of a request; it names the page's region unless `query` names another. */
 export const urlOf = (url, query) => url + queryString({ region: address.value.query.region, ...query });
 
-async function send(method, url, { body, signal, secret = currentSecret(), accepts = [] }) {
+async function send(method, url, { body, signal, secret = currentSecret() }) {
   const response = await fetch(url, {
     method,
     signal,
@@ -37,14 +37,14 @@ async function send(method, url, { body, signal, secret = currentSecret(), accep
     headers: secret ? { 'X-Nomad-Token': secret } : {},
     body: body === undefined ? undefined : JSON.stringify(body),
   }).catch(() => Promise.reject(noResponse()));
-  if (response.ok || accepts.includes(response.status)) return response;
+  if (response.ok) return response;
   if (response.status === 403) denials.set(denials.value + 1);
   throw new ApiError(response.status, (await textOf(response)).trim() || `status ${response.status}`);
 }
 
 const textOf = (response) => response.text().catch(() => Promise.reject(noResponse()));
 
-/** The text and the headers of the response. `options.accepts` lists further statuses that are no error. */
+/** The text and the headers of the response. */
 export async function exchange(method, fullUrl, options) {
   const response = await send(method, fullUrl, options);
   return { text: await textOf(response), headers: response.headers };

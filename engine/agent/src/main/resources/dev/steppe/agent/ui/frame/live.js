@@ -18,11 +18,12 @@ const NO_READ = { state: new Store({ loading: false }), refresh() {} };
  *
  * - `topics`, such as `['Job:web', 'Deployment']`: the events after which it is read again;
  * - `everyMs`: a period, for data without events;
- * - `text`: the response is not JSON; `accepts`: statuses other than 200 that carry data.
+ * - `text`: the response is not JSON;
+ * - `isRemote`: the agent waits for other regions, so a slow response is no reason to read less often.
  */
-export function useRead(url, { query, topics = [], everyMs, text, accepts } = {}) {
+export function useRead(url, { query, topics = [], everyMs, text, isRemote } = {}) {
   const fullUrl = url && urlOf(url, query);
-  const read = useMemo(() => (fullUrl ? readOf(fullUrl, { text, accepts }) : NO_READ), [fullUrl]);
+  const read = useMemo(() => (fullUrl ? readOf(fullUrl, { text, isRemote }) : NO_READ), [fullUrl]);
   useLayoutEffect(() => (fullUrl ? use(read, { topics, everyMs }) : undefined), [read, topics.join('\n'), everyMs]);
   return { ...useStore(read.state), refresh: read.refresh };
 }

@@ -4,6 +4,8 @@ import { nowMs, visible } from './clock.js';
 import { Store } from './store.js';
 
 const IN_FLIGHT_MAX = 2;
+/** A region that is away must not hold up the reads of this one. */
+const REMOTE_IN_FLIGHT_MAX = 1;
 const TIMEOUT_MS = 15_000;
 const RETRY_MS = 2_000;
 const PAUSE_MIN_MS = 1_000;
@@ -56,17 +58,17 @@ class Read {
     this.isOutdated = false;
     this.controller = new AbortController();
     const signal = AbortSignal.any([this.controller.signal, AbortSignal.timeout(TIMEOUT_MS)]);
-    this.#pauseMs = PAUSE_MAX_MS;
+    this.#pauseMs = PAUSE_MAX_MS; // The limit of the next pause, unless `refresh` lowers it meanwhile.
     let pauseMs = RETRY_MS;
     try {
-      const { text, headers } = await exchange('GET', this.url, { signal, accepts: this.options.accepts });
+      const { text, headers } = await exchange('GET', this.url, { signal });
       this.#onResponse(text, headers);
       pauseMs = this.#pauseAfter(text.length, performance.now() - startedAtMs);
     } catch (error) {
       this.isOutdated ||= Boolean(error.isTransient);
       this.state.set({ ...(error.isTransient && this.state.value), error, loading: false });
     }
-    this.#pauseMs = Math.min(this.#pauseMs, pauseMs); // 0 if `refresh` was called meanwhile
+    this.#pauseMs = Math.min(this.#pauseMs, pauseMs);
     this.#endedAtMs = performance.now();
     this.controller = null;
     schedule();
@@ -80,9 +82,10 @@ class Read {
     this.state.set({ data, loading: false, nextToken: headers.get('X-Nomad-NextToken') ?? '', readAtMs: nowMs() });
   }
 
-  /** One slow response is chance. Polled reads wait for other machines, which costs the server nothing. */
+  /** One slow response is chance. Waiting for another machine costs the server nothing. */
   #pauseAfter(chars, durationMs) {
-    const typicalMs = this.#everyMs === Infinity ? Math.min(durationMs, this.#durationMs) : 0;
+    const isOfState = this.topics.length > 0 && !this.options.isRemote;
+    const typicalMs = isOfState ? Math.min(durationMs, this.#durationMs) : 0;
     this.#durationMs = durationMs;
     return Math.max(PAUSE_MIN_MS, chars / CHARS_PER_PAUSE_MS, typicalMs * PAUSE_PER_DURATION);
   }
@@ -91,10 +94,12 @@ class Read {
 /** Starts the reads that are due, longest due first, and sets the timer for the next. */
 function schedule() {
   clearTimeout(timer);
-  const idle = [...reads.values()].filter((read) => !read.controller && read.users.size > 0);
-  const inFlightCount = [...reads.values()].filter((read) => read.controller).length;
-  const next = idle.reduce((first, read) => (first && first.dueMs <= read.dueMs ? first : read), null);
-  if (!visible.value || inFlightCount >= IN_FLIGHT_MAX || !next || next.dueMs === Infinity) return;
+  const inFlight = [...reads.values()].filter((read) => read.controller);
+  const remoteCount = inFlight.filter((read) => read.options.isRemote).length;
+  const mayStart = (read) => !read.controller && read.users.size > 0
+    && (!read.options.isRemote || remoteCount < REMOTE_IN_FLIGHT_MAX);
+  const [next] = [...reads.values()].filter(mayStart).sort((a, b) => a.dueMs - b.dueMs || 0);
+  if (!visible.value || inFlight.length >= IN_FLIGHT_MAX || !next || next.dueMs === Infinity) return;
   const waitMs = next.dueMs - performance.now();
   if (waitMs > 0) {
     timer = setTimeout(schedule, waitMs);
@@ -118,7 +123,9 @@ function onUsersChanged() {
         read.controller?.abort();
       }
     }
-    wantedTopics.set([...new Set([...reads.values()].flatMap((read) => read.topics))].sort().join('\n'));
+    const topics = new Set([...reads.values()].flatMap((read) => read.topics));
+    const isCovered = (topic) => topic.includes(':') && topics.has(topic.split(':')[0]);
+    wantedTopics.set([...topics].filter((topic) => !isCovered(topic)).sort().join('\n'));
     schedule();
   });
 }

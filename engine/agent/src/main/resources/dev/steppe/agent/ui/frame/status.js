@@ -4,7 +4,7 @@ import { html } from './preact.js';
 const TONES = {
   ok: ['successful', 'complete', 'ready', 'alive', 'healthy', 'eligible', 'success', 'passing'],
   busy: ['running', 'starting', 'unblocking', 'initializing'],
-  wait: ['blocked', 'paused', 'draining', 'queued', 'ineligible', 'disconnected', 'unknown'],
+  wait: ['blocked', 'paused', 'draining', 'queued', 'ineligible', 'disconnected', 'unknown', 'unreachable'],
   bad: ['failed', 'lost', 'down', 'unhealthy', 'failure', 'critical'],
 };
 
@@ -24,5 +24,6 @@ export function Icon({ shape }) {
 }
 
 export function Status({ status, label = status, tone = toneOf(status) }) {
-  return html`<span class="status tone-${tone}"><${Icon} shape=${status === 'paused' ? status : tone} />${label}</span>`;
+  const shape = status === 'paused' ? status : tone;
+  return html`<span class="status tone-${tone}"><${Icon} shape=${shape} />${label}</span>`;
 }

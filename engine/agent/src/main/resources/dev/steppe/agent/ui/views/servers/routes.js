@@ -1,2 +1,4 @@
-export const routes = [];
-export const styles = [];
+import { ServersPage } from './servers.js';
+
+export const routes = [{ path: 'servers/:name?', section: 'servers', view: ServersPage }];
+export const styles = ['views/servers/servers.css'];

@@ -1,0 +1,83 @@
+// One region of a rollout.
+import { Meter, Status, toneOf } from '../../frame/components.js';
+import { count, duration } from '../../frame/format.js';
+import { html, useEffect } from '../../frame/preact.js';
+import { href } from '../../frame/router.js';
+import { useRegionalDetails } from './history.js';
+import { hasEnded, statusOf } from './model.js';
+import { Timeline } from './timeline.js';
+import { Promote, Verbs } from './verbs.js';
+
+const CELLS_MAX = 36;
+
+/** `sinceReadMs` have passed since `part` was read. Reports what it reads of its region to `onDetails`. */
+export function Lane({ rollout, part, number, changes, span, nowMs, sinceReadMs, onFailure, onDetails }) {
+  const details = useRegionalDetails(rollout, part);
+  const { deployment } = details;
+  useEffect(() => {
+    if (deployment) onDetails(details);
+  }, [deployment, details.startedAtMs]);
+  const jobUrl = href(['jobs', `${rollout.JobID}@${rollout.Namespace}`], { region: part.Region });
+  const untilMs = part.isAway ? nowMs - sinceReadMs - part.AgeMs : nowMs;
+  return html`
+    <li class="lane tone-${toneOf(part.Status)} ${part.isAway ? 'away' : ''}" data-region=${part.Region}>
+      <div class="lane-number" aria-hidden="true">${number}</div>
+      <div class="lane-name">
+        <h3><a href=${jobUrl}>${part.Region}</a></h3>
+        <div class="row">
+          <${Status} status=${statusOf(part)} />
+          ${part.JobVersion >= 0 && html`<span class="muted small">on v${part.JobVersion}</span>`}
+        </div>
+      </div>
+      <div class="lane-health">
+        ${part.Status !== '' && html`<${Health} part=${part} deployment=${deployment} />`}
+      </div>
+      <div class="lane-time">
+        <${Timeline} changes=${changes} span=${span} untilMs=${untilMs} />
+        <div class="spread">
+          <${Explanation} part=${part} sinceReadMs=${sinceReadMs} />
+          <div class="row lane-verbs">
+            ${part.Status === 'running' && deployment && html`
+              <${Promote} deployment=${deployment} region=${part.Region} />`}
+            ${!part.isAway && html`<${Verbs} rollout=${rollout} part=${part} onFailure=${onFailure} />`}
+          </div>
+        </div>
+      </div>
+    </li>`;
+}
+
+/** A cell for each allocation: full if healthy, crossed if unhealthy, outlined if placed. */
+function Health({ part: { Healthy: healthy, Desired: desired }, deployment }) {
+  const sum = (field) => Object.values(deployment?.TaskGroups ?? {}).reduce((total, group) => total + group[field], 0);
+  const [unhealthy, placed] = [sum('UnhealthyAllocs'), sum('PlacedAllocs')];
+  const kindOf = (index) => {
+    if (index < healthy) return 'healthy';
+    if (index < healthy + unhealthy) return 'unhealthy';
+    return index < placed ? 'placed' : '';
+  };
+  return html`
+    ${desired > CELLS_MAX
+      ? html`<${Meter} value=${healthy} max=${desired} tone="ok" label="Healthy allocations" />`
+      : html`
+        <div class="cells" aria-hidden="true">
+          ${Array.from({ length: desired }, (_, index) => html`<span class=${kindOf(index)} />`)}
+        </div>`}
+    <div class="small">
+      <strong>${count(healthy)}</strong> of ${count(desired)} healthy${unhealthy ? `, ${count(unhealthy)} failed` : ''}
+    </div>`;
+}
+
+const roundedUp = (ms) => Math.ceil(ms / 60_000) * 60_000;
+
+function Explanation({ part, sinceReadMs }) {
+  if (part.AgeMs < 0) return html`<p class="unreached">Not reached yet, so nothing is known of it.</p>`;
+  if (part.isAway) {
+    return html`<p class="unreached">Cannot be reached. Last read ${duration(part.AgeMs + sinceReadMs)} ago.</p>`;
+  }
+  if (hasEnded(part) || !part.WaitsFor) return html`<p class="muted sentence">${part.StatusDescription}</p>`;
+  const isBaking = part.Status === 'running' && part.Healthy >= part.Desired;
+  // A region counts from its last log entry, so the time of an idle region is only an upper bound.
+  const dueMs = part.DueMs - sinceReadMs;
+  const due = `${isBaking ? 'Goes on' : 'Deadline'} within ${duration(dueMs > 60_000 ? roundedUp(dueMs) : dueMs)}.`;
+  return html`<p>Waits for ${part.WaitsFor}. ${part.DueMs >= 0 && html`<span class="muted">${due}</span>`}</p>`;
+}

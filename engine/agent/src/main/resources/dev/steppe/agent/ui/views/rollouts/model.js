@@ -1,0 +1,58 @@
+// Reads a rollout, and sums it up. A part is the rollout in one region, as `/v1/rollout/JOB` describes it.
+import { path } from '../../frame/api.js';
+import { list } from '../../frame/format.js';
+import { useRead } from '../../frame/live.js';
+import { useMemo, useRef } from '../../frame/preact.js';
+
+/** Several ticks of the watcher, which responds from what it has read during the last one. */
+const AGE_MAX_MS = 20_000;
+const ENDED_EVERY_MS = 15_000;
+
+export const hasEnded = (part) => ['successful', 'failed', 'cancelled'].includes(part.Status);
+export const isOpen = (part) => part.Status !== '' && !hasEnded(part);
+export const statusOf = (part) => part.Status || (part.AgeMs < 0 ? 'unknown' : 'no part');
+export const namesOf = (parts) => list(parts.map((part) => part.Region));
+
+/** Other regions send no events here, so the rollout is polled as well. */
+export function useRollout(job, namespace, everyMs) {
+  const isOver = useRef(false);
+  const read = useRead(path`/v1/rollout/${job}`, {
+    query: { namespace },
+    topics: [`Deployment:${job}`],
+    isRemote: true,
+    everyMs: isOver.current ? ENDED_EVERY_MS : everyMs,
+  });
+  const data = useMemo(() => read.data && withAbsences(read.data), [read.data]);
+  isOver.current = data?.Regions.every((part) => hasEnded(part) && !part.isAway) ?? false;
+  return { ...read, data };
+}
+
+/** Adds `isAway` to each part. All regions are read together, so one that is older than the others was missed. */
+function withAbsences(rollout) {
+  const freshMs = Math.min(AGE_MAX_MS, ...rollout.Regions.map((part) => part.AgeMs).filter((ageMs) => ageMs >= 0));
+  const marked = (part) => ({ ...part, isAway: part.AgeMs < 0 || part.AgeMs > freshMs });
+  return { ...rollout, Regions: rollout.Regions.map(marked) };
+}
+
+/** `{ status, text }` for the rollout as a whole: what an operator needs to know first. */
+export function summaryOf({ Regions: parts }) {
+  const having = (...statuses) => parts.filter((part) => statuses.includes(part.Status));
+  const open = parts.filter(isOpen);
+  const away = parts.filter((part) => part.isAway && !hasEnded(part));
+  const [failed, paused, running] = [having('failed'), having('paused'), having('running')];
+  if (away.length > 0) return { status: 'unreachable', text: `${namesOf(away)} cannot be reached.` };
+  if (failed.length > 0) {
+    const rest = open.length > 0 ? ` Still open in ${namesOf(open)}.` : '';
+    return { status: 'failed', text: `Failed in ${namesOf(failed)}.${rest}` };
+  }
+  if (paused.length > 0) return { status: 'paused', text: `An operator has paused ${namesOf(paused)}.` };
+  if (running.length > 0) {
+    const texts = running.map((part) => `${part.Region} waits for ${part.WaitsFor}.`);
+    return { status: 'running', text: running.length > 2 ? `Updating ${namesOf(running)}.` : texts.join(' ') };
+  }
+  if (open.length > 0) return { status: open[0].Status, text: `${open[0].Region} waits for ${open[0].WaitsFor}.` };
+  const cancelled = having('cancelled');
+  return cancelled.length > 0
+    ? { status: 'cancelled', text: `Cancelled in ${namesOf(cancelled)}.` }
+    : { status: 'successful', text: `Complete in ${namesOf(having('successful'))}.` };
+}
