@@ -45,6 +45,7 @@ final class AllocationRunner {
     private boolean isChecked;
     private boolean isStarted;
     private boolean isStopping;
+    private boolean hasDelayBegun;
     private boolean isDelayed;
     private boolean isAdvancing;
     private boolean isChangedAgain;
@@ -95,6 +96,11 @@ final class AllocationRunner {
         DiskSnapshot disk = new DiskSnapshot(directories, allocation.group());
         mayHaveBegun = !allocation.keepsData() || parts.machine().onHost(disk::exists, true);
         refreshServices();
+        // The earlier client may have ended between the death of a task and the revocation of its token.
+        parts.loop()
+                .execute(() -> tasks.values().stream()
+                        .filter(TaskRunner::isDead)
+                        .forEach(task -> task.prerequisites().discard()));
     }
 
     private ServiceChecks newChecks() {
@@ -255,14 +261,21 @@ final class AllocationRunner {
         description = reason;
         if (!isStarted) {
             start();
-        } else if (settings.shutdownDelayMs() > 0) {
+        } else {
+            beginShutdownDelay();
+        }
+        advance();
+    }
+
+    private void beginShutdownDelay() {
+        if (!hasDelayBegun && settings.shutdownDelayMs() > 0) {
+            hasDelayBegun = true;
             isDelayed = true;
             parts.loop().after(settings.shutdownDelayMs(), () -> {
                 isDelayed = false;
                 advance();
             });
         }
-        advance();
     }
 
     /** Stops the tasks without the delays of the group and of the tasks, if it is stopping. */
@@ -319,16 +332,26 @@ final class AllocationRunner {
     }
 
     private void step() {
-        if (!isChecked || isDelayed) {
+        if (!isChecked) {
             return;
         }
-        if (isEnding()) {
-            end();
-        } else if (network.require(tasks.values())) {
-            begin();
+        if (!isStopping && isEnding() && any(AllocationRunner::mayServe)) {
+            beginShutdownDelay();
         }
-        network.observe(tasks.values());
+        if (!isDelayed) {
+            if (isEnding()) {
+                end();
+            } else if (network.require(tasks.values())) {
+                begin();
+            }
+            network.observe(tasks.values());
+        }
         watchHealth();
+    }
+
+    /** Whether requests to the group's services may still reach the task. */
+    private static boolean mayServe(TaskRunner task) {
+        return task.life().phase() != Phase.POSTSTOP && (task.isRunning() || task.isRecovering());
     }
 
     private boolean isEnding() {

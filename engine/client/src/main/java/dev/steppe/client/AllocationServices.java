@@ -179,15 +179,7 @@ final class AllocationServices {
     }
 
     private static boolean isUp(TaskRunner task) {
-        return task.isRunning() || isRecovering(task);
-    }
-
-    /** Whether the task ran under an earlier client and has not been found yet. It most likely still runs. */
-    private static boolean isRecovering(TaskRunner task) {
-        return task.history().phase() == TaskState.Phase.RUNNING
-                && task.running().isEmpty()
-                && !task.isEnding()
-                && !task.history().isRestartDue();
+        return task.isRunning() || task.isRecovering();
     }
 
     /** Null while the service has no endpoint. */
@@ -281,7 +273,7 @@ final class AllocationServices {
     }
 
     private boolean isAnyRecovering() {
-        return tasks.byName().values().stream().anyMatch(AllocationServices::isRecovering);
+        return tasks.byName().values().stream().anyMatch(TaskRunner::isRecovering);
     }
 
     private List<CheckState> checkStates(

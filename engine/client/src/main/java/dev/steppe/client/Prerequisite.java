@@ -20,6 +20,11 @@ interface Prerequisite {
     /** The task has ended, or the client. Called once for each {@link #open}. */
     void close();
 
+    /** Whether a {@link Receiver#replace replacement} may invalidate what the task's templates have written. */
+    default boolean outdatesTemplates() {
+        return false;
+    }
+
     /** Takes what a prerequisite has obtained. Any thread; calls after {@link #close} are ignored. */
     interface Receiver {
         /** Sets the values without notifying a running task. The task starts only after the first call. */

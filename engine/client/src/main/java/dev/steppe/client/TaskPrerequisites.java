@@ -80,7 +80,13 @@ final class TaskPrerequisites {
         advance();
     }
 
-    /** Ends all watches and renewals. */
+    /** Ends all watches and renewals, and revokes the task's Vault token. */
+    void discard() {
+        VaultToken.revoke(parts, task); // First: an open session may have a token that is not stored yet.
+        close();
+    }
+
+    /** Ends all watches and renewals. What the task has remains valid. */
     void close() {
         isOpen = false;
         slots.forEach(slot -> slot.prerequisite.close());
@@ -132,7 +138,7 @@ final class TaskPrerequisites {
 
     /** The start that waits fails, and the next attempt obtains everything anew. */
     void fail(Exception fault) {
-        close();
+        discard();
         endWait(fault);
     }
 
@@ -293,6 +299,9 @@ final class TaskPrerequisites {
             Runnable due = notification;
             notification = null;
             if (due != null) {
+                if (prerequisite.outdatesTemplates()) {
+                    templates.outdate();
+                }
                 due.run();
             }
         }

@@ -158,6 +158,15 @@ final class TaskRunner {
         return step == Step.BUSY && runs.isInherited();
     }
 
+    /** Whether the task ran under an earlier client in this boot, and is not found yet. It most likely still runs. */
+    boolean isRecovering() {
+        return history.phase() == Phase.RUNNING
+                && running().isEmpty()
+                && !isEnding()
+                && !history.isRestartDue()
+                && !gate.isRebooted();
+    }
+
     /** The time since its latest start. */
     long sinceStartMs() {
         return parts.steadyMs() - startedMs;
@@ -417,7 +426,7 @@ final class TaskRunner {
         step = Step.DEAD;
         isRewinding = false;
         history.died(isFailure);
-        prerequisites.close();
+        prerequisites.discard();
         runs.forgetHandle();
         changed.run();
         runs.removeLater();

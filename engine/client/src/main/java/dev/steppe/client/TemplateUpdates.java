@@ -47,6 +47,11 @@ final class TemplateUpdates implements TemplateQueries.Listener {
     /** Grows with each {@link #close}; the outcome of earlier work is discarded. */
     private int generation;
 
+    /** Grows with each {@link #outdate}. */
+    private int tokenCount;
+    /** {@code tokenCount} when the latest complete rendering began. */
+    private int renderedTokenCount;
+
     private EventLoop.@Nullable Timer splay;
     /** Runs while changes settle. */
     private EventLoop.@Nullable Timer pause;
@@ -108,8 +113,15 @@ final class TemplateUpdates implements TemplateQueries.Listener {
         return isVerified && !isAnyMissing();
     }
 
+    /** An outdated file counts as missing. */
     private boolean isAnyMissing() {
-        return written.size() < templates().size() || written.stream().anyMatch(file -> file.missing() != null);
+        return isOutdated()
+                || written.size() < templates().size()
+                || written.stream().anyMatch(file -> file.missing() != null);
+    }
+
+    private boolean isOutdated() {
+        return renderedTokenCount != tokenCount;
     }
 
     /** The variables that the running task knows of; none after a restart of the client. */
@@ -126,7 +138,8 @@ final class TemplateUpdates implements TemplateQueries.Listener {
             WrittenTemplate record = known.get(i).withoutVariables();
             boolean isOverwritten =
                     i < written.size() && !written.get(i).textHash().equals(record.textHash());
-            records.add(isOverwritten ? record.overwritten() : record);
+            record = isOverwritten ? record.overwritten() : record;
+            records.add(isOutdated() && record.readsProviders() ? record.lost() : record);
         }
         return records;
     }
@@ -155,6 +168,15 @@ final class TemplateUpdates implements TemplateQueries.Listener {
     /** A prerequisite has set variables. */
     void environmentChanged() {
         isDue = !templates().isEmpty();
+    }
+
+    /** The task has a new token. The files may hold revoked secrets, so a complete rendering precedes its start. */
+    void outdate() {
+        if (!templates().isEmpty()) {
+            tokenCount++;
+            isDue = true;
+            task.changed();
+        }
     }
 
     @Override
@@ -227,7 +249,8 @@ final class TemplateUpdates implements TemplateQueries.Listener {
                     variables,
                     prerequisites.supplied(),
                     prerequisites.areSupplied());
-            work(() -> task.setup().writeTemplates(inputs, before), outcome -> rendered(inputs, outcome));
+            int begunWith = tokenCount;
+            work(() -> task.setup().writeTemplates(inputs, before), outcome -> rendered(inputs, begunWith, outcome));
         }
     }
 
@@ -254,7 +277,11 @@ final class TemplateUpdates implements TemplateQueries.Listener {
         isDue |= isAnyMissing();
     }
 
-    private void rendered(TemplateInputs inputs, TemplateFiles.Outcome outcome) {
+    private void rendered(TemplateInputs inputs, int begunWith, TemplateFiles.Outcome outcome) {
+        if (outcome.isComplete() && renderedTokenCount != begunWith) {
+            renderedTokenCount = begunWith;
+            isUntold = true; // The stored records change, even if the files do not.
+        }
         queries.follow(inputs.read(), outcome.isComplete());
         isUntold |= !outcome.files().equals(written);
         written = outcome.files();

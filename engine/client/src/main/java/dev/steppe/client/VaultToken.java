@@ -24,7 +24,19 @@ final class VaultToken implements Prerequisite {
     VaultToken(ClientParts parts, TaskRunner task, TaskVault settings) {
         this.task = task;
         this.settings = settings;
-        vault = parts.providers().find(Providers.VAULT).orElse(null) instanceof VaultProvider found ? found : null;
+        vault = provider(parts);
+    }
+
+    private static @Nullable VaultProvider provider(ClientParts parts) {
+        return parts.providers().find(Providers.VAULT).orElse(null) instanceof VaultProvider found ? found : null;
+    }
+
+    /** Revokes the token of a task and its leases, whichever client has obtained them. */
+    static void revoke(ClientParts parts, TaskRunner task) {
+        VaultProvider vault = provider(parts);
+        if (vault != null && task.settings().vault() != null) {
+            vault.logOut(task.workload(), true);
+        }
     }
 
     @Override
@@ -40,9 +52,13 @@ final class VaultToken implements Prerequisite {
     @Override
     public void close() {
         if (vault != null) {
-            boolean isBetweenRuns = task.hasFiles() && task.running().isEmpty();
-            vault.logOut(task.workload(), task.isDead() || isBetweenRuns);
+            vault.logOut(task.workload(), false);
         }
+    }
+
+    @Override
+    public boolean outdatesTemplates() {
+        return true;
     }
 
     private record Delivery(TaskVault settings, Receiver receiver) implements TokenListener {
@@ -58,7 +74,8 @@ final class VaultToken implements Prerequisite {
             Supply supply =
                     new Supply(variables, settings.isInFile() ? List.of(new File(FILE, FILE_MODE, token)) : List.of());
             if (isNew) {
-                Change change = new Change(settings.changeMode(), settings.changeSignal(), List.of(), 0, false, 0);
+                String mode = settings.mayExpire() ? "noop" : settings.changeMode();
+                Change change = new Change(mode, settings.changeSignal(), List.of(), 0, false, 0);
                 receiver.replace(supply, change, "Vault token replaced");
             } else {
                 receiver.supply(supply);

@@ -247,6 +247,25 @@ final class RestoredClientTest {
         }
     }
 
+    @Test
+    void afterARebootATaskThatCannotBeLookedForIsNotRegistered() throws Exception {
+        String main = script("main", SCRIPT, ", 'Services': [{'Provider': 'nomad', 'Name': 'web'}]");
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = fixture.run(job("service", main), "web", Held.NONE);
+            fixture.await(id, update -> update.registrations().size() == 1);
+            Path file = directory.resolve("drivers/raw_exec/" + id + ".main.1.pid");
+            Path copy = Files.copy(file, directory.resolve("identity"));
+            Path loop = Files.createSymbolicLink(directory.resolve("unreadable"), file);
+            fixture.restart(() -> {
+                assertTrue(loop.toFile().renameTo(file.toFile()));
+                recordAnotherBoot();
+            });
+            AllocationUpdate unreachable = fixture.await(id, update -> true);
+            assertTrue(copy.toFile().renameTo(file.toFile()));
+            assertEquals(List.of(), unreachable.registrations());
+        }
+    }
+
     private void recordAnotherBoot() {
         try {
             AllocationStore store = new AllocationStore(new RecordDirectory(directory.resolve("state")));

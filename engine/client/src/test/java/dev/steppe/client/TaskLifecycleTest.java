@@ -237,6 +237,24 @@ final class TaskLifecycleTest {
     }
 
     @Test
+    void theShutdownDelayOfTheGroupFollowsTheEndOfTheLeader() throws Exception {
+        String group = """
+                {"ID": "shop", "Type": "batch", "TaskGroups": [{"Name": "web", "ShutdownDelay": "5s",
+                  "Tasks": [{%s}, {%s}]}]}""";
+        String leader = script("leader", "until [ -e $NOMAD_ALLOC_DIR/go ]; do sleep 0.05; done", ", 'Leader': true");
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = fixture.run(job(group.formatted(leader, script("main", FOREVER, ""))), "web", Held.NONE);
+            fixture.await(id, ClientStatus.RUNNING);
+            Files.createFile(fixture.directory(id).resolve("alloc/go"));
+            AllocationUpdate delayed =
+                    fixture.await(id, update -> update.tasks().get("leader").phase() == Phase.DEAD);
+            assertEquals(List.of("Received", "Task Setup", "Started"), events(delayed, "main"));
+            fixture.advanceMs(5_000);
+            fixture.await(id, ClientStatus.COMPLETE);
+        }
+    }
+
+    @Test
     void theShutdownDelayOfTheGroupPrecedesARestartToo() throws Exception {
         String group = """
                 {"ID": "shop", "TaskGroups": [{"Name": "web", "ShutdownDelay": "5s", "Tasks": [{%s}]}]}""";

@@ -1,16 +1,29 @@
 package dev.steppe.client.consul;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The node attributes that describe the Consul agent. The registrar's thread refreshes them; any thread reads. */
+/**
+ * The node attributes that describe the Consul agent. The latest ones are stored for a client that starts during an
+ * outage. The registrar's thread refreshes them; any thread reads.
+ */
 final class AgentFingerprint {
+    private static final System.Logger LOG = System.getLogger(AgentFingerprint.class.getName());
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int VERSION = 1;
     private static final String NAME = "unique.consul.name";
     /** An agent that restarts or is busy misses one. */
     private static final int MISSES_MAX = 2;
@@ -18,13 +31,15 @@ final class AgentFingerprint {
     private static final long FIRST_MAX_MS = 2_000;
 
     private final ConsulApi api;
+    private final Path file;
     private final Runnable changed;
     private final CountDownLatch first = new CountDownLatch(1);
     private volatile Map<String, String> attributes = Map.of();
     private int missCount;
 
-    AgentFingerprint(ConsulApi api, Runnable changed) {
+    AgentFingerprint(ConsulApi api, Path file, Runnable changed) {
         this.api = api;
+        this.file = file;
         this.changed = changed;
     }
 
@@ -55,10 +70,40 @@ final class AgentFingerprint {
         } finally {
             missCount = found.isEmpty() ? Math.min(MISSES_MAX, missCount + 1) : 0;
             if (!found.equals(attributes) && (!found.isEmpty() || missCount == MISSES_MAX)) {
+                if (!found.isEmpty()) {
+                    store(found);
+                }
                 attributes = found;
                 changed.run();
             }
             first.countDown();
+        }
+    }
+
+    /** The stored attributes; empty if the file is missing or damaged. */
+    Map<String, String> load() {
+        Map<String, String> stored = new TreeMap<>();
+        try {
+            JsonNode content = JSON.readTree(Files.readAllBytes(file));
+            if (content.path("version").asInt() == VERSION) {
+                content.path("attributes").forEachEntry((name, value) -> stored.put(name, value.asText()));
+            }
+        } catch (NoSuchFileException none) {
+            return Map.of();
+        } catch (IOException fault) {
+            LOG.log(Level.WARNING, "{0} is ignored: {1}", file, fault);
+        }
+        return stored;
+    }
+
+    private void store(Map<String, String> found) {
+        ObjectNode content = JSON.createObjectNode().put("version", VERSION);
+        found.forEach(content.putObject("attributes")::put);
+        try {
+            Path fresh = Files.write(file.resolveSibling(file.getFileName() + ".new"), JSON.writeValueAsBytes(content));
+            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException fault) {
+            LOG.log(Level.WARNING, "{0} cannot be written: {1}", file, fault);
         }
     }
 

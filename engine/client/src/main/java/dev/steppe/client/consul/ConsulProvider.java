@@ -23,7 +23,8 @@ final class ConsulProvider implements Provider {
 
     ConsulProvider(ConsulConfig config, ProviderConfig.Context context) {
         api = new ConsulApi(config);
-        fingerprint = new AgentFingerprint(api, context.attributesChanged());
+        fingerprint = new AgentFingerprint(
+                api, context.directory().resolve("consul-attributes.json"), context.attributesChanged());
         registrar = new Registrar(api, fingerprint, context);
         Semaphore blockingPermits = new Semaphore(ConsulApi.BLOCKING_MAX);
         watches = new SharedWatches<>((query, listener) ->
@@ -44,6 +45,11 @@ final class ConsulProvider implements Provider {
     @Override
     public Map<String, String> attributes() {
         return fingerprint.attributes();
+    }
+
+    @Override
+    public Map<String, String> earlierAttributes() {
+        return fingerprint.load();
     }
 
     @Override

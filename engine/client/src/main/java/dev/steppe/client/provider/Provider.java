@@ -25,6 +25,11 @@ public interface Provider extends AutoCloseable {
         return Map.of();
     }
 
+    /** The latest {@link #attributes} under an earlier client. Tasks see them while the node lacks them. */
+    default Map<String, String> earlierAttributes() {
+        return Map.of();
+    }
+
     /**
      * Replaces everything that is registered for an allocation. Called on the client's thread.
      *

@@ -28,6 +28,7 @@ public final class Providers implements AutoCloseable {
             if (byName.put(provider.name(), provider) != null) {
                 throw new IllegalArgumentException("two providers have the name " + provider.name());
             }
+            latestAttributes.putAll(provider.earlierAttributes());
         }
     }
 

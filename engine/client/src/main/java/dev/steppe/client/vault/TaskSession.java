@@ -206,7 +206,7 @@ final class TaskSession {
     }
 
     private void announce() {
-        listener.onToken(credentials().token(), credentials().namespace(), !settings.mayExpire());
+        listener.onToken(credentials().token(), credentials().namespace(), true);
         keep(credentials());
     }
 

@@ -6,7 +6,7 @@ public interface TokenListener {
      * The task has a token.
      *
      * @param namespace in which the token is valid; empty = the root
-     * @param isNew false if a running task has this token already, or is not to be told
+     * @param isNew false if the task has had this token before
      */
     void onToken(String token, String namespace, boolean isNew);
 

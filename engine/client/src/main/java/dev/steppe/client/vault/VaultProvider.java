@@ -46,13 +46,17 @@ public final class VaultProvider implements Provider {
         parts.thread().execute(() -> {
             fingerprint.request();
             for (String name : parts.files().namesOutside(restored)) {
-                Credentials left = parts.files().load(name);
-                if (left != null) {
-                    Revocation.start(parts, left);
-                }
-                parts.files().delete(name);
+                revokeStored(name);
             }
         });
+    }
+
+    private void revokeStored(String name) {
+        Credentials left = parts.files().load(name);
+        if (left != null) {
+            Revocation.start(parts, left);
+        }
+        parts.files().delete(name);
     }
 
     @Override
@@ -74,7 +78,7 @@ public final class VaultProvider implements Provider {
     }
 
     /**
-     * Ends the renewals and watches of a task.
+     * Ends the renewals and watches of a task, if it is logged in.
      *
      * @param isRevoked false leaves the token and its leases to the next {@link #logIn}, also of a later client
      */
@@ -83,6 +87,8 @@ public final class VaultProvider implements Provider {
             TaskSession session = sessions.remove(VaultFiles.nameOf(task));
             if (session != null) {
                 session.close(isRevoked);
+            } else if (isRevoked) {
+                revokeStored(VaultFiles.nameOf(task));
             }
         });
     }
