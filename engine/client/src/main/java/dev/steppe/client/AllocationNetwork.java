@@ -1,7 +1,6 @@
 package dev.steppe.client;
 
 import dev.steppe.client.driver.DriverFault;
-import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.network.AllocationNetworks;
 import dev.steppe.client.network.NetworkOffer;
@@ -13,11 +12,13 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +33,7 @@ final class AllocationNetwork {
     private final Runnable changed;
     private final Consumer<String> failed;
     private Step step;
-    /** The run whose address is known or requested, if a driver provides the network. */
-    private @Nullable RunningTask addressed;
-
-    private NetworkStatus ofDriver = NetworkStatus.NONE;
+    private NetworkStatus status = NetworkStatus.NONE;
 
     private enum Step {
         ABSENT,
@@ -192,40 +190,26 @@ final class AllocationNetwork {
         return step == Step.ABSENT;
     }
 
-    /** Requests the address of a new run whose driver provides the network: each run may have another one. */
-    @SuppressWarnings("ReferenceEquality") // A run is one object.
-    void observe(Collection<TaskRunner> tasks) {
-        if (step != Step.PRESENT || tasks.size() != 1 || hasNamespace()) {
-            return;
+    /**
+     * The allocation's address, also after the removal; {@link NetworkStatus#NONE} if it has had none.
+     *
+     * @param ofTask supplies that of its only task, which applies if the task's driver provides the network
+     */
+    NetworkStatus status(Supplier<Optional<String>> ofTask) {
+        AllocationNetworks.Network network = parts.networks().find(name).orElse(null);
+        if (network != null && network.namespace() != null) {
+            status = network.status();
+        } else if (network != null) {
+            ofTask.get().ifPresent(address -> status = NetworkStatus.NONE.with("", address));
         }
-        RunningTask run = tasks.iterator().next().running().orElse(null);
-        if (run == addressed) {
-            return;
-        }
-        addressed = run;
-        ofDriver = NetworkStatus.NONE;
-        if (run != null) {
-            parts.transfer(() -> run.address().orElse(""), "", (address, fault) -> {
-                if (run == addressed && address != null && !address.isEmpty()) {
-                    ofDriver = NetworkStatus.NONE.with("", address);
-                    changed.run();
-                }
-            });
-        }
+        return status;
     }
 
-    private boolean hasNamespace() {
+    /** The address in its namespace; empty while it has none. */
+    Optional<String> address() {
         return parts.networks()
                 .find(name)
-                .map(AllocationNetworks.Network::namespace)
-                .isPresent();
-    }
-
-    /** {@link NetworkStatus#NONE} while the allocation has no address of its own. */
-    NetworkStatus status() {
-        if (step != Step.PRESENT) {
-            return NetworkStatus.NONE;
-        }
-        return hasNamespace() ? parts.networks().find(name).orElseThrow().status() : ofDriver;
+                .map(network -> network.status().preferredAddress())
+                .filter(address -> !address.isEmpty());
     }
 }

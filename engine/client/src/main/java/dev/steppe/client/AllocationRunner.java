@@ -83,7 +83,7 @@ final class AllocationRunner {
             tasks.put(task.name(), runner(task, progress));
         }
         tasks.values().forEach(task -> task.groupDelayChanged(settings.shutdownDelayMs()));
-        groupTasks = new GroupTasks(parts, tasks, this::networkAddress, this::advance);
+        groupTasks = new GroupTasks(parts, tasks, network::address, this::advance);
         checks = newChecks();
         services = new AllocationServices(parts, allocation, settings, groupTasks, earlier);
     }
@@ -306,11 +306,6 @@ final class AllocationRunner {
         return all(TaskRunner::isDead) && network.isAbsent();
     }
 
-    /** The allocation's address in a network of its own. */
-    Optional<String> networkAddress() {
-        return Optional.of(network.status().preferredAddress()).filter(address -> !address.isEmpty());
-    }
-
     /** Does what is to be done next. Called after every change; a change during the call leads to another round. */
     private void advance() {
         if (isAdvancing) {
@@ -344,7 +339,6 @@ final class AllocationRunner {
             } else if (network.require(tasks.values())) {
                 begin();
             }
-            network.observe(tasks.values());
         }
         watchHealth();
     }
@@ -517,6 +511,7 @@ final class AllocationRunner {
                 description,
                 states,
                 checks.results(),
-                services.registrations());
+                services.registrations(),
+                network.status(() -> groupTasks.ownAddress("")));
     }
 }

@@ -1,6 +1,7 @@
 package dev.steppe.client;
 
 import dev.steppe.base.Api;
+import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
  * @param tasks by name
  * @param checks of all services
  * @param registrations of the services that belong into the region's catalog now
+ * @param network its address in a network of its own
  */
 @Api
 public record AllocationUpdate(
@@ -28,7 +30,8 @@ public record AllocationUpdate(
         String description,
         SortedMap<String, TaskState> tasks,
         List<CheckResult> checks,
-        List<Registration> registrations) {
+        List<Registration> registrations,
+        NetworkStatus network) {
     /** Takes copies. */
     public AllocationUpdate {
         tasks = Collections.unmodifiableSortedMap(new TreeMap<>(tasks));
@@ -36,7 +39,7 @@ public record AllocationUpdate(
         registrations = List.copyOf(registrations);
     }
 
-    /** Without registrations. */
+    /** Without registrations and without a network of its own. */
     public AllocationUpdate(
             AllocationId id,
             ClientStatus status,
@@ -45,6 +48,6 @@ public record AllocationUpdate(
             String description,
             SortedMap<String, TaskState> tasks,
             List<CheckResult> checks) {
-        this(id, status, deploymentId, health, description, tasks, checks, List.of());
+        this(id, status, deploymentId, health, description, tasks, checks, List.of(), NetworkStatus.NONE);
     }
 }

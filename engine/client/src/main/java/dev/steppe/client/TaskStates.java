@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.jobspec.Times;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -38,6 +39,11 @@ public final class TaskStates {
      * with them, and is empty if it is too long without any.
      */
     public static String text(Map<String, TaskState> tasks, List<Registration> registrations, int maxBytes) {
+        return text(tasks, registrations, NetworkStatus.NONE, maxBytes);
+    }
+
+    /** The same with the address of the allocation. */
+    public static String text(Map<String, TaskState> tasks, List<Registration> registrations, NetworkStatus network, int maxBytes) {
         int eventCount = tasks.values().stream()
                 .mapToInt(task -> task.events().size())
                 .max()
@@ -51,6 +57,7 @@ public final class TaskStates {
                     }
                 }
             }
+            StoredNetworkStatus.put(network, states);
             StoredRegistrations.put(registrations, states);
             String text = states.toString();
             if (text.getBytes(StandardCharsets.UTF_8).length <= maxBytes) {

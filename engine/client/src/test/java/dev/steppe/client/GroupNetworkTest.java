@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.client.driver.ExecCommand;
 import dev.steppe.client.driver.ExecSession;
 import dev.steppe.client.network.NetworkConfig;
+import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.jobspec.Jackson;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
@@ -164,6 +165,7 @@ final class GroupNetworkTest {
             fixture.awaitOutput(id, "reader", "served\n10.77.0.2:80 " + ADDRESS + ":" + PORT + "\n");
             awaitServed(ADDRESS);
             assertEquals("", shell("/bin/busybox wget -qO- http://127.0.0.1:80 2> /dev/null || true"));
+            fixture.await(id, update -> update.network().equals(new NetworkStatus("eth0", "10.77.0.2", "")));
             String before = leftovers(directory);
             for (String part : List.of("nsfs", "veth", "\n10.77.0.2\n", "--to-destination 10.77.0.2:80")) {
                 assertTrue(before.contains(part), part + " in " + before);
@@ -226,6 +228,8 @@ final class GroupNetworkTest {
             AllocationId id =
                     run(fixture, "127.0.0.1", "'Mode': 'bridge', 'Hostname': 'web'", task("one", "docker", SERVE));
             awaitServed("127.0.0.1");
+            String address = exec(fixture, id, "one", "/bin/busybox hostname -i");
+            fixture.await(id, update -> update.network().address().equals(address));
             assertEquals("web", exec(fixture, id, "one", "/bin/busybox hostname"));
             stop(fixture, id);
         }

@@ -229,6 +229,7 @@ public final class AllocationWriter {
                         allocated.shared().networks()),
                 byTask,
                 allocated,
+                ApiAllocation.Address.of(ReportedTasks.network(rows.view(), row)),
                 new ApiAllocation.Metrics(List.of(score)),
                 row.modifyIndex());
     }

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiTaskState;
+import dev.steppe.client.StoredNetworkStatus;
 import dev.steppe.client.StoredRegistrations;
+import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -85,6 +87,18 @@ public final class ReportedTasks {
         return isWaiting ? ClientStatus.PENDING : status;
     }
 
+    /** The address that the client has stored; {@link NetworkStatus#NONE} if none, or if it cannot be read. */
+    static NetworkStatus network(StateView view, Allocation row) {
+        KeyValue stored = stored(view, row.id());
+        try {
+            return stored == null
+                    ? NetworkStatus.NONE
+                    : StoredNetworkStatus.take(ApiJson.MAPPER.readTree(stored.value().text()));
+        } catch (IOException unreadable) {
+            return NetworkStatus.NONE;
+        }
+    }
+
     /**
      * The states by task; null if none are stored, or they cannot be read, or they are outdated: a client that has lost
      * its record of an allocation reports the end without them.
@@ -101,6 +115,7 @@ public final class ReportedTasks {
                     && json.valueStream()
                             .anyMatch(task -> !task.path("State").asText().equals("dead"));
             StoredRegistrations.put(List.of(), json);
+            StoredNetworkStatus.take(json);
             return isOutdated ? null : ApiTaskState.ofClient(json);
         } catch (IOException unreadable) {
             return null;

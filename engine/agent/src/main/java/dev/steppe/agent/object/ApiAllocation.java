@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.placement.History;
 import java.util.List;
@@ -18,6 +19,7 @@ public record ApiAllocation(
         Resources resources,
         Map<String, TaskResources> taskResources,
         AllocatedResources allocatedResources,
+        Address networkStatus,
         Metrics metrics,
         long allocModifyIndex) {
     /** The row of an allocation in a list. */
@@ -100,6 +102,14 @@ public record ApiAllocation(
         public static TaskResources of(Task task) {
             return new TaskResources(
                     task.cpuMhz(), task.memoryMb(), Math.max(0, task.needs().memoryMaxMb()), 0, List.of());
+        }
+    }
+
+    /** The allocation's address in a network of its own; texts are empty without one. */
+    @Schema("AllocationNetworkStatus")
+    public record Address(String interfaceName, String address, @JsonProperty("AddressIPv6") String addressIpv6) {
+        public static Address of(NetworkStatus status) {
+            return new Address(status.interfaceName(), status.address(), status.addressIpv6());
         }
     }
 

@@ -4,6 +4,7 @@ import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.Registration;
 import dev.steppe.client.TaskState;
 import dev.steppe.client.TaskStates;
+import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.model.job.Opaque;
@@ -44,20 +45,20 @@ final class StoredTaskStates {
     private long dueMs = Long.MAX_VALUE;
 
     /** What is stored of one allocation. */
-    private record Row(Map<String, TaskState> tasks, List<Registration> registrations) {
-        static final Row NONE = new Row(Map.of(), List.of());
+    private record Row(Map<String, TaskState> tasks, List<Registration> registrations, NetworkStatus network) {
+        static final Row NONE = new Row(Map.of(), List.of(), NetworkStatus.NONE);
 
         Row(AllocationUpdate update) {
-            this(update.tasks(), update.registrations());
+            this(update.tasks(), update.registrations(), update.network());
         }
 
         Row withoutRegistrations() {
-            return new Row(tasks, List.of());
+            return new Row(tasks, List.of(), network);
         }
 
         /** Registrations may exceed {@code maxBytes} as far as the servers that have a catalog allow. */
         String text(int maxBytes) {
-            String text = TaskStates.text(tasks, registrations, maxBytes);
+            String text = TaskStates.text(tasks, registrations, network, maxBytes);
             if (!text.isEmpty() || registrations.isEmpty()) {
                 return text;
             }

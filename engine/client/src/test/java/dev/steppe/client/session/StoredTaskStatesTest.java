@@ -4,16 +4,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.Registration;
+import dev.steppe.client.StoredNetworkStatus;
 import dev.steppe.client.StoredRegistrations;
 import dev.steppe.client.TaskEvent;
 import dev.steppe.client.TaskState;
 import dev.steppe.client.TaskState.Phase;
+import dev.steppe.client.TaskStates;
+import dev.steppe.client.network.NetworkStatus;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.jobspec.Jackson;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
+import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -40,11 +46,23 @@ final class StoredTaskStatesTest {
     private static AllocationUpdate registered(Phase phase, Registration... registrations) {
         AllocationUpdate plain = update(1, phase, 0, "event");
         return new AllocationUpdate(
-                plain.id(), plain.status(), 0, Health.UNKNOWN, "", plain.tasks(), List.of(), List.of(registrations));
+                plain.id(), plain.status(), 0, Health.UNKNOWN, "", plain.tasks(), List.of(), List.of(registrations), NetworkStatus.NONE);
     }
 
     private static Registration service(String tag, String health, boolean outlastsStop) {
         return new Registration("id", "web", "", 0, List.of(tag), new TreeMap<>(), health, outlastsStop);
+    }
+
+    @Test
+    void storesTheAddressOfAnAllocationWithItsTasks() throws IOException {
+        AllocationUpdate plain = update(1, Phase.RUNNING, 0, "event");
+        NetworkStatus network = new NetworkStatus("eth0", "10.0.0.2", "fd00::2");
+        states.changed(
+                new AllocationUpdate(plain.id(), plain.status(), 0, Health.UNKNOWN, "", plain.tasks(), List.of(), List.of(), network),
+                false, 0);
+        JsonNode row = Jackson.MAPPER.readTree(written().get(0).value().text());
+        assertEquals(network, StoredNetworkStatus.take(row));
+        assertEquals(TaskStates.of(plain.tasks()).toString(), row.toString());
     }
 
     @Test
