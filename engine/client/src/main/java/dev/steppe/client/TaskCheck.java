@@ -1,6 +1,7 @@
 package dev.steppe.client;
 
 import dev.steppe.client.JobCheck.Findings;
+import dev.steppe.client.artifact.ArtifactDownload;
 import dev.steppe.client.artifact.ArtifactFault;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.DriverValidator;
@@ -30,7 +31,6 @@ import dev.steppe.model.placement.Held;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -61,6 +61,22 @@ final class TaskCheck {
     /** Attributes that Nomad's clients report, and Steppe's do not. */
     private static final List<String> UNKNOWN_ATTRIBUTES = List.of(
             "attr.consul.", "attr.platform.", "attr.plugins.cni.", "attr.unique.consul.", "attr.unique.platform.");
+
+    private static final Set<String> OTHER_KERNELS = Set.of("darwin", "freebsd", "windows");
+
+    /** Drivers that exist only as plugins of Nomad, which clients cannot load. */
+    private static final Set<String> NOMAD_PLUGINS = Set.of(
+            "containerd-driver",
+            "exec2",
+            "firecracker-task-driver",
+            "iis",
+            "lxc",
+            "nspawn",
+            "pot",
+            "rkt",
+            "singularity",
+            "virt",
+            "win_iis");
 
     private final Job job;
     private final TaskGroup group;
@@ -104,6 +120,13 @@ final class TaskCheck {
             findings.add(Severity.UNSUPPORTED, "Driver", "is missing; name one such as docker or exec");
         } else if (driver != null) {
             config(task, settings, driver, findings);
+        } else if (NOMAD_PLUGINS.contains(task.driver())) {
+            findings.add(
+                    Severity.IGNORED,
+                    "Driver",
+                    "is " + task.driver()
+                            + ", a plugin of Nomad that clients cannot load; the task finds no node unless"
+                            + " one has a plugin of Steppe with that name");
         }
         for (int i = 0; i < settings.artifacts().size(); i++) {
             scheme(
@@ -153,10 +176,11 @@ final class TaskCheck {
 
     /** Refuses an address with targets if no value of theirs could make it one that clients fetch. */
     private void scheme(String field, String source, Findings findings) {
-        String address = variables.replaced(source).toLowerCase(Locale.ROOT);
+        String address = variables.replaced(source);
         String known = address.substring(0, Math.max(0, address.indexOf(TARGET)));
-        if (Stream.of("http://", "https://").noneMatch(web -> known.startsWith(web) || web.startsWith(known))) {
-            findings.add(Severity.UNSUPPORTED, field, "cannot be fetched; clients know http:// and https:// only");
+        if (!ArtifactDownload.mayBeginWith(known)) {
+            findings.add(
+                    Severity.UNSUPPORTED, field, "cannot be fetched; clients know http://, https:// and git:: only");
         }
     }
 
@@ -330,8 +354,18 @@ final class TaskCheck {
         }
     }
 
-    /** Warns of conditions on attributes that no client reports. */
+    /** Warns of conditions on attributes or values that no client reports. */
     void conditions(List<Constraint> constraints, Preferences preferences, Findings findings) {
+        for (Constraint constraint : constraints) {
+            if (constraint.left().equals("${attr.kernel.name}")
+                    && constraint.operator() == Constraint.Operator.EQUAL
+                    && OTHER_KERNELS.contains(constraint.right())) {
+                findings.add(
+                        Severity.IGNORED,
+                        "Constraints",
+                        "wants " + constraint.right() + ", but clients run only on Linux; no node will match");
+            }
+        }
         targets("Constraints", constraints.stream().map(Constraint::left).toList(), findings);
         targets(
                 "Affinities",

@@ -43,7 +43,8 @@ public final class TaskStates {
     }
 
     /** The same with the address of the allocation. */
-    public static String text(Map<String, TaskState> tasks, List<Registration> registrations, NetworkStatus network, int maxBytes) {
+    public static String text(
+            Map<String, TaskState> tasks, List<Registration> registrations, NetworkStatus network, int maxBytes) {
         int eventCount = tasks.values().stream()
                 .mapToInt(task -> task.events().size())
                 .max()

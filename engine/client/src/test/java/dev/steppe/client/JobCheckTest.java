@@ -64,6 +64,10 @@ final class JobCheckTest {
             IGNORED     | network.hostname has no effect on them | network {; mode = "bridge"; hostname = "a"; } | ''
             IGNORED     | takes the task out | network { mode = "bridge" } | driver = "docker"; config {; image = "a"; network_mode = "host"; }
             IGNORED     | uses NOMAD_ALLOC_IP_a | network {; port "a" {}; } | env { A = "${NOMAD_ALLOC_IP_a}" }
+            UNSUPPORTED | csi_plugin (CSIPluginConfig) needs CSI plugins | '' | csi_plugin {; id = "a"; type = "node"; }
+            IGNORED     | a plugin of Nomad | '' | driver = "exec2"
+            IGNORED     | Volumes.v.MountOptions | volume "v" {; type = "host"; source = "v"; mount_options { fs_type = "a" }; } | ''
+            IGNORED     | only on Linux | constraint {; attribute = "${attr.kernel.name}"; value = "windows"; } | ''
             UNSUPPORTED | no CSI | volume "v" {; type = "csi"; source = "v"; } | ''
             UNSUPPORTED | must be an absolute path | '' | driver = "exec"; config {; command = "a"; work_dir = "a"; }
             UNSUPPORTED | lacks "command" | '' | driver = "raw_exec"
@@ -143,6 +147,8 @@ final class JobCheckTest {
             network {; mode = "bridge"; port "a" {}; cni { args = { a = "b" } }; } | env { A = "${NOMAD_ALLOC_ADDR_a}" }
             network {; mode = "bridge"; hostname = "a"; } | driver = "docker"; config {; image = "a"; network_mode = "bridge"; }
             '' | identity { env = true }; env {; A = "${NOMAD_UNIX_ADDR}"; B = "${NOMAD_TOKEN}"; C = "/secrets/api.sock"; }
+            '' | artifact { source = "git::https://example.com/${meta.a}.git" }; artifact { source = "github.com/a/${meta.b}" }
+            '' | template {; destination = "a"; change_mode = "signal"; }
             '' | driver = "plugin"; config { anything = 1 }
             vault {; role = "r"; env = false; disable_file = true; } | template {; destination = "a"; data = "{{ secret `kv/a` }}"; }
             '' | driver = "docker"; config {; image = "a:1"; privileged = true; volumes = ["/etc:/etc"]; }

@@ -89,6 +89,8 @@ final class TaskTemplateTest {
                         + ";truey2{\"a\":{\"b\":true},\"l\":[\"x\",\"y\"]}",
                 "{{ \"foo.bar\" | regexReplaceAll \"foo([.a-z]+)\" \"$1\" | replaceAll \".\" \"_\" }};_bar",
                 "{{ or (env \"EMPTY\") \"1\" }}{{ and 1 0 }}{{ not true }}{{ gt 2 1 }};10falsetrue",
+                "{{ define `a` }}<{{ . }}>{{ end }}x{{ executeTemplate `a` `b` | toUpper }}y;x<B>y",
+                "{{ sockaddr `GetAllInterfaces | include \"network\" \"127.0.0.1/32\" | attr \"address\"` }};127.0.0.1",
                 "{{ range loop 3 }}{{ if . }}{{ break }}{{ end }}{{ . }}{{ end }};0",
                 "{{ \"a b\" | split \" \" | join \"+\" }}{{ base64Decode \"eA==\" }}{{ subtract 2 5 }};a+bx3",
             })

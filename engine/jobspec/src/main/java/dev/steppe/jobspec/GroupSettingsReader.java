@@ -99,6 +99,9 @@ public final class GroupSettingsReader {
         long shutdownDelayMs = fields.timeMs("ShutdownDelay", 0);
         List<Service> services = services(fields);
         Network network = network(blocks(fields, "Networks"));
+        // Opening the volumes names their unread fields in the findings, not the whole block.
+        ObjectReader volumes = fields.part("Volumes");
+        volumes.object().fields().keySet().forEach(volumes::part);
         fields.part("Scaling").drop("Policy", "Type"); // Autoscalers read them.
         finish(fields);
         TreeMap<String, GroupSettings.Task> tasks = new TreeMap<>();
@@ -285,15 +288,13 @@ public final class GroupSettingsReader {
 
     private static Change change(ObjectReader template) {
         String mode = template.keyword("ChangeMode", "restart");
-        String signal = template.text("ChangeSignal", "");
+        String signal = template.text("ChangeSignal", mode.equals("signal") ? "SIGHUP" : "");
         ObjectReader script = template.part("ChangeScript");
         List<String> command = new ArrayList<>(List.of(script.text("Command", "")));
         command.addAll(script.texts("Args", List.of()));
         if (!List.of("restart", "signal", "script", "noop").contains(mode)) {
             template.problem(
                     "ChangeMode", "is " + JsonText.printable(mode) + "; write restart, signal, script or noop");
-        } else if (mode.equals("signal") && signal.isEmpty()) {
-            template.problem("ChangeSignal", "is missing; name a signal such as SIGHUP");
         } else if (mode.equals("script") && command.get(0).isEmpty()) {
             script.problem("Command", "is missing; name a program");
         }
@@ -310,7 +311,11 @@ public final class GroupSettingsReader {
         List<Service> services = new ArrayList<>();
         for (ObjectReader service : blocks(owner, "Services")) {
             if (service.has("Connect")) {
-                unsupported(service, "Connect", "needs Consul Connect, which clients do not have; remove it");
+                unsupported(
+                        service,
+                        "Connect",
+                        "needs Consul Connect, which clients do not have; remove it, and give the"
+                                + " service a port of the group");
             }
             String provider = service.keyword("Provider", "consul");
             if (!provider.equals(Service.CATALOG) && !provider.equals("consul")) {

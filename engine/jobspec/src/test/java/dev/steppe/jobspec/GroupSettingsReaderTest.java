@@ -63,7 +63,7 @@ final class GroupSettingsReaderTest {
                 problems);
         assertEquals(
                 List.of(
-                        "Services[0].Connect needs Consul Connect, which clients do not have; remove it",
+                        "Services[0].Connect needs Consul Connect, which clients do not have; remove it, and give the service a port of the group",
                         "Services[0].Checks[0].Type is udp; clients know tcp, http, grpc and script",
                         "Services[0].Checks[1].Interval is soon; write a time such as 30s or 1h30m",
                         "task t: Secrets needs secret providers, which clients do not have; remove it"),

@@ -93,7 +93,8 @@ public final class ReportedTasks {
         try {
             return stored == null
                     ? NetworkStatus.NONE
-                    : StoredNetworkStatus.take(ApiJson.MAPPER.readTree(stored.value().text()));
+                    : StoredNetworkStatus.take(
+                            ApiJson.MAPPER.readTree(stored.value().text()));
         } catch (IOException unreadable) {
             return NetworkStatus.NONE;
         }

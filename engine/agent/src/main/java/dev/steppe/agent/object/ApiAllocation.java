@@ -107,7 +107,10 @@ public record ApiAllocation(
 
     /** The allocation's address in a network of its own; texts are empty without one. */
     @Schema("AllocationNetworkStatus")
-    public record Address(String interfaceName, String address, @JsonProperty("AddressIPv6") String addressIpv6) {
+    public record Address(
+            String interfaceName,
+            String address,
+            @JsonProperty("AddressIPv6") String addressIpv6) {
         public static Address of(NetworkStatus status) {
             return new Address(status.interfaceName(), status.address(), status.addressIpv6());
         }

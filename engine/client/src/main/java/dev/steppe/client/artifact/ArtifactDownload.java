@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** One artifact whose description was checked; {@link ArtifactFetcher} fetches it. Immutable. */
 public abstract sealed class ArtifactDownload permits HttpDownload, GitClone {
@@ -46,6 +47,15 @@ public abstract sealed class ArtifactDownload permits HttpDownload, GitClone {
                             + " https:// and git:: only. For S3 or GCS, name a signed https:// address");
         }
         return new HttpDownload(request, address);
+    }
+
+    /** Whether a source that begins with {@code start} may be one that clients fetch, whatever follows. */
+    public static boolean mayBeginWith(String start) {
+        String lower = start.toLowerCase(Locale.ROOT);
+        return Stream.concat(
+                        Stream.of("http://", "https://", "http::", "https::", "git::", "git://", "git@"),
+                        GitClone.FORGES.stream())
+                .anyMatch(known -> lower.startsWith(known) || known.startsWith(lower));
     }
 
     static boolean isWeb(String address) {

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 final class GitClone extends ArtifactDownload {
     private static final Set<String> OPTIONS = Set.of("depth", "ref", "sshkey");
     private static final String PREFIX = "git::";
-    private static final List<String> FORGES = List.of("github.com/", "gitlab.com/", "bitbucket.org/");
+    static final List<String> FORGES = List.of("github.com/", "gitlab.com/", "bitbucket.org/");
     /** Marks {@code USER@HOST:PATH}, whose path is relative to the user's home, while it is read as a URI. */
     private static final String SHORT_SSH = "scp";
 

@@ -3,6 +3,10 @@ package dev.steppe.client.template;
 import static java.util.Map.entry;
 
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.ip.AddressFault;
+import dev.steppe.ip.AddressTemplate;
+import dev.steppe.ip.InterfaceAddress;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -22,8 +26,13 @@ import org.jspecify.annotations.Nullable;
 /** The functions of templates, with the order of arguments that job files know. */
 final class Functions {
     static final int ANY = Integer.MAX_VALUE;
+    /** Needs the definitions of the template, so the {@link Rendering} evaluates it. */
+    static final String EXECUTE = "executeTemplate";
     /** Reading a variable may take a request to the servers. */
     private static final int VARIABLE_STEPS = 2_048;
+
+    /** Listing the interfaces takes milliseconds on a node with many allocations. */
+    private static final int INTERFACES_STEPS = 1 << 17;
 
     private static final Map<String, Known> BY_NAME = byName();
 
@@ -96,8 +105,22 @@ final class Functions {
         all.putAll(numbers());
         all.putAll(codes());
         all.putAll(scratch());
+        all.put(EXECUTE, new Known(1, 2, (given, names) -> null));
+        all.put("sockaddr", new Known(1, 1, (given, names) -> address(given)));
         SprigFunctions.addTo(all);
         return all;
+    }
+
+    /** What an action of go-sockaddr selects among the addresses of this machine. */
+    private static String address(Arguments given) throws TemplateFault {
+        given.budget().spend(INTERFACES_STEPS);
+        try {
+            return new AddressTemplate(InterfaceAddress.ofThisMachine()).render("{{ " + given.text(0) + " }}");
+        } catch (AddressFault e) {
+            throw new TemplateFault("calls sockaddr with a text that " + e.getMessage());
+        } catch (IOException e) {
+            throw TemplateFault.transientFault("cannot list the addresses of the node: " + e.getMessage());
+        }
     }
 
     private static Map<String, Known> environment() {

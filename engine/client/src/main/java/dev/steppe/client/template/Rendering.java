@@ -105,7 +105,7 @@ final class Rendering {
             } else if (node instanceof TemplateNode.Loop loop) {
                 then = loop(loop);
             } else if (node instanceof TemplateNode.Inclusion inclusion) {
-                include(inclusion);
+                include(inclusion.name(), eval(inclusion.dot()));
             } else if (node instanceof TemplateNode.Jump jump) {
                 then = jump.isBreak() ? Then.BREAK : Then.CONTINUE;
             }
@@ -117,16 +117,16 @@ final class Rendering {
     }
 
     /** A definition sees none of the variables around its inclusion. */
-    private void include(TemplateNode.Inclusion inclusion) throws TemplateFault {
-        budget.spend((long) WorkBudget.VALUE_STEPS + inclusion.name().length());
-        List<TemplateNode> definition = definitions.get(inclusion.name());
+    private void include(String name, @Nullable Object value) throws TemplateFault {
+        budget.spend((long) WorkBudget.VALUE_STEPS + name.length());
+        List<TemplateNode> definition = definitions.get(name);
         if (definition == null) {
-            throw new TemplateFault("includes \"" + inclusion.name() + "\", which it does not define");
+            throw new TemplateFault("includes \"" + name + "\", which it does not define");
         }
         Deque<Map<String, Value>> outerScopes = scopes;
         Object outerDot = dot;
         Object outerFirstDot = firstDot;
-        dot = eval(inclusion.dot());
+        dot = value;
         firstDot = dot;
         scopes = new ArrayDeque<>();
         scopes.push(new HashMap<>());
@@ -134,6 +134,18 @@ final class Rendering {
         scopes = outerScopes;
         dot = outerDot;
         firstDot = outerFirstDot;
+    }
+
+    /** The text that a definition writes, as a value. */
+    private String execute(List<@Nullable Object> arguments) throws TemplateFault {
+        if (!(arguments.get(0) instanceof String name)) {
+            throw new TemplateFault("gives " + Functions.EXECUTE + " no name of a definition");
+        }
+        int start = output.length();
+        include(name, arguments.size() > 1 ? arguments.get(1) : null);
+        String text = output.substring(start);
+        output.setLength(start);
+        return text;
     }
 
     private Then choose(TemplateNode.Choice choice) throws TemplateFault {
@@ -258,7 +270,9 @@ final class Rendering {
         if (isLogical) {
             return arguments.get(arguments.size() - 1);
         }
-        Object result = functions.call(call.function(), arguments);
+        Object result = call.function().equals(Functions.EXECUTE)
+                ? execute(arguments)
+                : functions.call(call.function(), arguments);
         if (result instanceof String text && text.length() > TEXT_MAX) {
             throw new TemplateFault("makes a text that is too long");
         }

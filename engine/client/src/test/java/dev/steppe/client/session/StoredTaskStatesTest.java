@@ -46,7 +46,15 @@ final class StoredTaskStatesTest {
     private static AllocationUpdate registered(Phase phase, Registration... registrations) {
         AllocationUpdate plain = update(1, phase, 0, "event");
         return new AllocationUpdate(
-                plain.id(), plain.status(), 0, Health.UNKNOWN, "", plain.tasks(), List.of(), List.of(registrations), NetworkStatus.NONE);
+                plain.id(),
+                plain.status(),
+                0,
+                Health.UNKNOWN,
+                "",
+                plain.tasks(),
+                List.of(),
+                List.of(registrations),
+                NetworkStatus.NONE);
     }
 
     private static Registration service(String tag, String health, boolean outlastsStop) {
@@ -58,8 +66,18 @@ final class StoredTaskStatesTest {
         AllocationUpdate plain = update(1, Phase.RUNNING, 0, "event");
         NetworkStatus network = new NetworkStatus("eth0", "10.0.0.2", "fd00::2");
         states.changed(
-                new AllocationUpdate(plain.id(), plain.status(), 0, Health.UNKNOWN, "", plain.tasks(), List.of(), List.of(), network),
-                false, 0);
+                new AllocationUpdate(
+                        plain.id(),
+                        plain.status(),
+                        0,
+                        Health.UNKNOWN,
+                        "",
+                        plain.tasks(),
+                        List.of(),
+                        List.of(),
+                        network),
+                false,
+                0);
         JsonNode row = Jackson.MAPPER.readTree(written().get(0).value().text());
         assertEquals(network, StoredNetworkStatus.take(row));
         assertEquals(TaskStates.of(plain.tasks()).toString(), row.toString());
