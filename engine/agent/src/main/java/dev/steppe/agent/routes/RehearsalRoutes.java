@@ -19,6 +19,8 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.StrategyFields;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.NamedThreads;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -96,10 +98,12 @@ final class RehearsalRoutes {
     }
 
     private static Written run(Rehearser rehearser, Rehearser.Scenario scenario) {
-        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RehearsalRequest.COMPUTE_MAX_MS);
+        // The processor time of this new thread: a busy machine must not change the result.
+        ThreadMXBean clock = ManagementFactory.getThreadMXBean();
+        long budgetNs = TimeUnit.MILLISECONDS.toNanos(RehearsalRequest.COMPUTE_MAX_MS);
         AgentLog.mute(true); // Operators would take the warnings of simulated servers for real.
         try {
-            return new Written(0, rehearser.rehearse(scenario, () -> System.nanoTime() - deadlineNs > 0));
+            return new Written(0, rehearser.rehearse(scenario, () -> clock.getCurrentThreadCpuTime() > budgetNs));
         } catch (OperatingFault fault) {
             throw new RequestRefused(BAD_REQUEST, String.valueOf(fault.getMessage()));
         } finally {
