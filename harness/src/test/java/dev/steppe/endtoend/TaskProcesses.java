@@ -12,8 +12,13 @@ public final class TaskProcesses {
 
     /** Those whose working directory is below {@code directory}. */
     public static List<ProcessHandle> in(Path directory) {
+        return in(directory, "sleep");
+    }
+
+    /** The same for tasks that run another program. */
+    static List<ProcessHandle> in(Path directory, String program) {
         return ProcessHandle.allProcesses()
-                .filter(process -> isTask(Path.of("/proc", Long.toString(process.pid())), directory))
+                .filter(process -> isTask(Path.of("/proc", Long.toString(process.pid())), directory, program))
                 .toList();
     }
 
@@ -34,10 +39,10 @@ public final class TaskProcesses {
         return command.contains(".SupervisorMain ") && command.contains(" " + directory.toAbsolutePath() + "/");
     }
 
-    private static boolean isTask(Path process, Path directory) {
+    private static boolean isTask(Path process, Path directory, String program) {
         try {
             return process.resolve("cwd").toRealPath().startsWith(directory.toRealPath())
-                    && Files.readString(process.resolve("comm")).strip().equals("sleep");
+                    && Files.readString(process.resolve("comm")).strip().equals(program);
         } catch (IOException gone) {
             return false;
         }

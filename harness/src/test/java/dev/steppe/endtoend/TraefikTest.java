@@ -142,6 +142,7 @@ final class TraefikTest {
         } finally {
             programs.forEach(process -> process.destroyForcibly().onExit().join());
             TaskProcesses.kill(directory);
+            TaskProcesses.in(directory, "java").forEach(ProcessHandle::destroyForcibly);
         }
     }
 
