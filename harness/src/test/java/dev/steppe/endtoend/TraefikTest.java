@@ -117,6 +117,8 @@ final class TraefikTest {
                     traefik,
                     "--global.checkNewVersion=false",
                     "--global.sendAnonymousUsage=false",
+                    "--accessLog.format=json",
+                    "--accessLog.filters.statusCodes=300-599",
                     "--entryPoints.web.address=" + front,
                     "--providers.providersThrottleDuration=100ms",
                     "--providers.nomad.endpoint.address=" + server.address(),
@@ -137,7 +139,9 @@ final class TraefikTest {
             String report = Files.readString(directory.resolve("wrk.log"));
             System.out.println(report);
             assertTrue(report.contains(" requests in ") && !report.contains(" 0 requests in "), report);
-            assertFalse(report.contains("Non-2xx") || report.contains("Socket errors"), report);
+            assertFalse(
+                    report.contains("Non-2xx") || report.contains("Socket errors"),
+                    report + Files.readString(directory.resolve("traefik.log")));
             assertEquals(Set.of("two"), versions(balancer));
         } finally {
             programs.forEach(process -> process.destroyForcibly().onExit().join());

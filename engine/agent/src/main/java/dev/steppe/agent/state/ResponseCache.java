@@ -21,6 +21,9 @@ public final class ResponseCache {
     /** While jobs roll, the state changes hundreds of times a second. */
     private static final long LAG_MAX_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** A proxy reads services when an event arrives, and would keep an older response until the next event. */
+    private static final Set<Table> NEVER_LAGGING = Set.of(Table.SERVICES);
+
     private static final long BACKLOG_MEMORY_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Map<Key, Known> byRequest = new ConcurrentHashMap<>(); // look-up only
@@ -103,6 +106,7 @@ public final class ResponseCache {
         Known known = byRequest.get(key);
         Long busyNs = backlogNs;
         boolean isRecent = known != null
+                && !known.tables().equals(NEVER_LAGGING)
                 && busyNs != null
                 && nowNs - busyNs < BACKLOG_MEMORY_NS
                 && known.hasLeader() == hasLeader
