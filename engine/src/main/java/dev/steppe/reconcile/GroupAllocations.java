@@ -95,6 +95,7 @@ final class GroupAllocations {
     void classify() {
         BitSet relevant = AllocationColumns.where(members, this::isRelevant);
         stopOldCanaries(relevant);
+        counts.stop += UnstartableAllocations.stop(relevant, reconcileInput, allocationClassifier, reconcileDraft);
         findCanaries(relevant);
         List<Allocation> connected = new ArrayList<>();
         for (int position = relevant.nextSetBit(0); position >= 0; position = relevant.nextSetBit(position + 1)) {

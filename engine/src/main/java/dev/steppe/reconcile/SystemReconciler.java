@@ -132,6 +132,12 @@ public final class SystemReconciler {
                         (before, next) -> BY_AGE.compare(before, next) > 0 ? before : next);
                 continue;
             }
+            if (UnstartableAllocations.includes(allocation.status().client(), allocation.origin(), reconcileInput)
+                    && classifier.of(allocation) == SystemAllocationClassifier.Category.UPDATED) {
+                draft.stop(allocation, StopReason.NOT_NEEDED);
+                countsOf(allocation.slot().group()).stop++;
+                continue;
+            }
             live.add(Name.of(allocation));
             SystemGroupReconciler reconciler = byGroup.get(allocation.slot().group());
             if (reconciler == null

@@ -153,7 +153,8 @@ final class SystemCasesTest {
                     AllocationId.of(1, ++sequence, 0),
                     new Allocation.Slot(world.reconcileInput().key(), "web", 0),
                     "n" + number,
-                    new Allocation.Origin(10, line.version(0), deploymentId, line.has("canary")),
+                    new Allocation.Origin(
+                            line.has("purged") ? 5 : 10, line.version(0), deploymentId, line.has("canary")),
                     Resources.NONE,
                     null,
                     0,

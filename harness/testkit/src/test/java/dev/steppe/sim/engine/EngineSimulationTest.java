@@ -60,6 +60,13 @@ class EngineSimulationTest {
         playAll(2_000_269, 1);
     }
 
+    /** In this seed, a job is purged and submitted again before a client has read it, and its deployment fails. */
+    @Test
+    @Tag("extended")
+    void leavesNoAllocationOfAPurgedJobPending() {
+        playAll(3_003_288, 1);
+    }
+
     /** A mark that stays missing means that a fault or a request is no longer effective. */
     @Test
     @Tag("extended")
