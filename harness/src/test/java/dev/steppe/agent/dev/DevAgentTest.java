@@ -430,6 +430,28 @@ final class DevAgentTest {
         }
     }
 
+    @Test
+    void selectsEventsByTheIdOfARowOrOfItsDeployment() throws Exception {
+        deployed(ApiJobs.service("keyed", 1, 1));
+        long index = client.read("/v1/job/keyed").path("JobModifyIndex").asLong();
+        JsonNode allocation = client.read("/v1/job/keyed/allocations").path(0);
+        String deployment = client.read("/v1/job/keyed/deployment").path("ID").asText();
+        for (String topic : List.of(
+                "Allocation:" + allocation.path("ID").asText(),
+                "Allocation:" + deployment,
+                "Evaluation:" + allocation.path("EvalID").asText(),
+                "Evaluation:" + deployment,
+                "Deployment:" + deployment)) {
+            URI uri = URI.create(address + "/v1/event/stream?topic=" + topic + "&index=" + index);
+            try (InputStream lines = HttpClient.newHttpClient()
+                    .send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofInputStream())
+                    .body()) {
+                assertEquals("{}", line(lines));
+                assertTrue(line(lines).contains(topic.substring(topic.indexOf(':') + 1)), topic);
+            }
+        }
+    }
+
     private static String line(InputStream lines) throws IOException {
         StringBuilder line = new StringBuilder();
         for (int next = lines.read(); next != '\n'; next = lines.read()) {

@@ -44,6 +44,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,18 +92,12 @@ final class EventStreams {
             return topics.containsKey("*") || topics.containsKey("Allocation");
         }
 
-        /** False only if no event of {@code topic} about this job can be wanted. */
-        private boolean mayWant(String topic, String jobId) {
-            return mayWant(topics.get("*"), jobId) || mayWant(topics.get(topic), jobId);
+        private boolean hasKey(String topic, Predicate<String> test) {
+            return hasKey(topics.get("*"), test) || hasKey(topics.get(topic), test);
         }
 
-        private static boolean mayWant(@Nullable List<String> keys, String jobId) {
-            for (String key : keys == null ? List.<String>of() : keys) {
-                if (key.equals("*") || key.isEmpty() || key.equals(jobId) || key.length() == UUID_CHARS) {
-                    return true;
-                }
-            }
-            return false;
+        private static boolean hasKey(@Nullable List<String> keys, Predicate<String> test) {
+            return keys != null && keys.stream().anyMatch(test);
         }
 
         /** Selects the events that the client wants, and may see now. */
@@ -257,27 +252,32 @@ final class EventStreams {
         long since = journal.sinceIndex();
         List<ApiEvent> events = new ArrayList<>();
         for (JobKey key : journal.jobs()) {
-            JobVersion row = isWanted("Job", key) ? new JobWriter(rows).newest(key) : null;
+            JobVersion row = isWanted("Job", key, List::of) ? new JobWriter(rows).newest(key) : null;
             if (row != null && row.indexes().jobModifyIndex() > since) {
                 events.add(ApiEvent.ofJob(row, new JobWriter(rows).job(row)));
             }
         }
         for (long id : journal.evaluations()) {
             Evaluation row = view.evaluation(id);
-            if (row != null && row.modifyIndex() > since && isWanted("Evaluation", row.job())) {
+            if (row != null && row.modifyIndex() > since && isWanted("Evaluation", row.job(), () -> idsOf(row, rows))) {
                 events.add(ApiEvent.of(new EvaluationWriter(rows).evaluation(row)));
             }
         }
         AllocationWriter allocations = new AllocationWriter(rows);
         for (AllocationId id : withAllocations ? ReportedTasks.changedAllocations(view) : List.<AllocationId>of()) {
             Allocation row = view.allocation(id);
-            if (row != null && isWanted("Allocation", row.slot().job()) && allocations.modifyIndex(row) > since) {
+            if (row != null
+                    && isWanted("Allocation", row.slot().job(), () -> idsOf(row, rows))
+                    && allocations.modifyIndex(row) > since) {
                 events.add(ApiEvent.of(allocations.stub(row, true, true)));
             }
         }
         for (long id : journal.deployments()) {
             Deployment row = view.deployment(id);
-            if (row != null && row.modifyIndex() > since && isWanted("Deployment", row.job())) {
+            if (row != null
+                    && row.modifyIndex() > since
+                    && isWanted(
+                            "Deployment", row.job(), () -> List.of(rows.ids().deploymentText(row.id())))) {
                 events.add(ApiEvent.of(new DeploymentWriter(rows).deployment(row)));
             }
         }
@@ -291,10 +291,37 @@ final class EventStreams {
         return events;
     }
 
-    /** Spares a busy region the writing of all events for a client, such as a web page, that follows one job. */
-    private boolean isWanted(String topic, JobKey job) {
+    private static List<String> idsOf(Allocation row, RegionRows rows) {
+        return List.of(
+                rows.ids().text(row.id()),
+                rows.ids().deploymentText(row.origin().deploymentId()));
+    }
+
+    /** The event of an evaluation may name any deployment of its job. */
+    private static List<String> idsOf(Evaluation row, RegionRows rows) {
+        List<String> ids = new ArrayList<>();
+        ids.add(rows.ids().evaluationText(row.id()));
+        ids.add(rows.ids().deploymentText(row.deploymentId()));
+        for (Deployment deployment : rows.view().deploymentsOfJob(row.job())) {
+            ids.add(rows.ids().deploymentText(deployment.id()));
+        }
+        return ids;
+    }
+
+    /**
+     * False only if no client can want the event of a row. Spares a busy region the writing of all events for a client,
+     * such as a web page, that follows one job or one row.
+     *
+     * @param ids the UUIDs that may be keys of the event
+     */
+    private boolean isWanted(String topic, JobKey job, Supplier<List<String>> ids) {
+        return hasKey(topic, key -> key.equals("*") || key.isEmpty() || key.equals(job.id()))
+                || (hasKey(topic, key -> key.length() == UUID_CHARS) && hasKey(topic, ids.get()::contains));
+    }
+
+    private boolean hasKey(String topic, Predicate<String> test) {
         for (Subscriber subscriber : subscribers) {
-            if (subscriber.mayWant(topic, job.id())) {
+            if (subscriber.hasKey(topic, test)) {
                 return true;
             }
         }
