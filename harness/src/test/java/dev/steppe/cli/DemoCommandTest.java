@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.console.Console;
+import dev.steppe.waiting.Eventually;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -180,6 +182,41 @@ final class DemoCommandTest {
         assertEquals(1, run.rollout().get("regions").size());
         assertRegion(run, "tokyo", "successful", 1);
         assertNull(run.regions().get("bangalore"));
+    }
+
+    /** In a process of its own, because the command takes over the handlers of signals. */
+    @Test
+    @Tag("campaign")
+    void servesThePageUntilASignal(@TempDir Path directory) throws Exception {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        command.add("--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED");
+        command.add("--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED");
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), SteppeMain.class.getName()));
+        command.addAll(List.of("demo", "--ui", "--http", "0", "--servers", "1"));
+        command.addAll(List.of("--dir", directory.resolve("data").toString()));
+        Path out = directory.resolve("out");
+        Path err = directory.resolve("err");
+        Process demo = new ProcessBuilder(command)
+                .redirectOutput(out.toFile())
+                .redirectError(err.toFile())
+                .start();
+        try {
+            Eventually.holdsOnSlowSystem(
+                    "an address", () -> !demo.isAlive() || Files.readString(out).endsWith("\n"));
+            assertTrue(demo.isAlive(), Files.readString(err));
+            String address = Files.readString(out).strip();
+            String path = address.substring(address.indexOf("/ui/rollouts/"));
+            ApiClient api = new ApiClient(address.replace(path, ""));
+            assertTrue(api.get(path).text().contains("main.js"));
+            String job = path.substring(path.lastIndexOf('/') + 1, path.indexOf('@'));
+            assertEquals(ORDER, api.read("/v1/rollout/" + job).findValuesAsText("Region"));
+            demo.destroy();
+            assertEquals(0, demo.waitFor(), Files.readString(err));
+        } finally {
+            demo.destroyForcibly().waitFor();
+        }
     }
 
     @Test
