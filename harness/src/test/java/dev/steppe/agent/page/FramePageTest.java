@@ -80,6 +80,20 @@ final class FramePageTest {
         page.awaitText("unseen");
     }
 
+    @Test
+    @Tag("extended")
+    void readsAtIntervalsWhileTheStreamDeliversNothing(Page page, Site site) throws Exception {
+        page.open(site.url("/ui/clients"));
+        page.awaitText(".top-bar", "Live");
+        page.eval("""
+                window.fetch = ((real) => (url, options) =>
+                  url.startsWith('/v1/event/stream') ? new Promise(() => {}) : real(url, options))(fetch)""");
+        page.click("Rollouts");
+        page.awaitText(".top-bar", "Every 10 s");
+        site.run(PageJobs.approved("sampled", "", "east"));
+        page.awaitText("main", "sampled");
+    }
+
     private static AgentProcess start(LocalAgents agents, int firstPort, String region) throws Exception {
         boolean isEast = region.equals("east");
         int port = firstPort + (isEast ? 0 : 3);

@@ -106,6 +106,13 @@ final class JobsPageTest {
         page.await("document.querySelector('[name=variables]')?.value.includes('blue')");
         page.click("Plan");
         page.awaitText("The specification is unchanged.");
+        page.type("[name=variables]", " ");
+        page.type(FILE, job("pasted", "namespace = \"other\"", ""));
+        page.click("Plan");
+        page.awaitText(".notice", "names namespace other, but the job that you edit is in default");
+        page.type(FILE, job("pasted", "region = \"west\"", ""));
+        page.click("Plan");
+        page.awaitText(".notice", "names region west, but the job that you edit is in east");
     }
 
     @Test

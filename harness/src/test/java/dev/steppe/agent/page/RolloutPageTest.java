@@ -59,6 +59,22 @@ final class RolloutPageTest {
     }
 
     @Test
+    void retriesFromARegionWithoutAPartAndReleasesOnlyTheNamedRegions(Page page, Site site) throws Exception {
+        site.run(PageJobs.approved("elsewhere", "", "west", "north"));
+        page.allowFailedRequests(); // Region east does not have the job.
+        page.open(site.url("/ui/rollouts/elsewhere@default"));
+        steer(page, "Abort", "fails in west and north", "Abort");
+        steer(page, "Retry", "Version 0 is submitted again", "Retry");
+        page.awaitText("Version 1 to 2 regions");
+        page.awaitText("west waits for an approval");
+        page.eval("document.querySelector('.page-head [aria-label=Release]').click()");
+        page.awaitText("dialog", "west no longer waits");
+        site.write("/v1/rollout/elsewhere/hold", "{\"Region\": \"west\"}");
+        page.click("Release");
+        page.awaitText("dialog", "in region west has nothing to release");
+    }
+
+    @Test
     void promotesCanariesInAnotherRegion(Page page, Site site) throws Exception {
         String regions = "update { canary = 1 }\nmultiregion {\n region \"west\" {}\n region \"north\" {}\n}";
         site.run(PageJobs.service("canaries", 64, regions));

@@ -20,12 +20,13 @@ export const isSampling = new Store(false);
  * aborts. It never asks for a replay: that would cost a busy server more than the reads do.
  */
 export async function followEvents(topics, listener, signal) {
+  const sampler = setInterval(() => isSampling.value && listener.onGap(), REST_MS);
+  signal.addEventListener('abort', () => clearInterval(sampler));
   while (!signal.aborted) {
     const pauseMs = await withSlot(() => followOnce(topics, listener, signal));
     if (signal.aborted) return;
     isSampling.set(true);
     await sleep(pauseMs, signal);
-    if (pauseMs === REST_MS) listener.onGap();
   }
 }
 
@@ -43,14 +44,19 @@ async function followOnce(topics, { onEvent, onGap }, outerSignal) {
   const own = new AbortController();
   const signal = AbortSignal.any([outerSignal, own.signal]);
   let watchdog = setTimeout(() => own.abort(), SILENCE_MAX_MS);
-  const calm = setTimeout(() => isSampling.set(false), RETRY_MS);
+  // The agent begins with a heartbeat, which a proxy that buffers holds back.
+  let badgeTimer = setTimeout(() => isSampling.set(true), RETRY_MS);
   let recent = null;
   let partialLine = '';
   try {
     for await (const chunk of stream('/v1/event/stream', { query: { topic: topics, namespace: '*' }, signal })) {
       clearTimeout(watchdog);
       watchdog = setTimeout(() => own.abort(), SILENCE_MAX_MS);
-      if (!recent) onGap();
+      if (!recent) {
+        clearTimeout(badgeTimer);
+        badgeTimer = setTimeout(() => isSampling.set(false), RETRY_MS);
+        onGap();
+      }
       if (!recent || performance.now() - recent.sinceMs > REST_MS) recent = { sinceMs: performance.now(), chars: 0 };
       recent.chars += chunk.length;
       if (recent.chars > FLOOD_CHARS) return REST_MS;
@@ -63,7 +69,7 @@ async function followOnce(topics, { onEvent, onGap }, outerSignal) {
     return error.isTransient ? RETRY_MS : REST_MS;
   } finally {
     clearTimeout(watchdog);
-    clearTimeout(calm);
+    clearTimeout(badgeTimer);
     own.abort();
   }
 }

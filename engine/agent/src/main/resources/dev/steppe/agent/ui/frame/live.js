@@ -19,11 +19,13 @@ const NO_READ = { state: new Store({ loading: false }), refresh() {} };
  * - `topics`, such as `['Job:web', 'Deployment']`: the events after which it is read again;
  * - `everyMs`: a period, for data without events;
  * - `text`: the response is not JSON;
- * - `isRemote`: the agent waits for other regions, so a slow response is no reason to read less often.
+ * - `source`: `remote` if the agent waits for another region, `watcher` if the watcher may; a slow response is then no
+ *   reason to read less often;
+ * - `deltaQuery(data)`: parameters that let the agent omit fields that `data` has; these fields are kept.
  */
-export function useRead(url, { query, topics = [], everyMs, text, isRemote } = {}) {
+export function useRead(url, { query, topics = [], everyMs, text, source = 'local', deltaQuery } = {}) {
   const fullUrl = url && urlOf(url, query);
-  const read = useMemo(() => (fullUrl ? readOf(fullUrl, { text, isRemote }) : NO_READ), [fullUrl]);
+  const read = useMemo(() => (fullUrl ? readOf(fullUrl, { text, source, deltaQuery }) : NO_READ), [fullUrl]);
   useLayoutEffect(() => (fullUrl ? use(read, { topics, everyMs }) : undefined), [read, topics.join('\n'), everyMs]);
   return { ...useStore(read.state), refresh: read.refresh };
 }

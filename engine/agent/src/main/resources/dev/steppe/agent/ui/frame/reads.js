@@ -1,11 +1,11 @@
 // The reads that views show, and when each is repeated. The pace is what keeps open pages cheap for a server.
 import { exchange } from './api.js';
 import { nowMs, visible } from './clock.js';
+import { queryString } from './router.js';
 import { Store } from './store.js';
 
-const IN_FLIGHT_MAX = 2;
-/** A region that is away must not hold up the reads of this one. */
-const REMOTE_IN_FLIGHT_MAX = 1;
+/** By the source of a read. A region that is away must hold up neither this region's reads nor the watcher's. */
+const IN_FLIGHT_MAX = { local: 2, watcher: 1, remote: 1 };
 const TIMEOUT_MS = 15_000;
 const RETRY_MS = 2_000;
 const PAUSE_MIN_MS = 1_000;
@@ -61,7 +61,7 @@ class Read {
     this.#pauseMs = PAUSE_MAX_MS; // The limit of the next pause, unless `refresh` lowers it meanwhile.
     let pauseMs = RETRY_MS;
     try {
-      const { text, headers } = await exchange('GET', this.url, { signal });
+      const { text, headers } = await exchange('GET', this.#nextUrl(), { signal });
       this.#onResponse(text, headers);
       pauseMs = this.#pauseAfter(text.length, performance.now() - startedAtMs);
     } catch (error) {
@@ -74,17 +74,26 @@ class Read {
     schedule();
   }
 
+  #nextUrl() {
+    const { data } = this.state.value;
+    const delta = data && this.options.deltaQuery ? queryString(this.options.deltaQuery(data)) : '';
+    return this.url + (this.url.includes('?') ? delta.replace('?', '&') : delta);
+  }
+
   /** An unchanged response keeps the identity of `data`, so that views can memoize. */
   #onResponse(text, headers) {
     let { data } = this.state.value;
-    if (data === undefined || text !== this.#text) data = this.options.text ? text : JSON.parse(text || 'null');
+    if (data === undefined || text !== this.#text) {
+      const response = this.options.text ? text : JSON.parse(text || 'null');
+      data = this.options.deltaQuery ? { ...data, ...response } : response;
+    }
     this.#text = text;
     this.state.set({ data, loading: false, nextToken: headers.get('X-Nomad-NextToken') ?? '', readAtMs: nowMs() });
   }
 
   /** One slow response is chance. Waiting for another machine costs the server nothing. */
   #pauseAfter(chars, durationMs) {
-    const isOfState = this.topics.length > 0 && !this.options.isRemote;
+    const isOfState = this.topics.length > 0 && this.options.source === 'local';
     const typicalMs = isOfState ? Math.min(durationMs, this.#durationMs) : 0;
     this.#durationMs = durationMs;
     return Math.max(PAUSE_MIN_MS, chars / CHARS_PER_PAUSE_MS, typicalMs * PAUSE_PER_DURATION);
@@ -95,11 +104,10 @@ class Read {
 function schedule() {
   clearTimeout(timer);
   const inFlight = [...reads.values()].filter((read) => read.controller);
-  const remoteCount = inFlight.filter((read) => read.options.isRemote).length;
-  const mayStart = (read) => !read.controller && read.users.size > 0
-    && (!read.options.isRemote || remoteCount < REMOTE_IN_FLIGHT_MAX);
+  const hasSlot = (source) => inFlight.filter((read) => read.options.source === source).length < IN_FLIGHT_MAX[source];
+  const mayStart = (read) => !read.controller && read.users.size > 0 && hasSlot(read.options.source);
   const [next] = [...reads.values()].filter(mayStart).sort((a, b) => a.dueMs - b.dueMs || 0);
-  if (!visible.value || inFlight.length >= IN_FLIGHT_MAX || !next || next.dueMs === Infinity) return;
+  if (!visible.value || !next || next.dueMs === Infinity) return;
   const waitMs = next.dueMs - performance.now();
   if (waitMs > 0) {
     timer = setTimeout(schedule, waitMs);

@@ -1,5 +1,5 @@
 // Reads the use of the fleet, and computes its shares.
-import { useEffect, useMemo, useState } from '../../frame/preact.js';
+import { useMemo } from '../../frame/preact.js';
 import { count, mebibytes, megahertz } from '../../frame/format.js';
 import { useRead } from '../../frame/live.js';
 import { sum } from '../jobs/parts.js';
@@ -39,17 +39,14 @@ function nodesOf({ Nodes: nodes, Allocations: allocations, Allocated: allocated 
   }));
 }
 
-/** A read whose data are all nodes. The server repeats names and capacities only after a node has changed. */
+/** Reads `/v1/fleet`. The server repeats names and capacities only after a node has changed. */
+export const useFleetColumns = (options) =>
+  useRead('/v1/fleet', { ...options, deltaQuery: (fleet) => ({ nodes_index: fleet.NodesIndex }) });
+
+/** A read whose data are all nodes. */
 export function useFleet() {
-  const [fleet, setFleet] = useState();
-  const read = useRead('/v1/fleet', { query: { nodes_index: fleet?.NodesIndex }, everyMs: REFRESH_MS });
-  useEffect(() => {
-    if (read.data) {
-      setFleet((known) => ({ Nodes: known?.Nodes, ...read.data }));
-    }
-  }, [read.data]);
-  const nodes = useMemo(() => fleet && nodesOf(fleet), [fleet]);
-  return { ...read, data: read.error?.status >= 400 && read.error.status < 500 ? undefined : nodes };
+  const read = useFleetColumns({ everyMs: REFRESH_MS });
+  return { ...read, data: useMemo(() => read.data && nodesOf(read.data), [read.data]) };
 }
 
 /** One node as `useFleet` has it; undefined until it is read. */

@@ -22,7 +22,7 @@ function useFile(isPasted) {
 }
 
 export function Editor({ query, region, namespace }) {
-  const page = { region, namespace: namespace === '*' ? 'default' : namespace };
+  const page = { region, namespace: namespace === '*' ? 'default' : namespace, isEdit: Boolean(query.job) };
   const [file, setFile] = useFile(!query.job);
   const [result, setResult] = useState({});
   const textarea = useRef();
@@ -46,7 +46,7 @@ export function Editor({ query, region, namespace }) {
   const isIdle = !isBusy && file.text.trim() !== '';
   return html`
     <${Page} title=${query.job ? `Edit ${query.job}` : 'Run a job'} crumbs=${[['Jobs', href(['jobs'])]]}
-      subtitle="Region ${region} and namespace ${page.namespace}, unless the file names others">
+      subtitle="Region ${region} and namespace ${page.namespace}${query.job ? '' : ', unless the file names others'}">
       ${!can('plan-job', '*') ? html`<${Notice} tone="wait">This token may not plan jobs.<//>` : html`
         <${Card}>
           <div class="stack">

@@ -23,9 +23,16 @@ function parseJson(text) {
   }
 }
 
+function requireSame(setting, ofFile, ofJob) {
+  if (ofFile !== ofJob) {
+    throw new Error(`The file names ${setting} ${ofFile}, but the job that you edit is in ${ofJob}. `
+      + `Change the file's ${setting}, or paste the file into Run a job.`);
+  }
+}
+
 /**
  * Parses and validates `file`, or throws its errors. The file's own namespace and region take precedence over the
- * page's, as they do for the commands.
+ * page's, as they do for the commands. If `page.isEdit`, they must be the page's.
  */
 export async function check(file, page) {
   const body = { JobHCL: file.text, Variables: file.variables };
@@ -36,6 +43,10 @@ export async function check(file, page) {
   const named = job.Region && job.Region !== 'global' ? job.Region : page.region;
   const region = regions.length === 0 || regions.includes(named) ? named : regions[0];
   const query = { namespace: job.Namespace || page.namespace, region };
+  if (page.isEdit) {
+    requireSame('namespace', query.namespace, page.namespace);
+    if (regions.length === 0) requireSame('region', region, page.region);
+  }
   const validation = await request('PUT', '/v1/validate/job', { query, body: { Job: job } });
   if (validation.Error) {
     throw new Error(validation.Error);

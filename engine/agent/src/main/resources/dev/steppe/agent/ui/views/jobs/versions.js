@@ -6,10 +6,14 @@ import { useRead } from '../../frame/live.js';
 import { Diff } from './diff.js';
 import { When, ofJob } from './parts.js';
 
+/** No event of the job tells that a version has become stable. */
+const REFRESH_MS = 10_000;
+
 export function JobVersions({ job }) {
   const read = useRead(path`/v1/job/${job.ID}/versions`, {
     ...ofJob(job, 'Job'),
     query: { namespace: job.Namespace, diffs: true },
+    everyMs: REFRESH_MS,
   });
   return html`
     <${Loaded} read=${read}>${({ Versions: versions, Diffs: diffs }) => versions.map((version, at) => html`

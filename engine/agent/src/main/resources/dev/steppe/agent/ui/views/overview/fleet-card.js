@@ -1,9 +1,9 @@
 // How much of the fleet is allocated.
 import { Card, Empty, Loaded, Meter, Status } from '../../frame/components.js';
 import { count, mebibytes, megahertz, percent } from '../../frame/format.js';
-import { useRead } from '../../frame/live.js';
 import { html } from '../../frame/preact.js';
 import { href } from '../../frame/router.js';
+import { useFleetColumns } from '../fleet/fleet.js';
 
 const EVERY_MS = 10_000;
 const NEARLY_FULL = 0.9;
@@ -11,15 +11,12 @@ const RESOURCES = [['CPU', 'CPU', megahertz], ['MemoryMB', 'Memory', mebibytes],
 /** Nodes in other states run nothing, so their capacity does not count. */
 const WORKING = ['ready', 'draining', 'ineligible'];
 
-/** The nodes are read when one changes, and only what is allocated on them in between. */
 export function FleetCard() {
-  const whole = useRead('/v1/fleet', { topics: ['Node'] });
-  const index = whole.data?.NodesIndex;
-  const use = useRead(whole.data && '/v1/fleet', { query: { nodes_index: index }, everyMs: EVERY_MS }).data;
-  const show = (fleet) => html`<${Fill} nodes=${use?.Nodes ?? fleet.Nodes} allocated=${(use ?? fleet).Allocated} />`;
+  const read = useFleetColumns({ topics: ['Node'], everyMs: EVERY_MS });
+  const show = (fleet) => html`<${Fill} nodes=${fleet.Nodes} allocated=${fleet.Allocated} />`;
   return html`
     <${Card} title="How full is the fleet?" actions=${html`<a href=${href(['clients'])}>All nodes</a>`}>
-      <${Loaded} read=${whole}>${show}<//>
+      <${Loaded} read=${read}>${show}<//>
     <//>`;
 }
 

@@ -11,7 +11,7 @@ const JITTER_MS = 1_500;
 
 /** The deployment of the rollout in the part's region, and when it started there. Either may be undefined. */
 export function useRegionalDetails(rollout, part) {
-  const options = { query: { namespace: rollout.Namespace, region: part.Region }, isRemote: true };
+  const options = { query: { namespace: rollout.Namespace, region: part.Region }, source: 'remote' };
   const isReadable = part.Status !== '' && !part.isAway;
   const deployments = useRead(isReadable ? path`/v1/job/${rollout.JobID}/deployments` : null, options);
   const [deployment] = (deployments.data ?? [])

@@ -19,7 +19,7 @@ export function useRollout(job, namespace, everyMs) {
   const read = useRead(path`/v1/rollout/${job}`, {
     query: { namespace },
     topics: [`Deployment:${job}`],
-    isRemote: true,
+    source: 'watcher',
     everyMs: isOver.current ? ENDED_EVERY_MS : everyMs,
   });
   const data = useMemo(() => read.data && withAbsences(read.data), [read.data]);

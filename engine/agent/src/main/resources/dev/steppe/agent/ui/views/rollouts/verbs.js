@@ -15,7 +15,10 @@ const FAILURE_POLICIES = {
 const isReleasable = ({ Status, Healthy, Desired }) =>
   ['blocked', 'unblocking'].includes(Status) || (Status === 'running' && Healthy >= Desired);
 
-/** `explain` gets the parts that the verb concerns, and `{ version, onFailure, isOfOneRegion }`. */
+/**
+ * `explain` gets the parts that the verb concerns, and `{ version, onFailure, isOfOneRegion }`. `send` gets the rollout
+ * and those parts, and replaces the plain request.
+ */
 const VERBS = [
   {
     label: 'Hold',
@@ -36,6 +39,7 @@ const VERBS = [
     label: 'Release',
     needs: 'unblock-deployment',
     concerns: isReleasable,
+    send: release,
     explain: (parts, { version }) => parts.map(({ Region, Status }) => (Status === 'running'
       ? `${Region} no longer waits for its bake time or an approval, and the next region may start.`
       : `${Region} succeeds with version ${version} now, whatever becomes of the other regions.`)),
@@ -44,6 +48,7 @@ const VERBS = [
     label: 'Retry',
     needs: 'register-job',
     isOfWhole: true,
+    send: retry,
     concerns: (part) => part.Status === 'failed',
     explain: (parts, { version }) => [
       `Version ${version} is submitted again under a new number, and rolled out from the first region on.`,
@@ -70,25 +75,47 @@ const paragraphs = (texts) => texts.filter(Boolean).map((text) => html`<p>${text
 export function Verbs({ rollout, part, onFailure }) {
   const { JobID: job, Namespace: namespace, JobVersion: version } = rollout;
   const offered = VERBS.filter((verb) => isGlobal() && can(verb.needs, namespace) && !(part && verb.isOfWhole));
-  return offered.map(({ label, danger, concerns, explain }) => {
+  return offered.map(({ label, danger, concerns, explain, send }) => {
     const parts = (part ? [part] : rollout.Regions).filter(concerns);
     const where = part ? ` in ${part.Region}` : '';
+    const action = async () => {
+      await requireNewest(rollout);
+      await (send ? send(rollout, parts) : steer(rollout, label.toLowerCase(), part?.Region));
+    };
     return parts.length > 0 && html`
       <${Action} key=${label} label=${label} name="${label}${where}" danger=${danger}
         title="${label} version ${version} of ${job}${where}?"
         body=${paragraphs(explain(parts, { version, onFailure, isOfOneRegion: Boolean(part) }))}
-        action=${() => steer(rollout, label.toLowerCase(), part?.Region)} />`;
+        action=${action} />`;
   });
 }
 
 /** A verb acts on the newest rollout, which may no longer be the one that the user has confirmed. */
-async function steer({ JobID: job, Namespace: namespace, ID: id }, verb, region) {
-  const query = { namespace };
-  if ((await request('GET', path`/v1/rollout/${job}`, { query })).ID !== id) {
+async function requireNewest({ JobID: job, Namespace: namespace, ID: id }) {
+  if ((await request('GET', path`/v1/rollout/${job}`, { query: { namespace } })).ID !== id) {
     throw new Error(`A newer rollout of ${job} has begun, and nothing was changed. Look at it first.`);
   }
-  const result = await request('PUT', path`/v1/rollout/${job}/${verb}`, { query, body: region && { Region: region } });
+}
+
+async function steer({ JobID: job, Namespace: namespace }, verb, region) {
+  const body = region && { Region: region };
+  const result = await request('PUT', path`/v1/rollout/${job}/${verb}`, { query: { namespace }, body });
   if (result.Problem) throw new Error(`Not all regions have followed: ${result.Problem}`);
+}
+
+/** A request for the whole rollout would also release regions that have become ready since the dialog opened. */
+async function release(rollout, parts) {
+  const problems = [];
+  for (const { Region: region } of parts) {
+    await steer(rollout, 'release', region).catch((error) => problems.push(`${region}: ${error.message}`));
+  }
+  if (problems.length > 0) throw new Error(problems.join('; '));
+}
+
+/** A region retries the newest rollout in which it had a part, and the page's region may have none in this one. */
+function retry({ JobID: job, Namespace: namespace, Regions: all }, failed) {
+  const { Region: region } = all.find((part) => part.Status !== '' && !part.isAway) ?? failed[0];
+  return request('PUT', path`/v1/rollout/${job}/retry`, { query: { namespace, region } });
 }
 
 /** Canaries are promoted region by region. */
