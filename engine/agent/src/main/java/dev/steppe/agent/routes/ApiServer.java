@@ -140,6 +140,7 @@ public final class ApiServer implements AutoCloseable {
             RegionFeed feed = new RegionFeed(access, feeds, wallClock, blockingQueries);
             access.connectCatalog(feed.serveCatalog(catalogs));
             access.onViews(feed::onView);
+            feed.catchUp();
             followed.add(new Region(
                     access, feed, new ReadBarrier(access, feed), blockingQueries, new ResponseCache(), workers));
         }

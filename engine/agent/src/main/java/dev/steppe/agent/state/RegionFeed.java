@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,7 @@ public final class RegionFeed {
     private final ScalingPolicies scalingPolicies = new ScalingPolicies();
     private final ServiceCatalog catalog;
     private CatalogChanges catalogChanges = CatalogChanges.NONE;
+    private final Supplier<StateView> published;
     private volatile RegionState state;
 
     private record Awaited(long index, Consumer<RegionState> action) {}
@@ -72,6 +74,7 @@ public final class RegionFeed {
         this.executor = executor;
         this.wallClock = wallClock;
         this.blockingQueries = blockingQueries;
+        published = access::view;
         StateView view = access.view();
         catalog = new ServiceCatalog(access.region(), view);
         EntryTimes times = new EntryTimes();
@@ -128,6 +131,11 @@ public final class RegionFeed {
         schedule();
     }
 
+    /** Shows what was applied since this feed was created. Called once it receives views. */
+    public void catchUp() {
+        schedule();
+    }
+
     private void schedule() {
         if (isScheduled.compareAndSet(false, true)) {
             executor.execute(this::drain);
@@ -164,12 +172,17 @@ public final class RegionFeed {
     private void drain() {
         isScheduled.set(false);
         try {
+            StateView newest = published.get();
             boolean isBehind = waitingCount.get() > WAITING_MAX;
             for (StateView view = waiting.poll(); view != null; view = waiting.poll()) {
                 waitingCount.decrementAndGet();
                 if (!isBehind || waiting.isEmpty()) {
                     show(view, isBehind);
                 }
+            }
+            // A view is passed on before it is published, so this one was applied before the feed had subscribed.
+            if (waiting.isEmpty() && newest.index() > state.view().index()) {
+                show(newest, true);
             }
         } finally { // A follower that fails must not keep back the views behind this one.
             respondToAwaited();
