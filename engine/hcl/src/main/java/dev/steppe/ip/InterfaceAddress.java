@@ -3,6 +3,7 @@ package dev.steppe.ip;
 import dev.steppe.base.Api;
 import java.io.IOException;
 import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,17 +44,29 @@ public record InterfaceAddress(String device, IpNetwork host, int prefixLength, 
         devices.sort(Comparator.comparingInt(NetworkInterface::getIndex));
         List<InterfaceAddress> addresses = new ArrayList<>();
         for (NetworkInterface device : devices) {
-            List<java.net.InterfaceAddress> assigned = new ArrayList<>(device.getInterfaceAddresses());
-            Collections.reverse(assigned); // The JDK lists the primary address last.
-            for (java.net.InterfaceAddress address : assigned) {
-                addresses.add(new InterfaceAddress(
-                        device.getName(),
-                        IpNetwork.of(address.getAddress()),
-                        address.getNetworkPrefixLength(),
-                        device.isUp(),
-                        device.getName().equals(defaultDevice)));
-            }
+            addresses.addAll(of(device, device.getName().equals(defaultDevice)));
         }
+        return addresses;
+    }
+
+    /** None if the interface was removed since it was listed, as that of a container is whenever one ends. */
+    static List<InterfaceAddress> of(NetworkInterface device, boolean hasDefaultRoute) throws SocketException {
+        boolean isUp;
+        try {
+            isUp = device.isUp();
+        } catch (SocketException e) {
+            if (NetworkInterface.getByName(device.getName()) == null) {
+                return List.of();
+            }
+            throw e;
+        }
+        List<InterfaceAddress> addresses = new ArrayList<>();
+        for (java.net.InterfaceAddress address : device.getInterfaceAddresses()) {
+            IpNetwork host = IpNetwork.of(address.getAddress());
+            addresses.add(new InterfaceAddress(
+                    device.getName(), host, address.getNetworkPrefixLength(), isUp, hasDefaultRoute));
+        }
+        Collections.reverse(addresses); // The JDK lists the primary address last.
         return addresses;
     }
 
