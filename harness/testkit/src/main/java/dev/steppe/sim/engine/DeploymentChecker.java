@@ -39,6 +39,9 @@ final class DeploymentChecker {
     /** Deployments from which an allocation was subtracted twice, as is the rule of level 1. Look-up only. */
     private final Set<Long> undercounted = new HashSet<>();
 
+    /** Draining nodes whose deadline had passed when an operator set a later one. Look-up only. */
+    private final Set<String> onceForced = new HashSet<>();
+
     private record Group(JobKey job, String name) {}
 
     DeploymentChecker(Findings findings) {
@@ -64,6 +67,7 @@ final class DeploymentChecker {
             }
             checkCounts(view, row);
         }
+        noteForcedDrains(entry);
         Map<Group, Integer> replaced = new LinkedHashMap<>();
         Set<Group> drained = new LinkedHashSet<>();
         for (Allocation row : view.journal().allocationRows()) {
@@ -93,6 +97,19 @@ final class DeploymentChecker {
             Allocation old = entry.before().allocation(row.id());
             if (old != null && old.isServerTerminal() && old.status().health() != Health.UNKNOWN) {
                 undercounted.add(row.origin().deploymentId());
+            }
+        }
+    }
+
+    /** The leader may have decided by the earlier deadline, while the later one was on its way. */
+    private void noteForcedDrains(AppliedEntry entry) {
+        onceForced.removeIf(nodeId -> drainOf(entry.after(), nodeId) == null);
+        if (entry.command() instanceof Command.DrainNodes drain) {
+            for (String nodeId : drain.nodeIds()) {
+                Drain old = drainOf(entry.before(), nodeId);
+                if (old != null && old.forceTimeMs() <= entry.after().logTimeMs()) {
+                    onceForced.add(nodeId);
+                }
             }
         }
     }
@@ -190,9 +207,13 @@ final class DeploymentChecker {
         return row.history().transition().migrate();
     }
 
-    private static boolean isPaced(StateView view, Allocation row) {
-        NodeRow node = view.node(row.nodeId());
-        Drain drain = node == null ? null : node.drains().current();
-        return drain != null && drain.forceTimeMs() > view.logTimeMs();
+    private boolean isPaced(StateView view, Allocation row) {
+        Drain drain = drainOf(view, row.nodeId());
+        return drain != null && drain.forceTimeMs() > view.logTimeMs() && !onceForced.contains(row.nodeId());
+    }
+
+    private static @Nullable Drain drainOf(StateView view, String nodeId) {
+        NodeRow node = view.node(nodeId);
+        return node == null ? null : node.drains().current();
     }
 }

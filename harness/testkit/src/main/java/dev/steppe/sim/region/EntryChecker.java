@@ -197,7 +197,8 @@ final class EntryChecker {
         boolean isWanted = current != null
                 && !current.stopped()
                 && then.origin().jobVersion() == current.version()
-                && then.slot().ordinal() < countOf(current, then.slot().group());
+                && then.slot().ordinal() < countOf(current, then.slot().group())
+                && !hasTwin(now, after);
         boolean isWell = then.status().health() != Health.UNHEALTHY
                 && (then.status().client() == ClientStatus.RUNNING
                         || then.status().client() == ClientStatus.PENDING)
@@ -212,6 +213,15 @@ final class EntryChecker {
                 region,
                 "stops " + now.slot().name() + " of version " + then.origin().jobVersion()
                         + ", which is current and well");
+    }
+
+    /** A canary shares its slot with another allocation, which may have been replaced by one of the same version. */
+    private static boolean hasTwin(Allocation stopped, StateView after) {
+        return after.allocationsOfJob(SimJobs.APP).stream()
+                .anyMatch(other -> !other.isTerminal()
+                        && other.slot().equals(stopped.slot())
+                        && other.origin().jobVersion() == stopped.origin().jobVersion()
+                        && other.createIndex() < stopped.modifyIndex());
     }
 
     private static int countOf(JobVersion version, String group) {

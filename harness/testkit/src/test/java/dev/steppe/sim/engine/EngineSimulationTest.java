@@ -67,6 +67,13 @@ class EngineSimulationTest {
         playAll(3_003_288, 1);
     }
 
+    /** In this seed, a forced drain gets a deadline while the entry that moves its allocations is on its way. */
+    @Test
+    @Tag("extended")
+    void movesAllocationsByTheDrainThatTheLeaderSaw() {
+        playAll(4_003_261, 1);
+    }
+
     /** A mark that stays missing means that a fault or a request is no longer effective. */
     @Test
     @Tag("extended")

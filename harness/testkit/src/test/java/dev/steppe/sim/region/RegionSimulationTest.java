@@ -64,6 +64,12 @@ class RegionSimulationTest {
         play(951_630, 1);
     }
 
+    /** In this seed, a failed allocation is replaced beside the canary of its slot, which is then promoted. */
+    @Test
+    void stopsOneOfTwoCurrentAllocationsInASlot() {
+        play(100_030, 1);
+    }
+
     /**
      * Writes in the authoritative region reach every other region, and deleted tokens stay deleted, through elections,
      * outages and restores.
