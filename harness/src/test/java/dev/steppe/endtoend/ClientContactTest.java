@@ -21,6 +21,7 @@ import dev.steppe.transport.tcp.TcpConfig;
 import dev.steppe.transport.tcp.TcpLoops;
 import dev.steppe.transport.tcp.TcpTransport;
 import dev.steppe.waiting.Eventually;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,10 @@ final class ClientContactTest {
                     ClientConfig.in(own).withDriver("raw_exec", Map.of("enabled", "true")),
                     node,
                     new ClientSession(servers, world.clock(), warnings::add));
+            client.serveTasks(socket -> {
+                Files.createFile(socket); // These tasks do not use the API.
+                return () -> {};
+            });
             servers.onStart();
         }
 

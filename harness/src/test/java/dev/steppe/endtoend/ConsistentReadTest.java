@@ -51,13 +51,16 @@ final class ConsistentReadTest {
                     .get();
             RegionServer follower = servers.servers(REGION).get(leader.status().memberId() % 3);
             CompletableFuture<Consumer<StateView>> views = new CompletableFuture<>();
-            RegionAccess access = new ServerAccess(
+            RegionAccess real = new ServerAccess(
                     REGION,
                     follower,
                     views::complete,
                     List.of(),
                     RegionAccess.Places.NONE,
                     VariableKeys.own(directory.resolve("keys")));
+            StateView old = follower.view();
+            RegionAccess access = proxy((self, method, arguments) ->
+                    method.getName().equals("view") ? old : method.invoke(real, arguments));
             try (ApiServer server = new ApiServer(List.of(access), world.wallClock()::time)) {
                 ApiClient api = new ApiClient(server.listen(REGION, 0));
                 register(leader, Node.of("n1", "dc1", new Resources(100, 100, 100)));
@@ -101,14 +104,17 @@ final class ConsistentReadTest {
                 Object result = method.invoke(real, arguments);
                 return result instanceof RaftStatus status && isElecting.get() ? asFollower(status, -1) : result;
             };
-            RegionAccess access = (RegionAccess)
-                    Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {RegionAccess.class}, electing);
-            try (ApiServer server = new ApiServer(List.of(access), world.wallClock()::time)) {
+            try (ApiServer server = new ApiServer(List.of(proxy(electing)), world.wallClock()::time)) {
                 ApiClient api = new ApiClient(server.listen(REGION, 0));
                 isElecting.set(true);
                 assertEquals(200, api.get("/v1/status/leader").status());
             }
         }
+    }
+
+    private static RegionAccess proxy(InvocationHandler handler) {
+        return (RegionAccess) Proxy.newProxyInstance(
+                RegionAccess.class.getClassLoader(), new Class<?>[] {RegionAccess.class}, handler);
     }
 
     static RaftStatus asFollower(RaftStatus status, int leaderId) {
