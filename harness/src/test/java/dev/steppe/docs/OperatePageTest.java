@@ -1,12 +1,13 @@
 package dev.steppe.docs;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.processes.StartsProcesses;
+import dev.steppe.waiting.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,23 +33,20 @@ final class OperatePageTest {
         for (String block : PageShell.blocks(PAGE)) {
             shell.run(block);
         }
-        String web = shell.run("steppe job status web");
-        String everywhere = shell.run("steppe rollout status everywhere");
         String servers = shell.run("steppe operator raft list-peers");
 
         assertTrue(Files.exists(directory.resolve("backup").resolve("identity")), "the backup is complete");
-        assertEquals(
-                4,
-                web.lines()
-                        .filter(line -> line.contains(" web.web[") && line.endsWith(" running"))
-                        .count(),
-                web);
         assertTrue(servers.contains(".1.2:4647"), servers);
         assertFalse(servers.contains(".1.1:4647"), servers);
         assertFalse(servers.contains(".1.3:4647"), servers);
-        assertEquals(
-                4,
-                everywhere.lines().filter(line -> line.contains(" successful ")).count(),
-                everywhere);
+        // The page ends with a server that has just started: its client and the other regions are not linked yet.
+        awaitFourLines("steppe job status web", line -> line.contains(" web.web[") && line.endsWith(" running"));
+        awaitFourLines("steppe rollout status everywhere", line -> line.contains(" successful "));
+    }
+
+    private void awaitFourLines(String command, Predicate<String> isCounted) {
+        Eventually.value(
+                () -> shell.run(command),
+                printed -> printed.lines().filter(isCounted).count() == 4);
     }
 }
