@@ -70,6 +70,12 @@ class RegionSimulationTest {
         play(100_030, 1);
     }
 
+    /** In this seed, the first agent after a reboot starts a task, and is killed before it records that. */
+    @Test
+    void restartsAnUnrecordedRunThatFailsAfterAReboot() {
+        play(3_001_285, 1);
+    }
+
     /**
      * Writes in the authoritative region reach every other region, and deleted tokens stay deleted, through elections,
      * outages and restores.
