@@ -2,6 +2,7 @@ package dev.steppe.fsm;
 
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -83,11 +84,26 @@ public final class GarbageCollectionRules {
         }
         boolean isDone =
                 runsToCompletion ? isObsolete(row, job) : isNeverRescheduled(row, group) && !isCountedCanary(row, job);
-        if (!isDone || awaitsReplacement(row) || hasLeftData(row)) {
+        boolean isCounted = state.follows(ApplyRule.COUNTED_FAILURES_STAY) && isCountedFailure(row);
+        if (!isDone || isCounted || awaitsReplacement(row) || hasLeftData(row)) {
             return false;
         }
         JobSummary summary = summaryOf(job.key());
         return !summary.isLastHolder(row) && (runsToCompletion || !summary.isLastOfVersion(row));
+    }
+
+    /**
+     * Whether it has failed and still counts for the group of a service, which would lack an allocation without it.
+     * Apply collects such a row below level 2, so the leader must not name it.
+     */
+    public boolean isCountedFailure(Allocation row) {
+        JobVersion job = state.job(row.slot().job());
+        return job != null
+                && !job.stopped()
+                && job.spec().type() == JobType.SERVICE
+                && row.status().client() == ClientStatus.FAILED
+                && !row.isServerTerminal()
+                && row.history().next() == null;
     }
 
     /**

@@ -281,7 +281,9 @@ final class GarbageCollector {
                     return;
                 }
                 Allocation row = stored.record();
-                if ((rules.isCollectable(row) && !EphemeralDisks.isAwaited(row, current))
+                if ((rules.isCollectable(row)
+                                && !rules.isCountedFailure(row)
+                                && !EphemeralDisks.isAwaited(row, current))
                         || rules.hasEndedInSilence(row)) {
                     batch.allocations.add(row.id());
                 }

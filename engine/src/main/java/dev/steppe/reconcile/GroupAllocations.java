@@ -49,10 +49,10 @@ final class GroupAllocations {
 
     final DesiredUpdateCounts counts = new DesiredUpdateCounts();
     final AllocationSlots slots;
+    /** The lost allocations that their clients may still run, so that their replacements must wait. Never iterated. */
+    final Set<AllocationId> ending = new HashSet<>();
     /** Whether there are, or were, allocations of the current version. */
     boolean hasCurrent;
-    /** Whether the client of a lost allocation may still run it, so that its replacement must wait. */
-    boolean isWaiting;
 
     private final ReconcileInput reconcileInput;
     private final JobVersion job;
@@ -331,9 +331,9 @@ final class GroupAllocations {
             long endedByMs = endedByMs(allocation);
             if (endedByMs > reconcileInput.nowMs()) {
                 dues.add(new Due(allocation, endedByMs));
+                ending.add(allocation.id());
             }
         }
-        isWaiting = !dues.isEmpty();
         followUps.putAll(reconcileDraft.scheduleFollowUps(dues, Trigger.ALLOC_FAILURE));
     }
 

@@ -98,14 +98,12 @@ final class GroupReconciler {
         int missingCanaries = missingCanaries();
         int[] canaryNames = canaryNames(missingCanaries);
         boolean isReady = !isHeld() && !isCanarying;
-        if (!groupAllocations.isWaiting) {
-            collectItems();
-            if (isReady) {
-                if (mayRename()) {
-                    groupAllocations.misnamed(destructive).forEach(this::replace);
-                }
-                makeUpForGoal();
+        collectItems();
+        if (isReady && groupAllocations.ending.isEmpty()) {
+            if (mayRename()) {
+                groupAllocations.misnamed(destructive).forEach(this::replace);
             }
+            makeUpForGoal();
         }
         int limit = limit();
         isCounted = state != null ? deploymentContext.active() != null : needsDeployment();
@@ -274,6 +272,9 @@ final class GroupReconciler {
         int heldCount = held.cardinality();
         List<Allocation> lost = new ArrayList<>();
         for (Allocation allocation : sorted(groupAllocations.lost)) {
+            if (groupAllocations.ending.contains(allocation.id())) {
+                continue; // It keeps its name and its share of the count until its follow-up.
+            }
             if (allocation.history().next() == null && heldCount < countMax(allocation)) {
                 heldCount++;
                 lost.add(allocation);
@@ -289,7 +290,7 @@ final class GroupReconciler {
             items.add(new Item(nameOf(allocation), allocation, Cause.LOST));
         }
         extraCount = Math.max(0, heldCount - Math.max(held.cardinality(), group.count()));
-        addMissing(heldCount);
+        addMissing(heldCount + groupAllocations.ending.size());
     }
 
     /**
@@ -567,7 +568,7 @@ final class GroupReconciler {
                 && groupAllocations.rescheduledNow.isEmpty()
                 && groupAllocations.rescheduledLater.isEmpty()
                 && items.isEmpty()
-                && !groupAllocations.isWaiting;
+                && groupAllocations.ending.isEmpty();
     }
 
     /** Whether the group is quiet and the deployment, if any, is healthy. */

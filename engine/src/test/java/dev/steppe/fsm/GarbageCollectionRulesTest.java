@@ -55,7 +55,8 @@ final class GarbageCollectionRulesTest {
     }
 
     @Test
-    void collectsAFailedAllocationWithoutAttemptsAfterTheInterval() {
+    void collectsAFailedAllocationWithoutAttemptsAfterTheIntervalBelowLevelTwo() {
+        store.tx().putLevel(1);
         Job job = job(false);
         put(job, false);
         long intervalMs = job.groups().get(0).policies().reschedule().intervalMs();
@@ -63,6 +64,15 @@ final class GarbageCollectionRulesTest {
         History.Attempt old = new History.Attempt(NOW_MS - intervalMs - 1, null, "a", 0);
         assertEquals(false, isCollectable(failed(null, List.of(old, fresh)), true));
         assertEquals(true, isCollectable(failed(null, List.of(old)), true));
+    }
+
+    /** Without the row the group would lack an allocation, and a planner would place one against the policy. */
+    @Test
+    void keepsAFailedAllocationWithoutAttemptsWhileItCountsForItsGroup() {
+        put(job(false), false);
+        Allocation row = failed(null, List.of(new History.Attempt(0, null, "a", 0)));
+        assertEquals(false, isCollectable(row, true));
+        assertEquals(true, isCollectable(StateSamples.stopped(row, 4), true), "stopped ones are not counted");
     }
 
     @Test

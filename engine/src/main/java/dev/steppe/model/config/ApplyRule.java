@@ -229,7 +229,13 @@ public enum ApplyRule {
      * A group of one task needs no bridge of the node if its driver has one, and the reason for a missing network
      * quotes the node's advice. Before, the node needed the network in any case.
      */
-    DRIVERS_PROVIDE_BRIDGES(2);
+    DRIVERS_PROVIDE_BRIDGES(2),
+
+    /**
+     * A failed allocation of a service is not collected while it counts for its group. Before, it was collected if a
+     * younger allocation had its name, and the next evaluation replaced it against its reschedule policy.
+     */
+    COUNTED_FAILURES_STAY(2);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 2;

@@ -74,6 +74,20 @@ class EngineSimulationTest {
         playAll(4_003_261, 1);
     }
 
+    /** In this seed, a promoted canary fails for good, and a younger allocation with its name was stopped. */
+    @Test
+    @Tag("extended")
+    void keepsAFailedAllocationThatCountsForItsGroup() {
+        playAll(5_001_356, 1);
+    }
+
+    /** In this seed, a group that lacks allocations loses others, which have {@code stop_on_client_after}. */
+    @Test
+    @Tag("extended")
+    void placesMissingAllocationsWhileLostOnesEnd() {
+        playAll(5_002_206, 1);
+    }
+
     /** A mark that stays missing means that a fault or a request is no longer effective. */
     @Test
     @Tag("extended")
