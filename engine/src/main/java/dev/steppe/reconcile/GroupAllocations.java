@@ -54,6 +54,7 @@ final class GroupAllocations {
     /** Whether there are, or were, allocations of the current version. */
     boolean hasCurrent;
 
+    private final List<Due> renewals = new ArrayList<>();
     private final ReconcileInput reconcileInput;
     private final JobVersion job;
     private final TaskGroup group;
@@ -343,21 +344,31 @@ final class GroupAllocations {
     }
 
     /**
-     * Whether it was lost earlier and its client may still run it. Its follow-up has the time until which that is
-     * possible. The version that it ran may be gone, and a time computed from another one would have no follow-up.
+     * Whether it was lost earlier and its client may still run it. An open follow-up has the time until which that is
+     * possible. One that came early or was deleted is {@linkplain #renewFollowUps() renewed}, unless the version that
+     * the allocation ran, and with it that time, is gone.
      */
-    boolean mayStillRun(Allocation allocation) {
+    boolean awaitsEnd(Allocation allocation) {
         if (allocation.history().followUpEvalId() == 0 || allocationClassifier.isFollowUpOf(allocation)) {
             return false;
         }
         Evaluation followUp = reconcileInput.followUpOf(allocation);
-        if (followUp == null) { // An operator may have deleted it before its time.
-            return reconcileInput.versionOf(allocation.origin()) != null
-                    && endedByMs(allocation) > reconcileInput.nowMs();
+        if (followUp != null && !followUp.status().isTerminal()) {
+            return followUp.trigger() == Trigger.ALLOC_FAILURE && followUp.waitUntilMs() > reconcileInput.nowMs();
         }
-        return followUp.trigger() == Trigger.ALLOC_FAILURE
-                && !followUp.status().isTerminal()
-                && followUp.waitUntilMs() > reconcileInput.nowMs();
+        long endedByMs = endedByMs(allocation);
+        if (reconcileInput.versionOf(allocation.origin()) == null || endedByMs <= reconcileInput.nowMs()) {
+            return false;
+        }
+        renewals.add(new Due(allocation, endedByMs));
+        return true;
+    }
+
+    /** Schedules follow-ups for the waits that nothing else would end. */
+    void renewFollowUps() {
+        if (!renewals.isEmpty()) {
+            reconcileDraft.scheduleFollowUps(renewals, Trigger.ALLOC_FAILURE);
+        }
     }
 
     /** Schedules follow-ups for the allocations that are rescheduled later. */
@@ -495,7 +506,7 @@ final class GroupAllocations {
         boolean mustWait = !misnamed.isEmpty()
                 && members.stream()
                         .anyMatch(position -> allocations.status(position).client() == ClientStatus.LOST
-                                && mayStillRun(allocations.record(position)));
+                                && awaitsEnd(allocations.record(position)));
         return misnamed.subList(0, mustWait ? 0 : Math.min(freeCount, misnamed.size()));
     }
 

@@ -105,6 +105,7 @@ final class GroupReconciler {
             }
             makeUpForGoal();
         }
+        groupAllocations.renewFollowUps();
         int limit = limit();
         isCounted = state != null ? deploymentContext.active() != null : needsDeployment();
         List<ReconcileResult.Placement> places = new ArrayList<>();
@@ -323,7 +324,7 @@ final class GroupReconciler {
             int position = lastHolders.get(ordinal);
             Allocation last = position == NO_HOLDER ? null : allocations.record(position);
             boolean isLost = last != null && isLeftLost(last);
-            if (last != null && isLost && groupAllocations.mayStillRun(last)) {
+            if (last != null && isLost && groupAllocations.awaitsEnd(last)) {
                 continue;
             }
             boolean isReplaced =

@@ -126,16 +126,14 @@ public final class SystemReconciler {
         for (Allocation allocation : allocations) {
             if (allocation.isTerminal()) {
                 markStoppedAsLost(allocation);
-                ended.merge(
-                        Name.of(allocation),
-                        allocation,
-                        (before, next) -> BY_AGE.compare(before, next) > 0 ? before : next);
+                end(allocation);
                 continue;
             }
             if (UnstartableAllocations.includes(allocation.status().client(), allocation.origin(), reconcileInput)
                     && classifier.of(allocation) == SystemAllocationClassifier.Category.UPDATED) {
                 draft.stop(allocation, StopReason.NOT_NEEDED);
                 countsOf(allocation.slot().group()).stop++;
+                end(allocation);
                 continue;
             }
             live.add(Name.of(allocation));
@@ -179,6 +177,11 @@ public final class SystemReconciler {
         }
     }
 
+    private void end(Allocation allocation) {
+        ended.merge(
+                Name.of(allocation), allocation, (before, next) -> BY_AGE.compare(before, next) > 0 ? before : next);
+    }
+
     /** Marks an allocation as lost that was stopped but had not ended when its node went down. */
     private void markStoppedAsLost(Allocation allocation) {
         ClientStatus client = allocation.status().client();
@@ -194,7 +197,8 @@ public final class SystemReconciler {
         for (int ordinal = 0; ordinal < reconciler.group().count(); ordinal++) {
             Name name = new Name(node.node().id(), reconciler.group().name(), ordinal);
             if (!live.contains(name)) {
-                reconciler.vacate(node, ordinal, ended.get(name));
+                Allocation last = ended.get(name); // One that this plan stops never ran, and leaves nothing to succeed.
+                reconciler.vacate(node, ordinal, last != null && last.isTerminal() ? last : null);
             }
         }
     }

@@ -8,6 +8,7 @@ import dev.steppe.archive.Archive;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.fsm.EngineFsm;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -70,6 +71,18 @@ final class CollectionSilenceTest {
     @Test
     void changesNoResponseWhereAVersionLeftNoDeployment() throws OperatingFault {
         live(1_006_426);
+    }
+
+    /** Found by the extended test: a new job stops the pending successor of an ended allocation of a purged one. */
+    @Test
+    void changesNoResponseWhereASuccessorCannotStart() throws OperatingFault {
+        live(1_002_411);
+    }
+
+    /** Found by the extended test: the follow-up of a lost allocation ended before its client had to stop it. */
+    @Test
+    void changesNoResponseWhereAFollowUpCameEarly() throws OperatingFault {
+        live(1_000_488);
     }
 
     /** The region itself forgets, nodes too, and goes on: each plan on what is left still holds. */
@@ -167,6 +180,7 @@ final class CollectionSilenceTest {
     private void live(long seed) throws OperatingFault {
         SplittableRandom random = new SplittableRandom(seed);
         RegionHistory region = new RegionHistory(random);
+        region.apply(new Command.RaiseLevel(ApplyRule.NEWEST_LEVEL));
         PlanCommitter queue = region.newCommitter();
         for (int step = 0; step < STEPS; step++) {
             region.disturb();
