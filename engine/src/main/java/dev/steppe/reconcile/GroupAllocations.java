@@ -5,7 +5,6 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.MarkKind;
@@ -49,12 +48,10 @@ final class GroupAllocations {
 
     final DesiredUpdateCounts counts = new DesiredUpdateCounts();
     final AllocationSlots slots;
-    /** The lost allocations that their clients may still run, so that their replacements must wait. Never iterated. */
-    final Set<AllocationId> ending = new HashSet<>();
+    final LostWaits lostWaits;
     /** Whether there are, or were, allocations of the current version. */
     boolean hasCurrent;
 
-    private final List<Due> renewals = new ArrayList<>();
     private final ReconcileInput reconcileInput;
     private final JobVersion job;
     private final TaskGroup group;
@@ -84,6 +81,7 @@ final class GroupAllocations {
         this.deploymentContext = deploymentContext;
         this.reconcileDraft = draft;
         allocationClassifier = new AllocationClassifier(reconcileInput, group.name());
+        lostWaits = new LostWaits(reconcileInput, group, allocationClassifier, draft);
         isBatch = job.spec().type().runsToCompletion();
         Deployment.GroupState state = deploymentContext.groupState(group.name());
         isCanarying = state != null && state.canaries().isWaiting();
@@ -114,7 +112,7 @@ final class GroupAllocations {
             reconnect();
         }
         disconnect(active);
-        scheduleEndOfLost();
+        followUps.putAll(lostWaits.begin(lost.values()));
         scheduleLater();
         takeNames();
         stopSurplus();
@@ -325,52 +323,6 @@ final class GroupAllocations {
         counts.disconnect = disconnecting.size();
     }
 
-    /** Schedules follow-ups for lost allocations that their clients may still run. */
-    private void scheduleEndOfLost() {
-        List<Due> dues = new ArrayList<>();
-        for (Allocation allocation : lost.values()) {
-            long endedByMs = endedByMs(allocation);
-            if (endedByMs > reconcileInput.nowMs()) {
-                dues.add(new Due(allocation, endedByMs));
-                ending.add(allocation.id());
-            }
-        }
-        followUps.putAll(reconcileDraft.scheduleFollowUps(dues, Trigger.ALLOC_FAILURE));
-    }
-
-    private long endedByMs(Allocation allocation) {
-        return DisconnectTimeouts.endedByMs(
-                allocation, allocationClassifier.groupOf(allocation).orElse(group), reconcileInput.nowMs());
-    }
-
-    /**
-     * Whether it was lost earlier and its client may still run it. An open follow-up has the time until which that is
-     * possible. One that came early or was deleted is {@linkplain #renewFollowUps() renewed}, unless the version that
-     * the allocation ran, and with it that time, is gone.
-     */
-    boolean awaitsEnd(Allocation allocation) {
-        if (allocation.history().followUpEvalId() == 0 || allocationClassifier.isFollowUpOf(allocation)) {
-            return false;
-        }
-        Evaluation followUp = reconcileInput.followUpOf(allocation);
-        if (followUp != null && !followUp.status().isTerminal()) {
-            return followUp.trigger() == Trigger.ALLOC_FAILURE && followUp.waitUntilMs() > reconcileInput.nowMs();
-        }
-        long endedByMs = endedByMs(allocation);
-        if (reconcileInput.versionOf(allocation.origin()) == null || endedByMs <= reconcileInput.nowMs()) {
-            return false;
-        }
-        renewals.add(new Due(allocation, endedByMs));
-        return true;
-    }
-
-    /** Schedules follow-ups for the waits that nothing else would end. */
-    void renewFollowUps() {
-        if (!renewals.isEmpty()) {
-            reconcileDraft.scheduleFollowUps(renewals, Trigger.ALLOC_FAILURE);
-        }
-    }
-
     /** Schedules follow-ups for the allocations that are rescheduled later. */
     private void scheduleLater() {
         Map<AllocationId, Integer> positions =
@@ -506,7 +458,7 @@ final class GroupAllocations {
         boolean mustWait = !misnamed.isEmpty()
                 && members.stream()
                         .anyMatch(position -> allocations.status(position).client() == ClientStatus.LOST
-                                && awaitsEnd(allocations.record(position)));
+                                && lostWaits.continues(allocations.record(position)));
         return misnamed.subList(0, mustWait ? 0 : Math.min(freeCount, misnamed.size()));
     }
 

@@ -99,13 +99,13 @@ final class GroupReconciler {
         int[] canaryNames = canaryNames(missingCanaries);
         boolean isReady = !isHeld() && !isCanarying;
         collectItems();
-        if (isReady && groupAllocations.ending.isEmpty()) {
+        if (isReady && groupAllocations.lostWaits.begunCount() == 0) {
             if (mayRename()) {
                 groupAllocations.misnamed(destructive).forEach(this::replace);
             }
             makeUpForGoal();
         }
-        groupAllocations.renewFollowUps();
+        groupAllocations.lostWaits.renew();
         int limit = limit();
         isCounted = state != null ? deploymentContext.active() != null : needsDeployment();
         List<ReconcileResult.Placement> places = new ArrayList<>();
@@ -273,7 +273,7 @@ final class GroupReconciler {
         int heldCount = held.cardinality();
         List<Allocation> lost = new ArrayList<>();
         for (Allocation allocation : sorted(groupAllocations.lost)) {
-            if (groupAllocations.ending.contains(allocation.id())) {
+            if (groupAllocations.lostWaits.hasBegun(allocation)) {
                 continue; // It keeps its name and its share of the count until its follow-up.
             }
             if (allocation.history().next() == null && heldCount < countMax(allocation)) {
@@ -291,7 +291,7 @@ final class GroupReconciler {
             items.add(new Item(nameOf(allocation), allocation, Cause.LOST));
         }
         extraCount = Math.max(0, heldCount - Math.max(held.cardinality(), group.count()));
-        addMissing(heldCount + groupAllocations.ending.size());
+        addMissing(heldCount + groupAllocations.lostWaits.begunCount());
     }
 
     /**
@@ -324,7 +324,7 @@ final class GroupReconciler {
             int position = lastHolders.get(ordinal);
             Allocation last = position == NO_HOLDER ? null : allocations.record(position);
             boolean isLost = last != null && isLeftLost(last);
-            if (last != null && isLost && groupAllocations.awaitsEnd(last)) {
+            if (last != null && isLost && groupAllocations.lostWaits.continues(last)) {
                 continue;
             }
             boolean isReplaced =
@@ -569,7 +569,7 @@ final class GroupReconciler {
                 && groupAllocations.rescheduledNow.isEmpty()
                 && groupAllocations.rescheduledLater.isEmpty()
                 && items.isEmpty()
-                && groupAllocations.ending.isEmpty();
+                && groupAllocations.lostWaits.begunCount() == 0;
     }
 
     /** Whether the group is quiet and the deployment, if any, is healthy. */

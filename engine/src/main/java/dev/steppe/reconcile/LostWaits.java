@@ -1,0 +1,90 @@
+package dev.steppe.reconcile;
+
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.reconcile.RescheduleSplit.Due;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The lost allocations of one group that their clients may still run ({@code stop_on_client_after}), so that their
+ * replacements must wait. A follow-up evaluation ends each wait. Used once.
+ */
+final class LostWaits {
+    private final ReconcileInput reconcileInput;
+    private final TaskGroup group;
+    private final AllocationClassifier allocationClassifier;
+    private final ReconcileDraft reconcileDraft;
+    private final List<Due> renewals = new ArrayList<>();
+    private Map<AllocationId, Integer> begun = Map.of(); // never iterated
+
+    LostWaits(
+            ReconcileInput reconcileInput,
+            TaskGroup group,
+            AllocationClassifier allocationClassifier,
+            ReconcileDraft reconcileDraft) {
+        this.reconcileInput = reconcileInput;
+        this.group = group;
+        this.allocationClassifier = allocationClassifier;
+        this.reconcileDraft = reconcileDraft;
+    }
+
+    /** Begins the waits for allocations that this evaluation finds lost; returns the positions of their follow-ups. */
+    Map<AllocationId, Integer> begin(Collection<Allocation> lost) {
+        List<Due> dues = new ArrayList<>();
+        for (Allocation allocation : lost) {
+            long endedByMs = endedByMs(allocation);
+            if (endedByMs > reconcileInput.nowMs()) {
+                dues.add(new Due(allocation, endedByMs));
+            }
+        }
+        begun = reconcileDraft.scheduleFollowUps(dues, Trigger.ALLOC_FAILURE);
+        return begun;
+    }
+
+    boolean hasBegun(Allocation allocation) {
+        return begun.containsKey(allocation.id());
+    }
+
+    int begunCount() {
+        return begun.size();
+    }
+
+    /**
+     * Whether it was lost earlier and its client may still run it. An open follow-up has the time until which that is
+     * possible. One that came early or was deleted is noted for {@link #renew()}, unless the version that the
+     * allocation ran, and with it that time, is gone.
+     */
+    boolean continues(Allocation allocation) {
+        if (allocation.history().followUpEvalId() == 0 || allocationClassifier.isFollowUpOf(allocation)) {
+            return false;
+        }
+        Evaluation followUp = reconcileInput.followUpOf(allocation);
+        if (followUp != null && !followUp.status().isTerminal()) {
+            return followUp.trigger() == Trigger.ALLOC_FAILURE && followUp.waitUntilMs() > reconcileInput.nowMs();
+        }
+        long endedByMs = endedByMs(allocation);
+        if (reconcileInput.versionOf(allocation.origin()) == null || endedByMs <= reconcileInput.nowMs()) {
+            return false;
+        }
+        renewals.add(new Due(allocation, endedByMs));
+        return true;
+    }
+
+    /** Schedules follow-ups for the waits that nothing else would end. */
+    void renew() {
+        if (!renewals.isEmpty()) {
+            reconcileDraft.scheduleFollowUps(renewals, Trigger.ALLOC_FAILURE);
+        }
+    }
+
+    private long endedByMs(Allocation allocation) {
+        return DisconnectTimeouts.endedByMs(
+                allocation, allocationClassifier.groupOf(allocation).orElse(group), reconcileInput.nowMs());
+    }
+}
