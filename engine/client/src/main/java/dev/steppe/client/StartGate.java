@@ -14,6 +14,7 @@ final class StartGate {
     private final String currentBootId;
     private final String earlierBootId;
     private final BooleanSupplier isResuming;
+    private final boolean lacksRecord;
     private boolean isInterrupted;
     private boolean isConfirmed;
 
@@ -28,7 +29,13 @@ final class StartGate {
         String bootId = earlier == null ? null : earlier.bootId();
         earlierBootId = bootId == null || bootId.equals(UNKNOWN_BOOT) ? currentBootId : bootId;
         this.isResuming = isResuming;
-        isInterrupted = earlier == null || UNKNOWN_BOOT.equals(bootId) || isRebooted();
+        lacksRecord = earlier == null || UNKNOWN_BOOT.equals(bootId);
+        isInterrupted = lacksRecord || isRebooted();
+    }
+
+    /** Whether no record says what earlier clients did, nor in which boot. */
+    boolean lacksRecord() {
+        return lacksRecord;
     }
 
     /** Whether the machine has booted since an earlier client ran the allocation. */

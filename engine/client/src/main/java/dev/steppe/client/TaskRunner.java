@@ -372,11 +372,15 @@ final class TaskRunner {
         }
     }
 
-    /** Whether the run ended with the machine, which is no failure of the task. */
+    /**
+     * Whether the run ended with the machine, or by a signal that a client may have sent before its record was lost.
+     * Neither is a failure of the task.
+     */
     private boolean isInterruption(TaskExit exit) {
+        boolean mayBeStopped = gate.lacksRecord() && exit.signal() != 0 && !exit.oomKilled();
         return runs.isAnyInherited()
                 && intent != Intent.RESTART_UNHEALTHY
-                && (gate.isRebooted() || exit.exitCode() == TaskExit.UNKNOWN);
+                && (gate.isRebooted() || exit.exitCode() == TaskExit.UNKNOWN || mayBeStopped);
     }
 
     private void restart() {

@@ -76,6 +76,12 @@ class RegionSimulationTest {
         play(3_001_285, 1);
     }
 
+    /** In this seed, an agent stops a task, and a power cut then takes the whole record of its allocation. */
+    @Test
+    void doesNotFailATaskThatAnUnrecordedSignalEnded() {
+        play(7_001_543, 1);
+    }
+
     /**
      * Writes in the authoritative region reach every other region, and deleted tokens stay deleted, through elections,
      * outages and restores.
