@@ -107,6 +107,7 @@ public record Authority(String region, String source) {
     /**
      * The writes that delete a token in this region. A global token is revoked, even if it is no copy yet: it never
      * comes back, and the authoritative region deletes it too, unless {@code revokerId} is no management token there.
+     * Of two concurrent revocations the second conflicts, so that it cannot replace the revoker of the first.
      *
      * @param revokerId the accessor of the token that requests the deletion; empty for an embedder with all rights
      */
@@ -118,11 +119,12 @@ public record Authority(String region, String source) {
         if (!isFollowedIn(state) || !isGlobal) {
             return List.of(deletion);
         }
+        KeyValue earlier = ReplicationStatus.REVOCATIONS.stored(state, accessorId);
         return List.of(
                 deletion,
                 Revocations.tombstone(accessorId, ReplicatedKind.TOKEN.read(state, region, accessorId)),
                 ReplicationStatus.COPIES.delete(key.text(), Command.ANY_INDEX),
-                ReplicationStatus.REVOCATIONS.put(accessorId, revokerId, Command.ANY_INDEX));
+                ReplicationStatus.REVOCATIONS.put(accessorId, revokerId, earlier == null ? 0 : earlier.modifyIndex()));
     }
 
     /** The write that accepts the history of the authoritative region as it is now; null unless it has diverged. */

@@ -82,6 +82,12 @@ class RegionSimulationTest {
         play(7_001_543, 1);
     }
 
+    /** In this seed, a global and a local token revoke the same token while its region has no leader. */
+    @Test
+    void keepsTheFirstOfTwoConcurrentRevocations() {
+        play(8_000_854, 1);
+    }
+
     /**
      * Writes in the authoritative region reach every other region, and deleted tokens stay deleted, through elections,
      * outages and restores.
