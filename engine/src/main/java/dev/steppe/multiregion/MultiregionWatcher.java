@@ -105,7 +105,8 @@ final class MultiregionWatcher implements RolloutWatcher {
             return;
         }
         String rolloutId = ownRegion + "-" + term + "-" + submitted.ticket();
-        Submission submission = new Submission(settings, intentOutbox, submitted, rolloutId, multiregion, federated);
+        Submission submission =
+                new Submission(settings, intentOutbox, submitted, rolloutId, multiregion, ownRegion, federated);
         submissions.put(submitted.ticket(), submission);
         submission.begin();
     }

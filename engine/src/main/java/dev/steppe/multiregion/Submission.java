@@ -32,6 +32,7 @@ final class Submission implements IntentOutbox.ResponseHandler {
         PROBING,
         STAGING_ARBITER,
         STAGING_REST,
+        CONFIRMING_LEAD,
         STARTING,
         ABORTING,
         OVER
@@ -42,6 +43,7 @@ final class Submission implements IntentOutbox.ResponseHandler {
     private final Submitted submitted;
     private final String rolloutId;
     private final Multiregion multiregion;
+    private final String ownRegion;
     private final OtherRegions others;
     private final Probe probe = new Probe();
     /** Regions that the current phase waits for. */
@@ -63,12 +65,14 @@ final class Submission implements IntentOutbox.ResponseHandler {
             Submitted submitted,
             String rolloutId,
             Multiregion multiregion,
+            String ownRegion,
             List<String> federated) {
         this.settings = settings;
         this.intentOutbox = outbox;
         this.submitted = submitted;
         this.rolloutId = rolloutId;
         this.multiregion = multiregion;
+        this.ownRegion = ownRegion;
         List<String> unlisted = federated.stream()
                 .filter(region -> !multiregion.regionNames().contains(region))
                 .toList();
@@ -108,6 +112,14 @@ final class Submission implements IntentOutbox.ResponseHandler {
 
     @Override
     public void looked(Looked looked, long nowMs) {
+        if (phase == Phase.CONFIRMING_LEAD) {
+            if (looked.seen().get(0).view() == null) {
+                confirmLead();
+            } else {
+                start();
+            }
+            return;
+        }
         probe.add(looked);
         if (!probe.unanswered().isEmpty()) {
             refuse("region " + String.join(", ", probe.unanswered())
@@ -125,11 +137,13 @@ final class Submission implements IntentOutbox.ResponseHandler {
             register();
         } else if (phase == Phase.STAGING_REST && open.isEmpty() && !others.isAwaited(nowMs)) {
             String conflict = refusal.isEmpty() ? conflict(others.probe()) : refusal;
-            if (conflict.isEmpty()) {
-                start();
-            } else {
+            if (!conflict.isEmpty()) {
                 refusal = conflict;
                 abort();
+            } else if (copies.size() > 1 && copies.containsKey(ownRegion)) {
+                confirmLead();
+            } else {
+                start();
             }
         }
     }
@@ -230,7 +244,7 @@ final class Submission implements IntentOutbox.ResponseHandler {
         switch (phase) {
             case STAGING_ARBITER, STAGING_REST -> staged(response, nowMs);
             case STARTING, ABORTING -> confirmed(response, nowMs);
-            case PROBING, OVER -> {}
+            case PROBING, CONFIRMING_LEAD, OVER -> {}
         }
     }
 
@@ -261,6 +275,16 @@ final class Submission implements IntentOutbox.ResponseHandler {
         } else {
             abort();
         }
+    }
+
+    /**
+     * Reads the own region, which only its leader can. A successor withdraws a version that some region lacks; one that
+     * is elected after this read finds it in all.
+     */
+    private void confirmLead() {
+        phase = Phase.CONFIRMING_LEAD;
+        intentOutbox.request(
+                this, id -> new RolloutIntent.Look(id, submitted.job().key(), rolloutId, List.of(ownRegion)));
     }
 
     /** Starts the first regions in list order, all at once; then replies to the operator. */

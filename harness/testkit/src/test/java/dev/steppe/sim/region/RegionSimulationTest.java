@@ -88,6 +88,12 @@ class RegionSimulationTest {
         play(8_000_854, 1);
     }
 
+    /** In this seed, a deposed leader finishes staging a version that its successor withdraws. */
+    @Test
+    void startsNothingThatTheNextLeaderWithdraws() {
+        play(9_000_681, 1);
+    }
+
     /**
      * Writes in the authoritative region reach every other region, and deleted tokens stay deleted, through elections,
      * outages and restores.
