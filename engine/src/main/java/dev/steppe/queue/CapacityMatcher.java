@@ -312,6 +312,7 @@ final class CapacityMatcher {
             waiter.isOutdated = true;
         } else {
             waiter.failedUnder = null;
+            waiter.failedIndex = -1;
             enter(waiter);
         }
     }

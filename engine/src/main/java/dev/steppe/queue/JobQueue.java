@@ -77,6 +77,8 @@ public final class JobQueue {
         boolean wasFairAttempt = failedUnder != null && !waiter.isOutdated && !failedUnder.hasNoShareFor(waiter.job);
         waiter.row = blocked;
         waiter.failedUnder = waitsForTime ? failureNow() : wasFairAttempt ? failedUnder : null;
+        Claims attempted = waitsForTime ? waiter.failedUnder : waiter.isOutdated ? null : failedUnder;
+        waiter.failedIndex = attempted == null ? -1 : attempted.viewIndex();
         waiter.isWoken = false;
         waiter.isOutdated = false;
         if (matcher != null) {

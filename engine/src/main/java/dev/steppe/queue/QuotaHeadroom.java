@@ -171,9 +171,8 @@ final class QuotaHeadroom {
 
     /** Whether the quota lacks room for some allocations of the waiter, and its last planner saw another usage. */
     boolean isNewlyShortFor(Waiter waiter) {
-        Claims failedUnder = waiter.failedUnder;
         Account account = Objects.requireNonNull(accountOf(waiter.job.namespace()));
-        return (failedUnder == null || failedUnder.viewIndex() < account.changedIndex)
+        return waiter.failedIndex < account.changedIndex
                 && waiter.demands.stream().anyMatch(demand -> admittedCount(demand) < demand.count);
     }
 

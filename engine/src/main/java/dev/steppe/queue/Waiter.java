@@ -40,6 +40,8 @@ final class Waiter {
     /** The claims under which a planner last found no node for it; null if a planner is worth trying on any node. */
     @Nullable
     Claims failedUnder;
+    /** The view in which a planner last placed nothing of this version, with or without a share; -1 = none. */
+    long failedIndex = -1;
 
     Waiter(Evaluation row, long nowMs) {
         this.row = row;

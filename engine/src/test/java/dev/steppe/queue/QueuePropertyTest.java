@@ -121,6 +121,12 @@ final class QueuePropertyTest {
         noJobWaitsForANodeThatNoJobAheadOfItClaims(1_655);
     }
 
+    /** An update that is short of quota is planned without a share. */
+    @Example
+    void comesToRestForASeedThatOnceDidNot() {
+        useNeverGrowsBeyondAQuotaAndNoJobWaitsWhileQuotaAndNodesHaveRoom(-4_146);
+    }
+
     @Property(tries = 10_000)
     @Tag("extended")
     void bothHoldForFreshSeeds(@ForAll long seed) {
