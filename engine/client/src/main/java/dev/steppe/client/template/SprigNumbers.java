@@ -15,38 +15,50 @@ import org.jspecify.annotations.Nullable;
 final class SprigNumbers {
     private static final int QUOTIENT_PLACES = 16;
     private static final int DECIMAL_STEPS = 256 * WorkBudget.VALUE_STEPS;
+    /** A text that is no number costs an exception with its stack trace. */
+    private static final int TEXT_STEPS = 16 * WorkBudget.VALUE_STEPS;
 
     private SprigNumbers() {}
 
     static void define(SprigFunctions sprig) {
-        sprig.define("add", 1, ANY, given -> reduced(given, Long::sum));
-        sprig.define("add1", 1, 1, given -> whole(given.get(0)) + 1);
-        sprig.define("sub", 2, 2, given -> reduced(given, (left, right) -> left - right));
-        sprig.define("mul", 1, ANY, given -> reduced(given, (left, right) -> left * right));
-        sprig.define("div", 2, 2, given -> reduced(given, (left, right) -> left / right));
-        sprig.define("mod", 2, 2, given -> reduced(given, (left, right) -> left % right));
-        sprig.define("max", 1, ANY, given -> reduced(given, Math::max));
-        sprig.define("min", 1, ANY, given -> reduced(given, Math::min));
-        sprig.define("int", 1, 1, given -> whole(given.get(0)));
-        sprig.define("int64", 1, 1, given -> whole(given.get(0)));
-        sprig.define("atoi", 1, 1, given -> parsed(given.text(0), Long::parseLong));
-        sprig.define("float64", 1, 1, given -> floating(given.get(0)));
-        sprig.define("addf", 1, ANY, given -> decimal(given, BigDecimal::add));
-        sprig.define("subf", 1, ANY, given -> decimal(given, BigDecimal::subtract));
-        sprig.define("mulf", 1, ANY, given -> decimal(given, BigDecimal::multiply));
-        sprig.define(
+        define(sprig, "add", 1, ANY, given -> reduced(given, Long::sum));
+        define(sprig, "add1", 1, 1, given -> whole(given.get(0)) + 1);
+        define(sprig, "sub", 2, 2, given -> reduced(given, (left, right) -> left - right));
+        define(sprig, "mul", 1, ANY, given -> reduced(given, (left, right) -> left * right));
+        define(sprig, "div", 2, 2, given -> reduced(given, (left, right) -> left / right));
+        define(sprig, "mod", 2, 2, given -> reduced(given, (left, right) -> left % right));
+        define(sprig, "max", 1, ANY, given -> reduced(given, Math::max));
+        define(sprig, "min", 1, ANY, given -> reduced(given, Math::min));
+        define(sprig, "int", 1, 1, given -> whole(given.get(0)));
+        define(sprig, "int64", 1, 1, given -> whole(given.get(0)));
+        define(sprig, "atoi", 1, 1, given -> parsed(given.text(0), Long::parseLong));
+        define(sprig, "float64", 1, 1, given -> floating(given.get(0)));
+        define(sprig, "addf", 1, ANY, given -> decimal(given, BigDecimal::add));
+        define(sprig, "subf", 1, ANY, given -> decimal(given, BigDecimal::subtract));
+        define(sprig, "mulf", 1, ANY, given -> decimal(given, BigDecimal::multiply));
+        define(
+                sprig,
                 "divf",
                 1,
                 ANY,
                 given -> decimal(given, (left, right) -> left.divide(right, QUOTIENT_PLACES, RoundingMode.HALF_UP)));
-        sprig.define("maxf", 1, ANY, given -> decimal(given, BigDecimal::max));
-        sprig.define("minf", 1, ANY, given -> decimal(given, BigDecimal::min));
-        sprig.define("floor", 1, 1, given -> Math.floor(floating(given.get(0))));
-        sprig.define("ceil", 1, 1, given -> Math.ceil(floating(given.get(0))));
-        sprig.define("round", 2, 2, given -> {
+        define(sprig, "maxf", 1, ANY, given -> decimal(given, BigDecimal::max));
+        define(sprig, "minf", 1, ANY, given -> decimal(given, BigDecimal::min));
+        define(sprig, "floor", 1, 1, given -> Math.floor(floating(given.get(0))));
+        define(sprig, "ceil", 1, 1, given -> Math.ceil(floating(given.get(0))));
+        define(sprig, "round", 2, 2, given -> {
             double factor = Math.pow(10, given.small(1));
             double scaled = floating(given.get(0)) * factor;
             return (scaled % 1 >= 0.5 ? Math.ceil(scaled) : Math.floor(scaled)) / factor;
+        });
+    }
+
+    private static void define(SprigFunctions sprig, String name, int least, int most, SprigFunctions.Body body) {
+        sprig.define(name, least, most, given -> {
+            long textCount =
+                    given.values().stream().filter(String.class::isInstance).count();
+            given.budget().spend(TEXT_STEPS * textCount);
+            return body.apply(given);
         });
     }
 
