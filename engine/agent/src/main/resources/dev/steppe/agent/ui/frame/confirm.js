@@ -59,9 +59,14 @@ function Dialog({ title, body, verb, danger, action }) {
     }
     refreshAll();
   };
+  // The browser's own `close` event comes later, and could end the next question.
+  const cancel = (event) => {
+    event.preventDefault();
+    if (!isBusy) close();
+  };
   return html`
     <dialog ref=${dialog} aria-labelledby="question" onClose=${() => close()}
-      onCancel=${(event) => isBusy && event.preventDefault()}>
+      onCancel=${cancel}>
       <div class="stack">
         <h2 id="question">${title}</h2>
         <div class="stack">${body}</div>
