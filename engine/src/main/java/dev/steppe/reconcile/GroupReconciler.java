@@ -274,7 +274,7 @@ final class GroupReconciler {
         List<Allocation> lost = new ArrayList<>();
         for (Allocation allocation : sorted(groupAllocations.lost)) {
             if (groupAllocations.lostWaits.hasBegun(allocation)) {
-                continue; // It keeps its name and its share of the count until its follow-up.
+                continue; // The allocation keeps its name and its share of the count until its follow-up.
             }
             if (allocation.history().next() == null && heldCount < countMax(allocation)) {
                 heldCount++;

@@ -197,7 +197,7 @@ public final class SystemReconciler {
         for (int ordinal = 0; ordinal < reconciler.group().count(); ordinal++) {
             Name name = new Name(node.node().id(), reconciler.group().name(), ordinal);
             if (!live.contains(name)) {
-                Allocation last = ended.get(name); // One that this plan stops never ran, and leaves nothing to succeed.
+                Allocation last = ended.get(name); // A holder that this plan stops never ran: it is no predecessor.
                 reconciler.vacate(node, ordinal, last != null && last.isTerminal() ? last : null);
             }
         }

@@ -173,10 +173,7 @@ final class PlanMembersTest {
     }
 
     /** Apply refuses the plan, and nothing changes. */
-    private void offer(Plan wrong, RegionHistory region, PlanCommitter queue) {
-        if (!(verifier.verify(wrong, region.view(), region.nowMs()) instanceof PlanVerdict.Refused)) {
-            return; // The time of a follow-up has become right since the view.
-        }
+    private static void offer(Plan wrong, RegionHistory region, PlanCommitter queue) {
         long stateHash = region.view().stateHash();
         assertInstanceOf(PlanAnswer.Refused.class, queue.commit(wrong, region::apply), wrong::toString);
         assertEquals(stateHash, region.view().stateHash(), wrong::toString);
