@@ -205,6 +205,9 @@ final class ImageCollector implements AutoCloseable {
 
     /** A full disk must not fail a task or stop the collection; the next change stores everything again. */
     private synchronized void store() {
+        if (timer.isShutdown()) {
+            return; // A collection or a pull may outlast close(); the file belongs to the next client then.
+        }
         List<Map<String, String>> images = usedNanos.keySet().stream()
                 .map(image -> Map.of("name", image.name, "id", image.id))
                 .toList();
@@ -217,6 +220,7 @@ final class ImageCollector implements AutoCloseable {
         }
     }
 
+    /** The file is not written after this has returned. */
     @Override
     public synchronized void close() {
         timer.shutdownNow();

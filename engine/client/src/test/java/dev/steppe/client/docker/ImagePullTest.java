@@ -179,6 +179,18 @@ final class ImagePullTest {
     }
 
     @Test
+    void aCollectionThatOutlastsItsDriverLeavesTheListOfTheNextAlone() throws Exception {
+        fetch(Map.of("image", "localhost/a:1"));
+        DockerDriver closed = driver;
+        reopen(Map.of());
+        fetch(Map.of("image", "localhost/b:1"));
+        closed.reclaim(Reclaim.PRESSURE);
+        reopen(Map.of());
+        driver.reclaim(Reclaim.PRESSURE);
+        assertEquals(Set.of(), engine.images.keySet());
+    }
+
+    @Test
     void removesTheImageThatLatestHasLeftBehind() throws Exception {
         fetch(Map.of("image", "localhost/a"));
         engine.pulledId = "b2";
