@@ -43,13 +43,21 @@ public final class PlacementConstraints {
 
     /** Whether the group has {@code distinct_hosts} or {@code distinct_property}. */
     public static boolean isAboutSiblings(Job job, TaskGroup group) {
-        return isAboutSiblings(job.constraints()) || isAboutSiblings(group.constraints());
+        return has(job, group, Operator.DISTINCT_HOSTS) || hasDistinctProperty(job, group);
     }
 
-    private static boolean isAboutSiblings(List<Constraint> constraints) {
+    /** Whether the group has {@code distinct_property}, by which an allocation excludes nodes other than its own. */
+    public static boolean hasDistinctProperty(Job job, TaskGroup group) {
+        return has(job, group, Operator.DISTINCT_PROPERTY);
+    }
+
+    private static boolean has(Job job, TaskGroup group, Operator operator) {
+        return has(job.constraints(), operator) || has(group.constraints(), operator);
+    }
+
+    private static boolean has(List<Constraint> constraints, Operator operator) {
         for (int i = 0; i < constraints.size(); i++) {
-            Operator operator = constraints.get(i).operator();
-            if (operator == Operator.DISTINCT_HOSTS || operator == Operator.DISTINCT_PROPERTY) {
+            if (constraints.get(i).operator() == operator) {
                 return true;
             }
         }

@@ -1,6 +1,7 @@
 package dev.steppe.planner;
 
 import dev.steppe.base.Invariant;
+import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
@@ -151,11 +152,27 @@ final class PlanDraft {
         }
     }
 
-    /**
-     * If one allocation finds no node, its siblings of the same version are not tried. Other versions may need less, or
-     * other nodes, and a replacement may fit into a quota that has no room for its siblings.
-     */
+    /** After a sibling has failed, only a replacement is tried whose predecessor frees something that it can use. */
     private boolean isHopeless(Placement wanted) {
+        if (!hasSiblingFailed(wanted)) {
+            return false;
+        }
+        Plan.Stop stop = wanted.stop();
+        Allocation stopped = stop == null ? null : existing(stop.id());
+        NodeRow node =
+                stopped == null || stopped.isTerminal() ? null : proposal.view().node(stopped.nodeId());
+        return node == null || !(node.isReady() || freesOtherNodes(termsOf(wanted)));
+    }
+
+    private static boolean freesOtherNodes(GroupContext now) {
+        return PlacementConstraints.hasDistinctProperty(now.version().spec(), now.group());
+    }
+
+    /**
+     * Whether an allocation of the same version has found no node. Other versions may need less, or other nodes, and a
+     * replacement may fit into a quota that has no room for its siblings.
+     */
+    private boolean hasSiblingFailed(Placement wanted) {
         GroupTally tally = tallies.get(wanted.group());
         if (tally == null || tally.failure == null || !wanted.onlyNodeId().isEmpty()) {
             return false;
@@ -373,6 +390,9 @@ final class PlanDraft {
     private Wish.Where where(Placement wanted, @Nullable Allocation stopped, GroupContext now) {
         if (!wanted.onlyNodeId().isEmpty()) {
             return Wish.Where.only(wanted.onlyNodeId());
+        }
+        if (stopped != null && hasSiblingFailed(wanted) && !freesOtherNodes(now)) {
+            return Wish.Where.only(stopped.nodeId()); // The sibling has searched all others.
         }
         AllocationId id = wanted.previous();
         if (id == null) {

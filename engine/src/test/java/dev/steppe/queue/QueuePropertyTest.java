@@ -127,6 +127,12 @@ final class QueuePropertyTest {
         useNeverGrowsBeyondAQuotaAndNoJobWaitsWhileQuotaAndNodesHaveRoom(-4_146);
     }
 
+    /** The first replacement of an update finds no node, and the second fits where its predecessor runs. */
+    @Example
+    void holdsForASeedWhoseUpdateOnceStalled() {
+        bothHoldForFreshSeeds(-760254);
+    }
+
     @Property(tries = 10_000)
     @Tag("extended")
     void bothHoldForFreshSeeds(@ForAll long seed) {
