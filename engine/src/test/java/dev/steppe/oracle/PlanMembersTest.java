@@ -15,6 +15,7 @@ import dev.steppe.planner.PlannerConfig;
 import dev.steppe.state.StateView;
 import dev.steppe.verify.PlanVerdict;
 import dev.steppe.verify.PlanVerifier;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -143,7 +144,7 @@ final class PlanMembersTest {
             PlanAttempt attempt = planner.attempt(evaluation, view);
             Plan plan = attempt.plan();
             if (plan != null) {
-                List<Plan> wrong = alter(plan, view, seed * 1_000 + step);
+                List<Plan> wrong = alter(plan, region, seed * 1_000 + step);
                 if (!wrong.isEmpty()) {
                     offer(wrong.get(random.nextInt(wrong.size())), region, queue);
                 }
@@ -156,20 +157,30 @@ final class PlanMembersTest {
         }
     }
 
-    /** Looks at every alteration; returns those of which nothing holds. */
-    private List<Plan> alter(Plan plan, StateView view, long where) {
-        return AlteredPlans.of(plan, view).stream()
-                .filter(altered -> {
-                    PlanVerdict verdict = verifier.verify(altered.plan(), view, view.logTimeMs());
-                    if (verdict instanceof PlanVerdict.Accepted) {
-                        accepted.putIfAbsent(altered.change(), where);
-                    } else {
-                        refused.add(altered.change());
-                    }
-                    return verdict instanceof PlanVerdict.Refused;
-                })
-                .map(AlteredPlans.Altered::plan)
-                .toList();
+    /**
+     * Verifies every alteration at the time of the view and at that of its commit; returns those of which nothing holds
+     * at the commit.
+     */
+    private List<Plan> alter(Plan plan, RegionHistory region, long where) {
+        StateView view = region.view();
+        List<Plan> wrong = new ArrayList<>();
+        for (AlteredPlans.Altered altered : AlteredPlans.of(plan, view)) {
+            verify(altered, view, view.logTimeMs(), where);
+            if (verify(altered, view, region.nowMs(), where) instanceof PlanVerdict.Refused) {
+                wrong.add(altered.plan());
+            }
+        }
+        return wrong;
+    }
+
+    private PlanVerdict verify(AlteredPlans.Altered altered, StateView view, long nowMs, long where) {
+        PlanVerdict verdict = verifier.verify(altered.plan(), view, nowMs);
+        if (verdict instanceof PlanVerdict.Accepted) {
+            accepted.putIfAbsent(altered.change(), where);
+        } else {
+            refused.add(altered.change());
+        }
+        return verdict;
     }
 
     /** Apply refuses the plan, and nothing changes. */

@@ -88,6 +88,11 @@ final class RegionHistory {
         return view;
     }
 
+    /** The log time of the next entry. */
+    long nowMs() {
+        return nowMs;
+    }
+
     /** Every entry so far, from index 1. */
     List<Entry> log() {
         return log;
