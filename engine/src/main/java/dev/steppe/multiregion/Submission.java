@@ -34,6 +34,7 @@ final class Submission implements IntentOutbox.ResponseHandler {
         STAGING_REST,
         CONFIRMING_LEAD,
         STARTING,
+        ABORTING_OWN,
         ABORTING,
         OVER
     }
@@ -243,7 +244,7 @@ final class Submission implements IntentOutbox.ResponseHandler {
     public void answered(Answered response, long nowMs) {
         switch (phase) {
             case STAGING_ARBITER, STAGING_REST -> staged(response, nowMs);
-            case STARTING, ABORTING -> confirmed(response, nowMs);
+            case STARTING, ABORTING_OWN, ABORTING -> confirmed(response, nowMs);
             case PROBING, CONFIRMING_LEAD, OVER -> {}
         }
     }
@@ -296,13 +297,26 @@ final class Submission implements IntentOutbox.ResponseHandler {
         reply(rolloutId, version);
     }
 
-    /** Takes back what may have been staged; the operator need not wait for it. */
+    /**
+     * Takes back what may have been staged. A successor starts a version that all regions have, so the own log records
+     * the decision before the operator or another region learns of it.
+     */
     private void abort() {
+        List<String> touched =
+                phase == Phase.STAGING_ARBITER ? List.of(copies.firstKey()) : List.copyOf(copies.keySet());
+        if (touched.size() == copies.size() && copies.containsKey(ownRegion)) {
+            phase = Phase.ABORTING_OWN;
+            move(ownRegion, RolloutVerb.UNSTAGE, StatusReason.ABORTED);
+        } else {
+            abortIn(touched);
+        }
+    }
+
+    /** The operator need not wait for these regions. */
+    private void abortIn(List<String> regions) {
         refuse(refusal);
-        boolean isArbiterOnly = phase == Phase.STAGING_ARBITER;
-        phase = Phase.ABORTING;
-        List<String> touched = isArbiterOnly ? List.of(copies.firstKey()) : List.copyOf(copies.keySet());
-        touched.forEach(region -> move(region, RolloutVerb.UNSTAGE, StatusReason.ABORTED));
+        phase = regions.isEmpty() ? Phase.OVER : Phase.ABORTING;
+        regions.forEach(region -> move(region, RolloutVerb.UNSTAGE, StatusReason.ABORTED));
     }
 
     /**
@@ -320,9 +334,16 @@ final class Submission implements IntentOutbox.ResponseHandler {
             return;
         }
         open.remove(response.region());
-        if (open.isEmpty()) {
+        if (!open.isEmpty()) {
+            return;
+        }
+        retryMs = Long.MAX_VALUE;
+        if (phase == Phase.ABORTING_OWN) {
+            abortIn(copies.keySet().stream()
+                    .filter(region -> !region.equals(ownRegion))
+                    .toList());
+        } else {
             phase = Phase.OVER;
-            retryMs = Long.MAX_VALUE;
         }
     }
 

@@ -315,6 +315,13 @@ final class RolloutWorld {
         bag.add(() -> lead(region, old.memberId == 1 ? 2 : 1));
     }
 
+    /** The same, and nothing that is in flight anywhere arrives. */
+    void loseLeaderAndMessages(WorldRegion region) {
+        bag.clear();
+        regions.values().forEach(other -> other.isWorkDue = false);
+        loseLeader(region);
+    }
+
     /** Stops the watcher of a region; requests are still answered there, and its worker continues. */
     void silenceWatcher(WorldRegion region) {
         region.isWatcherSilent = true;
