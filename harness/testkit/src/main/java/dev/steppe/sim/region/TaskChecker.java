@@ -128,6 +128,7 @@ final class TaskChecker {
                 history.unreachableMs = world.nowMs();
                 unknownIds.add(now.id());
             }
+            case PENDING -> require(false, "TK4", name + " is pending again, and so never reconnects");
             case RUNNING -> {
                 if (before == ClientStatus.UNKNOWN) {
                     world.met(RegionMark.ALLOCATION_RECONNECTED);
