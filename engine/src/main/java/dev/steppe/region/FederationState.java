@@ -453,7 +453,7 @@ public final class FederationState {
     /** The own state contains everything that was committed when the read of {@code token} was requested. */
     public void readable(long token, StateView view, long nowMs, FederationOutput output) {
         see(view);
-        deliver(inbound.readable(token, view), nowMs, output);
+        deliver(inbound.readable(token, view, nowMs), nowMs, output);
     }
 
     /** The proposal of {@code token} was applied; {@code view} contains its entry. */

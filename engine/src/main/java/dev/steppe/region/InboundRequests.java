@@ -98,12 +98,12 @@ final class InboundRequests {
 
     /** The own state contains everything that was committed when the request arrived. */
     @Nullable
-    Reply readable(long token, StateView view) {
+    Reply readable(long token, StateView view, long nowMs) {
         Open request = open.remove(token);
         if (request == null || !(request.request instanceof ViewRequest viewRequest)) {
             return null;
         }
-        RegionView seen = RegionViews.of(own, view, viewRequest.job(), viewRequest.rolloutId());
+        RegionView seen = RegionViews.at(nowMs, own, view, viewRequest.job(), viewRequest.rolloutId());
         return new Reply(request.region, request.memberId, new ViewResponse(viewRequest.id(), seen));
     }
 

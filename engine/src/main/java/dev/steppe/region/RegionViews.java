@@ -20,13 +20,18 @@ final class RegionViews {
      * rollout.
      */
     static RegionView of(String region, StateView state, JobKey job, String rolloutId) {
+        return at(state.logTimeMs(), region, state, job, rolloutId);
+    }
+
+    /** The same at log time {@code nowMs}, which advances on the leader while nothing is written. */
+    static RegionView at(long nowMs, String region, StateView state, JobKey job, String rolloutId) {
         JobVersion current = state.job(job);
         StagedSpec staged = state.staged(job);
         long modifyIndex = current == null ? 0 : current.indexes().jobModifyIndex();
         return new RegionView(
                 region,
                 state.index(),
-                state.logTimeMs(),
+                Math.max(nowMs, state.logTimeMs()),
                 job,
                 current == null ? -1 : current.version(),
                 staged == null ? -1 : staged.version(),

@@ -257,6 +257,25 @@ final class RolloutStrategyTest {
         assertEquals("the rollout of job default/app has nothing to abort", refused.refusal());
     }
 
+    @Test
+    void reportsTimesThatPassWhileARegionWritesNothing() {
+        register(TALK);
+        String rollout = started(app("v1", TALK, strategy(3_600_000, Approval.NONE, Commit.FAST)));
+        world.runUntil(
+                "tokyo is complete",
+                () -> world.part("tokyo", rollout).groups().get(0).healthyCount() == 3);
+        world.runFor(60_000);
+        RolloutReport.RegionPart before =
+                report("amsterdam", "status", NO_ARGUMENTS).regions().get(0);
+        long beforeMs = world.nowMs();
+        world.runFor(600_000);
+        RolloutReport.RegionPart after =
+                report("amsterdam", "status", NO_ARGUMENTS).regions().get(0);
+        long passedMs = world.nowMs() - beforeMs;
+        assertEquals(passedMs, after.sinceMs() - before.sinceMs(), 1_000);
+        assertEquals(passedMs, before.dueMs() - after.dueMs(), 1_000);
+    }
+
     /** Whoever watches a rollout does not make other regions read. */
     @Test
     void answersRepeatedQuestionsFromWhatWasRead() {

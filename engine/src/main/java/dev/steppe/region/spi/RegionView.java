@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param region the region
  * @param index last log entry contained
- * @param logTimeMs that region's log time
+ * @param logTimeMs that region's log time when it was read; older builds give that of their last entry
  * @param version current version; -1 if the job does not exist there
  * @param stagedVersion staged version; -1 if none
  * @param checkIndex what a Stage must carry: max(job modify index, staged index), 0 if neither

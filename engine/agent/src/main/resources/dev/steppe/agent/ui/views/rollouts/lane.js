@@ -76,7 +76,7 @@ function Explanation({ part, sinceReadMs }) {
   }
   if (hasEnded(part) || !part.WaitsFor) return html`<p class="muted sentence">${part.StatusDescription}</p>`;
   const isBaking = part.Status === 'running' && part.Healthy >= part.Desired;
-  // A region counts from its last log entry, so the time of an idle region is only an upper bound.
+  // A region of an older build counts from its last log entry, so its time is only an upper bound.
   const dueMs = part.DueMs - sinceReadMs;
   const due = `${isBaking ? 'Goes on' : 'Deadline'} within ${duration(dueMs > 60_000 ? roundedUp(dueMs) : dueMs)}.`;
   return html`<p>Waits for ${part.WaitsFor}. ${part.DueMs >= 0 && html`<span class="muted">${due}</span>`}</p>`;
