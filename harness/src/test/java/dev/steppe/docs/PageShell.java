@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.endtoend.ProgramDirectory;
+import dev.steppe.endtoend.TaskProcesses;
 import dev.steppe.transport.tcp.PortReservations;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -73,16 +74,6 @@ final class PageShell implements AutoCloseable {
     /** Ends the shell, its agents, and their tasks, which outlive them. All run in the directory. */
     @Override
     public void close() {
-        ProcessHandle.allProcesses().filter(this::isHere).forEach(ProcessHandle::destroyForcibly);
-    }
-
-    private boolean isHere(ProcessHandle process) {
-        try {
-            return Path.of("/proc", Long.toString(process.pid()), "cwd")
-                    .toRealPath()
-                    .startsWith(directory.toRealPath());
-        } catch (IOException gone) {
-            return false;
-        }
+        TaskProcesses.kill(directory);
     }
 }

@@ -42,12 +42,9 @@ final class LostHistoryTest {
 
     /** Tasks outlive their client. */
     @AfterEach
-    void close() throws IOException {
+    void close() {
         agents.close();
         TaskProcesses.kill(directory);
-        for (String release : List.of("old", "new")) {
-            taskOf(release).forEach(ProcessHandle::destroyForcibly);
-        }
     }
 
     @Test

@@ -100,7 +100,6 @@ final class SecuredAgentTest {
                 }
                 plugin "raw_exec" { config { enabled = true } }
                 """.formatted(ports.get(1), ports.get(2));
-        long pid = 0;
         try (AgentProcess serving = start("server", server)) {
             OperatorClient operator = new OperatorClient(serving.address(), directory.resolve("tls"), "operator");
             OperatorClient machine = new OperatorClient(serving.address(), directory.resolve("tls"), "client");
@@ -111,6 +110,7 @@ final class SecuredAgentTest {
                             .getMessage());
             assertTrue(refusal.contains("--client-cert"), refusal);
             admitsOnlyItsOwnPage(operator, serving.address());
+            long pid;
             try (AgentProcess first = start("client", client)) {
                 assertTrue(first.isReady());
                 String variable = "{\"Items\": {\"word\": \"secret\"}}";
@@ -150,7 +150,7 @@ final class SecuredAgentTest {
                         1, MAPPER.readTree(operator.get("/v1/nodes").body()).size());
             }
         } finally {
-            ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
+            TaskProcesses.kill(directory);
         }
         assertEquals(List.of(), halts.halts());
     }

@@ -66,6 +66,7 @@ final class StickyDiskTest {
     @AfterEach
     void stop() {
         agents.close();
+        TaskProcesses.kill(directory);
     }
 
     private AgentProcess start(String name, String role) throws Exception {
@@ -94,12 +95,12 @@ final class StickyDiskTest {
                 """.formatted(serverPort, settings));
     }
 
-    /** Its task adds a word to the data, shows them, and runs until the test's directory is gone. */
+    /** Its task adds a word to the data, shows them, and keeps running. */
     private void submit(String disk, String word, String node) throws Exception {
         String script = ("echo WORD | tee -a local/own >> ../alloc/data/shared; echo WORD >> tmp/lost;"
                         + " test -L local/link || { ln -s /nowhere local/link; seq 500000 > local/large; };"
                         + " echo $(cat local/own ../alloc/data/shared tmp/lost; readlink local/link; wc -l < local/large);"
-                        + " while test -d " + directory + "; do sleep 1; done")
+                        + " exec sleep 600")
                 .replace("WORD", word);
         put("/v1/jobs", """
                 {"Job": {"ID": "shop", "TaskGroups": [{"Name": "web", "EphemeralDisk": {"%s": true},

@@ -146,7 +146,6 @@ final class TraefikTest {
         } finally {
             programs.forEach(process -> process.destroyForcibly().onExit().join());
             TaskProcesses.kill(directory);
-            TaskProcesses.in(directory, "java").forEach(ProcessHandle::destroyForcibly);
         }
     }
 
