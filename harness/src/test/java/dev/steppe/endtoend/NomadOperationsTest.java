@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +63,11 @@ final class NomadOperationsTest {
     void isPossible() {
         Assumptions.assumeTrue(
                 !command.isEmpty(), "name the nomad command with -Dnomad.cli=/path/to/nomad to run this test");
+    }
+
+    @AfterEach
+    void endTasks() {
+        TaskProcesses.kill(directory);
     }
 
     @Test
