@@ -196,7 +196,10 @@ final class PlanDraft {
         }
         Wish request = now.request(ordinal, where(wanted, stopped, now), false, wanted.canary());
         QuotaFilter quota = now.quota();
-        PlacementChoice choice = quota == null ? choose(request, now) : chooseWithin(quota, stopped, request, now);
+        PlacementChoice choice = null;
+        if (stopped == null || !hasSiblingFailed(wanted) || mayFitInPlaceOf(stopped, request, now)) {
+            choice = quota == null ? choose(request, now) : chooseWithin(quota, stopped, request, now);
+        }
         if (choice == null) {
             fail(wanted, now, request);
         } else if (reserveBytes(wanted, choice)) {
@@ -210,6 +213,13 @@ final class PlanDraft {
             search.keep(freed);
         }
         return false;
+    }
+
+    /** Spares a search of all nodes, on which a sibling has failed, unless the predecessor has freed enough. */
+    private boolean mayFitInPlaceOf(Allocation stopped, Wish request, GroupContext now) {
+        Wish.Where there = Wish.Where.only(stopped.nodeId());
+        return freesOtherNodes(now)
+                || choose(now.request(request.ordinal(), there, false, request.canary()), now.withoutQuota()) != null;
     }
 
     /** Chooses a node and charges the quota, or notes the limit that is in the way. */
@@ -390,9 +400,6 @@ final class PlanDraft {
     private Wish.Where where(Placement wanted, @Nullable Allocation stopped, GroupContext now) {
         if (!wanted.onlyNodeId().isEmpty()) {
             return Wish.Where.only(wanted.onlyNodeId());
-        }
-        if (stopped != null && hasSiblingFailed(wanted) && !freesOtherNodes(now)) {
-            return Wish.Where.only(stopped.nodeId()); // The sibling has searched all others.
         }
         AllocationId id = wanted.previous();
         if (id == null) {
