@@ -286,8 +286,12 @@ final class GroupAllocations {
                 set.remove(id);
             }
         });
+        Deployment.GroupState state = deploymentContext.groupState(group.name());
         response.reconnected.forEach((id, allocation) -> {
             untainted.set(allocations.positionOf(id));
+            if (state != null && state.canaries().placed().contains(id)) {
+                canaries.put(id, allocation);
+            }
             if (allocation.status().client() == ClientStatus.RUNNING) {
                 reconcileDraft.marks.add(new Plan.Mark(id, MarkKind.RECONNECTED, 0));
                 counts.reconnect++;

@@ -36,7 +36,11 @@ final class PlansHoldTest {
 
     /** Regions in which somebody was wrong once: the planner, the verifier or the oracle. */
     @ParameterizedTest
-    @ValueSource(longs = {501_912, 205_067, 301_230, 1_026_341, 1_037_960, 1_054_398, 1_073_127, 1_076_266})
+    @ValueSource(
+            longs = {
+                501_912, 205_067, 301_230, 1_026_341, 1_037_960, 1_054_398, 1_073_127, 1_076_266, 1_010_081, 1_013_790,
+                1_018_984, 1_019_115, 1_063_425, 1_066_950
+            })
     void acceptsThoseOfRegionsThatWereTrouble(long seed) {
         run(seed, 1);
     }
