@@ -401,6 +401,19 @@ final class GroupAllocations {
         }
         if (untainted.cardinality() + migrating.size() + rescheduledNow.size() > group.count()) {
             stopBeyondCount(allocations.records(AllocationColumns.where(untainted, this::isWorking)));
+            stopFailedBeyondCount();
+        }
+    }
+
+    /** In a group with deployments, their replacements would set a goal above the count, which is never reached. */
+    private void stopFailedBeyondCount() {
+        List<Allocation> failed = new ArrayList<>(rescheduledNow.values());
+        failed.removeIf(
+                allocation -> migrating.containsKey(allocation.id()) || disconnecting.containsKey(allocation.id()));
+        int workingCount = AllocationColumns.where(untainted, this::isWorking).cardinality();
+        int surplus = workingCount + migrating.size() + failed.size() - group.count();
+        if (surplus > 0 && !group.update().isNone() && !triesCanaries()) {
+            stopHighest(failed, surplus);
         }
     }
 

@@ -13,6 +13,7 @@ import dev.steppe.codec.AnyRecords;
 import dev.steppe.command.Command;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
@@ -392,6 +393,34 @@ final class PlannerTest {
         assertEquals(1, next.places().size(), "the failed allocation is rescheduled");
         assertEquals("", world.commit(next).refusal());
         assertEquals(2, world.live(run.key()).size());
+    }
+
+    @Test
+    void completesAnUpdateToALowerCountWhileFailedAllocationsAreDue() {
+        world.nodes(EngineWorld.node("n1", 4_000));
+        JobKey key = JobKey.of("web");
+        world.commit(planOf(planner.attempt(world.submit(web(4, "a")), world.view())));
+        world.heal(key);
+        world.commit(planOf(planner.attempt(world.requestEvaluation(key), world.view())));
+        world.live(key)
+                .subList(0, 3)
+                .forEach(failed -> world.report(failed, Allocation.ClientStatus.FAILED, Allocation.Health.UNHEALTHY));
+        world.pass(60_000);
+        world.submit(web(1, "b"));
+        for (int round = 0; round < 8; round++) {
+            Plan plan =
+                    planner.attempt(world.requestEvaluation(key), world.view()).plan();
+            if (plan != null) {
+                assertTrue(world.commit(plan).isFull());
+            }
+            world.heal(key);
+        }
+        assertEquals(1, world.live(key).size());
+        assertEquals(
+                List.of(DeploymentStatus.SUCCESSFUL, DeploymentStatus.SUCCESSFUL),
+                world.view().deploymentsOfJob(key).stream()
+                        .map(Deployment::status)
+                        .toList());
     }
 
     private static Plan planOf(PlanAttempt attempt) {
