@@ -282,7 +282,9 @@ final class NodeChoice {
     /** The time limit of an allocation counts from its placement here; its client begins a little later. */
     private long endMs(Allocation live) {
         Allocation.Origin origin = live.origin();
-        JobVersion version = view.jobVersion(live.slot().job(), origin.jobCreateIndex(), origin.jobVersion());
+        JobVersion own = view.jobVersion(live.slot().job(), origin.jobCreateIndex(), origin.jobVersion());
+        // A job that was purged and submitted again may keep the allocation for as long as its update is held up.
+        JobVersion version = own == null ? view.job(live.slot().job()) : own;
         TaskGroup group = version == null
                 ? null
                 : version.spec().group(live.slot().group()).orElse(null);
