@@ -49,6 +49,7 @@ public final class HeartbeatMonitor {
     /** A lower bound of the time at which a node needs attention; exact after {@link #onTime}. */
     private long nextMs = NodeLease.NEVER;
 
+    private long startedMs;
     private long ranMs;
     private long spreadCount;
 
@@ -61,12 +62,17 @@ public final class HeartbeatMonitor {
     public void start(StateView newView, long nowMs) {
         stop();
         view = newView;
+        startedMs = nowMs;
         ranMs = nowMs;
         int nodeCount = newView.nodes().nodeCount();
         ttlMs = config.ttlMs(nodeCount);
         for (int ordinal = 0; ordinal < nodeCount; ordinal++) {
-            follow(newView.nodeAt(ordinal), nowMs, config.failoverMs(nodeCount) - config.graceMs());
+            follow(newView.nodeAt(ordinal), nowMs, failoverTtlMs(nodeCount));
         }
+    }
+
+    private long failoverTtlMs(int nodeCount) {
+        return config.failoverMs(nodeCount) - config.graceMs();
     }
 
     /** This server no longer leads: forgets everything. */
@@ -90,13 +96,15 @@ public final class HeartbeatMonitor {
         while (leases.size() > nodeCount) {
             forgetRemoved(leases.remove(leases.size() - 1), newView);
         }
+        // The log accepts registrations before this agent leads; nobody has answered the heartbeats of those nodes.
+        long newTtlMs = newView.logTimeMs() < startedMs ? failoverTtlMs(nodeCount) : ttlMs;
         if (newView.journal().sinceIndex() > before.index()) {
             for (int ordinal = 0; ordinal < nodeCount; ordinal++) {
-                follow(newView.nodeAt(ordinal), nowMs, ttlMs);
+                follow(newView.nodeAt(ordinal), nowMs, newTtlMs);
             }
         } else {
             for (int ordinal : newView.journal().nodeOrdinals()) {
-                follow(newView.nodeAt(ordinal), nowMs, ttlMs);
+                follow(newView.nodeAt(ordinal), nowMs, newTtlMs);
             }
         }
     }

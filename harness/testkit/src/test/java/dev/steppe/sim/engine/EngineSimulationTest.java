@@ -88,6 +88,20 @@ class EngineSimulationTest {
         playAll(5_002_206, 1);
     }
 
+    /** In this seed, a job that was purged and submitted again waits for the ports of its own old allocations. */
+    @Test
+    @Tag("extended")
+    void reservesNoNodeForTheEndOfAServiceThatStays() {
+        playAll(13_003_288, 1);
+    }
+
+    /** In this seed, the log of a new leader accepts a registration while its apply agent is stalled. */
+    @Test
+    @Tag("extended")
+    void waitsForANodeThatRegisteredBeforeTheAgentsLed() {
+        playAll(13_003_669, 1);
+    }
+
     /** A mark that stays missing means that a fault or a request is no longer effective. */
     @Test
     @Tag("extended")
