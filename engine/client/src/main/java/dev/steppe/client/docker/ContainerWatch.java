@@ -34,6 +34,9 @@ final class ContainerWatch implements AutoCloseable {
     private static final long RESPONSE_MAX_MS = 60_000;
     private static final long OUTPUT_MAX_S = 10;
     private static final long AGAIN_S = 2;
+    private static final long INSPECT_FIRST_S = 1;
+    private static final long INSPECT_LAST_S = 64;
+    private static final long INSPECT_GROWTH = 4;
 
     private final EngineClient engine;
     private final Path directory;
@@ -95,22 +98,48 @@ final class ContainerWatch implements AutoCloseable {
             ContainerOutput output =
                     ContainerOutput.resume(target.stdout, target.stderr, target.limits, target.position);
             String query = "/logs?follow=true&stdout=true&stderr=true&timestamps=true&since=" + output.since();
-            CompletableFuture<Integer> copied = reader.read(
-                    engine.open(Request.get("/containers/" + id + query)),
-                    target.hasTerminal ? new TerminalOutput(output) : output);
+            SocketChannel logs = engine.open(Request.get("/containers/" + id + query));
+            CompletableFuture<Integer> copied =
+                    reader.read(logs, target.hasTerminal ? new TerminalOutput(output) : output);
             copied.whenComplete((status, fault) -> output.close());
             // Podman 4 uses a whole processor while it waits for any other condition.
             SocketChannel waiting = engine.open(Request.post("/containers/" + id + "/wait?condition=next-exit", null));
-            reader.read(waiting, response -> response.position(response.limit()))
-                    .applyToEither(copied, status -> status) // It may have ended before the engine began to wait.
-                    .thenCompose(ended -> copied.completeOnTimeout(ended, OUTPUT_MAX_S, TimeUnit.SECONDS))
+            CompletableFuture<Integer> ending = reader.read(waiting, response -> response.position(response.limit()))
+                    .applyToEither(copied, status -> status); // It may have ended before the engine began to wait.
+            inspectLater(id, ending, INSPECT_FIRST_S);
+            ending.thenCompose(ended -> copied.completeOnTimeout(ended, OUTPUT_MAX_S, TimeUnit.SECONDS))
                     .thenRunAsync(() -> {
                         close(waiting);
+                        close(logs);
                         ended(id, target, exit);
                     });
         } catch (IOException e) {
             LOG.log(Level.WARNING, "the container {0} cannot be followed now: {1}", id, e);
             again(id, target, exit);
+        }
+    }
+
+    /** Both responses may miss the end of a container that ends while the engine sets them up. */
+    private void inspectLater(String id, CompletableFuture<Integer> ending, long delayS) {
+        CompletableFuture.delayedExecutor(delayS, TimeUnit.SECONDS).execute(() -> {
+            if (ending.isDone() || isClosed) {
+                return;
+            }
+            if (!mayRun(id)) {
+                ending.complete(HttpURLConnection.HTTP_OK);
+            } else if (delayS < INSPECT_LAST_S) {
+                inspectLater(id, ending, INSPECT_GROWTH * delayS);
+            }
+        });
+    }
+
+    private boolean mayRun(String id) {
+        try {
+            return engine.find(Request.get("/containers/" + id + "/json"), RESPONSE_MAX_MS)
+                    .at("/State/Running")
+                    .asBoolean();
+        } catch (IOException unknown) {
+            return true;
         }
     }
 

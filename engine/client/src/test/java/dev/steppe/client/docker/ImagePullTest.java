@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.client.driver.DriverContext;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.Reclaim;
+import dev.steppe.client.driver.TaskExit;
 import dev.steppe.jobspec.Jackson;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
@@ -18,6 +19,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -72,6 +75,23 @@ final class ImagePullTest {
         engine.details.put("/containers/foreign/json", Map.of("Id", "foreign", "Name", "/foreign"));
         assertTrue(driver.attach("foreign").isEmpty());
         assertEquals(1, engine.count("/containers/foreign/"));
+    }
+
+    @Test
+    @Tag("campaign")
+    void theEndOfAContainerIsNoticedIfBothResponsesOfTheEngineMissIt() throws Exception {
+        Map<String, String> labels = ContainerWatch.labels(Launches.of(directory, "main", "", Map.of()));
+        engine.details.put(
+                "/containers/short/json",
+                Map.of(
+                        "Id", "short",
+                        "Config", Map.of("Labels", labels),
+                        "State", Map.of("Status", "exited", "Running", false, "ExitCode", 3)));
+        engine.hangsAt = "?";
+        CompletableFuture<TaskExit> exit =
+                driver.attach("short").orElseThrow().exit().toCompletableFuture();
+        assertEquals(3, exit.get(1, TimeUnit.MINUTES).exitCode());
+        Eventually.equal(0, engine.hangingCount::get);
     }
 
     @Test
