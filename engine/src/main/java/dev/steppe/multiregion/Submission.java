@@ -279,8 +279,8 @@ final class Submission implements IntentOutbox.ResponseHandler {
     }
 
     /**
-     * Reads the own region, which only its leader can. A successor withdraws a version that some region lacks; one that
-     * is elected after this read finds it in all.
+     * Reads the own region, which only its leader can. A successor withdraws a version that some region lacks; a
+     * successor that is elected after this read finds the version in all regions.
      */
     private void confirmLead() {
         phase = Phase.CONFIRMING_LEAD;

@@ -405,7 +405,7 @@ final class GroupAllocations {
         }
     }
 
-    /** In a group with deployments, their replacements would set a goal above the count, which is never reached. */
+    /** Rescheduling beyond the count would give a deployment a goal that it can never reach. */
     private void stopFailedBeyondCount() {
         List<Allocation> failed = new ArrayList<>(rescheduledNow.values());
         failed.removeIf(

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** An update in which the first replacement finds no node. The fullest nodes, the small ones, come first. */
+/** An update in which the first replacement finds no node. Small nodes score best, and so are used first. */
 final class ReplacementTest {
     private static final Constraint ONE_PER_RACK =
             new Constraint("${meta.rack}", Constraint.Operator.DISTINCT_PROPERTY, "1");
@@ -27,21 +27,21 @@ final class ReplacementTest {
     private final Planner planner = new Planner(PlannerConfig.DEFAULT);
 
     @Test
-    void aLaterOneTakesTheNodeOfItsPredecessor() {
+    void aLaterReplacementTakesTheNodeOfItsPredecessor() {
         world.nodes(EngineWorld.node("small", 600), EngineWorld.node("large", 900));
         assertEquals(List.of("small", "large"), run(job(2, 500)));
         assertEquals(List.of("large"), run(job(2, 800)));
     }
 
     @Test
-    void aLaterOneTakesAnotherNodeInTheRackOfItsPredecessor() {
+    void aLaterReplacementTakesAnotherNodeInTheRackOfItsPredecessor() {
         world.nodes(inRack("a", "r1", 500), inRack("b", "r2", 600), inRack("c", "r2", 900));
         assertEquals(List.of("a", "b"), run(job(2, 500, ONE_PER_RACK)));
         assertEquals(List.of("c"), run(job(2, 800, ONE_PER_RACK)));
     }
 
     @Test
-    void aLaterOneDoesNotTakeAnIneligibleNode() {
+    void aLaterReplacementDoesNotTakeAnIneligibleNode() {
         world.nodes(EngineWorld.node("small", 600), EngineWorld.node("large", 900));
         run(job(2, 500));
         world.apply(new Command.SetEligibility(List.of("large"), NodeRow.Eligibility.INELIGIBLE));
@@ -49,7 +49,7 @@ final class ReplacementTest {
     }
 
     @Test
-    void theFleetIsNotSearchedForEachOfThem() {
+    void theFleetIsNotSearchedForEachReplacement() {
         int count = 200;
         world.nodes(IntStream.range(0, count)
                 .mapToObj(i -> EngineWorld.node("n" + i, 600))

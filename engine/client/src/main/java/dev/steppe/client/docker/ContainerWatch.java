@@ -119,7 +119,7 @@ final class ContainerWatch implements AutoCloseable {
         }
     }
 
-    /** Both responses may miss the end of a container that ends while the engine sets them up. */
+    /** The log stream and the wait request may both miss an exit that happens while the engine sets them up. */
     private void inspectLater(String id, CompletableFuture<Integer> ending, long delayS) {
         CompletableFuture.delayedExecutor(delayS, TimeUnit.SECONDS).execute(() -> {
             if (ending.isDone() || isClosed) {

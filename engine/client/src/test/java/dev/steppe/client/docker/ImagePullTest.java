@@ -199,7 +199,7 @@ final class ImagePullTest {
     }
 
     @Test
-    void aCollectionThatOutlastsItsDriverLeavesTheListOfTheNextAlone() throws Exception {
+    void aCollectionThatOutlastsItsDriverLeavesTheListOfTheNextDriverAlone() throws Exception {
         fetch(Map.of("image", "localhost/a:1"));
         DockerDriver closed = driver;
         reopen(Map.of());
