@@ -238,7 +238,7 @@ public enum ApplyRule {
     COUNTED_FAILURES_STAY(2);
 
     /** The newest level that this build supports; its leader raises the region to it. */
-    public static final int NEWEST_LEVEL = 2;
+    public static final int NEWEST_LEVEL = 3;
 
     private final int sinceLevel;
 
