@@ -34,6 +34,7 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
     private final CommandHandlers handlers;
     private final HistorySink history;
     private final Consumer<StateView> published;
+    private boolean isSnapshotRequested;
 
     /** An empty state at the newest level. {@code published} receives the view after each batch. */
     public EngineFsm(Consumer<StateView> published) {
@@ -98,10 +99,18 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
             store.putShift(shift.unfenced());
         }
         CommandOutcome outcome = CommandTable.of(command).apply(handlers, entry, command);
+        isSnapshotRequested |= entry.isSnapshotRequested();
         if (store.tx().shift().fenceEndMs() == 0) { // A restored timeline has no epoch of this log yet.
             store.recordTime(entry.index(), entry.nowMs());
         }
         return outcome;
+    }
+
+    /** Whether an entry has requested a snapshot since the last call. */
+    public boolean pollSnapshotRequest() {
+        boolean wasRequested = isSnapshotRequested;
+        isSnapshotRequested = false;
+        return wasRequested;
     }
 
     /** How many plans were committed by the shortcut for single placements. */

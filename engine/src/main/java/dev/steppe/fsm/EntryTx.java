@@ -35,6 +35,7 @@ final class EntryTx {
     private final ToLongFunction<Job> specHash;
     private int evaluationCount;
     private int deploymentCount;
+    private boolean isSnapshotRequested;
 
     /** @param specHash see {@link JobCommands} */
     EntryTx(StateTx state, EntryPosition at, ToLongFunction<Job> specHash) {
@@ -66,6 +67,15 @@ final class EntryTx {
 
     StateTx state() {
         return state;
+    }
+
+    /** Makes each server take a snapshot once this entry is committed. No part of the state, so it needs no level. */
+    void requestSnapshot() {
+        isSnapshotRequested = true;
+    }
+
+    boolean isSnapshotRequested() {
+        return isSnapshotRequested;
     }
 
     /** The hash of a specification, by which equal ones are recognized. */

@@ -32,6 +32,10 @@ final class SettingCommands {
                     "this build knows levels up to " + ApplyRule.NEWEST_LEVEL + "; start a newer build");
         }
         if (command.level() > entry.state().level()) {
+            boolean isNewRegion = entry.state().level() == 0 && entry.state().nodeCount() == 0;
+            if (!isNewRegion) {
+                entry.requestSnapshot(); // No later start replays the entries of the lower level.
+            }
             entry.state().putLevel(command.level());
         }
         return entry.done();

@@ -17,19 +17,21 @@ import java.util.List;
 /** What a peer can read, by the level that its build has announced. */
 final class OlderPeers {
     private static final int CATALOG_LEVEL = 2;
+    private static final int CANARY_LEVEL = 2;
 
     private OlderPeers() {}
 
     /**
-     * An older build would not know the code of a refusal, and gets its message. To an older client, a non-voting
+     * A build that does not know the code of a refusal gets its message. To a client below level 2, a non-voting
      * server is the only server and the leader, and no allocation is a canary.
      */
     static Answer readable(Answer response, int peerLevel) {
         if (peerLevel >= ApplyRule.NEWEST_LEVEL) {
             return response;
-        } else if (response instanceof Refused refused) {
+        } else if (response instanceof Refused refused
+                && !refused.refusal().code().isKnownAt(peerLevel)) {
             return new Refused(refused.requestId(), refused.sentence());
-        } else if (response instanceof Spec spec) {
+        } else if (response instanceof Spec spec && peerLevel < CANARY_LEVEL) {
             return new Spec(spec.requestId(), spec.jobVersion(), spec.deploymentId(), spec.job());
         } else if (response instanceof RelayedResponse relayed) {
             return new RelayedResponse(relayed.requestId(), readable(relayed.response(), peerLevel));

@@ -52,6 +52,7 @@ public final class AgentWiring implements RoleListener {
     private final ViewSink<StateView> views;
     private final ViewSink<AppendedView> appendedViews;
     private @Nullable Agents agents;
+    private @Nullable RaftServer<CommandOutcome> log;
     private LogShift shift = LogShift.NONE;
     /** Raft's term if this server leads; 0 otherwise. */
     private long ledTerm;
@@ -163,7 +164,16 @@ public final class AgentWiring implements RoleListener {
      * allocations that are collected. On a leader it applies entries before their commit, for the planners alone.
      */
     public SpeculativeStateMachine<CommandOutcome> newStateMachine(HistorySink history) {
-        return new SpeculativeFsm(this::onAppended, this::onCommitted, history);
+        SpeculativeFsm fsm = new SpeculativeFsm(this::onAppended, this::onCommitted, history);
+        fsm.onSnapshotRequested(this::requestSnapshot);
+        return fsm;
+    }
+
+    /** Makes this server take a snapshot of its committed state; ignored before {@link #wire}. */
+    private void requestSnapshot() {
+        if (log != null) {
+            log.snapshotNow();
+        }
     }
 
     /** The newest committed view. */
@@ -174,6 +184,7 @@ public final class AgentWiring implements RoleListener {
     /** Creates the agents. Without a {@code plugin} the server refuses multi-region jobs. */
     public Agents wire(
             RaftServer<CommandOutcome> raft, Scheduling scheduling, @Nullable Plugin plugin, Environment environment) {
+        log = raft;
         String region = directory.own();
         Mailbox<LeaderMessage.Internal> inbox = new Mailbox<>(MAILS_MAX, signal);
         Proposals proposals = new Proposals(raft, inbox, PROPOSALS_MAX);

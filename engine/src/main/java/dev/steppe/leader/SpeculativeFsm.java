@@ -30,6 +30,7 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     private final HistorySink history;
     private final ArrayDeque<Batch> uncommitted = new ArrayDeque<>();
     private final ArrayDeque<Collected> uncommittedHistory = new ArrayDeque<>();
+    private Runnable onSnapshotRequested = () -> {};
     private EngineFsm fsm;
     private StateView committed;
     private StateView newest;
@@ -39,7 +40,7 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     private long reloadCount;
 
     /** {@code index} is that of the log, without the shift of the view. */
-    private record Batch(long index, AppendedView view) {}
+    private record Batch(long index, AppendedView view, boolean isSnapshotRequested) {}
 
     private record Collected(long index, List<Allocation> rows, long logTimeMs) {}
 
@@ -52,6 +53,11 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
         committed = store.view();
         newest = committed;
         fsm = fsmOf(store);
+    }
+
+    /** Runs {@code action} whenever an entry that requests a snapshot has been committed and published. */
+    void onSnapshotRequested(Runnable action) {
+        onSnapshotRequested = action;
     }
 
     private EngineFsm fsmOf(StateStore store) {
@@ -75,7 +81,7 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     public void appended(long index, long logTimeMs) {
         fsm.applied(index, logTimeMs);
         AppendedView view = new AppendedView(newest, reloadCount);
-        uncommitted.add(new Batch(index, view));
+        uncommitted.add(new Batch(index, view, fsm.pollSnapshotRequest()));
         onAppended.accept(view);
     }
 
@@ -89,8 +95,12 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
             history.collected(collected.rows(), collected.logTimeMs());
         }
         while (!uncommitted.isEmpty() && uncommitted.getFirst().index() <= index) {
-            committed = uncommitted.removeFirst().view().commit();
+            Batch batch = uncommitted.removeFirst();
+            committed = batch.view().commit();
             onCommitted.accept(committed);
+            if (batch.isSnapshotRequested()) {
+                onSnapshotRequested.run();
+            }
         }
     }
 

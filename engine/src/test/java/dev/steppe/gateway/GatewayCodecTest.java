@@ -93,6 +93,7 @@ final class GatewayCodecTest {
         Refusal refusal = Refusal.of(RefusalCode.DEPLOYMENT_NOT_FOUND, 7);
         GatewayMessage.Refused refused = new GatewayMessage.Refused(1, refusal);
         assertEquals(refusal, received(refused, ApplyRule.NEWEST_LEVEL));
+        assertEquals(refusal, received(refused, 2));
         assertEquals(Refusal.ofMessage("deployment 7 does not exist"), received(refused, 1));
         assertEquals(
                 "011c0100000000000000284445504c4f594d454e545f4e4f545f464f554e44" + "02146465706c6f796d656e740237",

@@ -22,21 +22,23 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Opens directories written by releases. {@code region-0.zip} is of the first: a snapshot at entry 81, and a log up to
- * 119. {@code region-1.zip} is of the second: a region at level 1 without nodes and jobs.
+ * 119. {@code region-1.zip} is of the second: a region at level 1 without nodes and jobs. {@code region-2.zip} is of
+ * the third: a snapshot at entry 25, and a log up to 43.
  */
 final class ReleasedRegionTest {
-    private static final int LAST_INDEX = 119;
-    private static final long STATE_HASH = 5_733_723_966_483_900_367L;
-
     @TempDir
     private Path directory;
 
-    @Test
-    void opensWholeAndMovesToTheNewestLevelByItself() throws Exception {
-        unpack("region-0.zip");
+    @ParameterizedTest
+    @CsvSource({"0, 119, 5733723966483900367, 22", "2, 43, -3142227861347839269, 12"})
+    void opensWholeAndTakesASnapshotAtTheNewestLevel(int level, long lastIndex, long hash, int allocationCount)
+            throws Exception {
+        unpack("region-" + level + ".zip");
         List<StateView> views = new ArrayList<>();
         ServerWorld world = ServerWorld.real().with(null, views::add);
         try (RegionServer server = ServerFixture.server(directory, ThreadLayout.INVOKED, world)) {
@@ -44,14 +46,16 @@ final class ReleasedRegionTest {
                 server.doWork();
                 assertTrue(round < 50_000_000, "still at level " + server.view().level());
             }
+            ServerFixture.driveUntil(
+                    server::doWork, () -> server.status().group().snapshotIndex() > lastIndex);
         }
         StateView whole = views.stream()
-                .filter(view -> view.index() >= LAST_INDEX)
+                .filter(view -> view.index() >= lastIndex)
                 .findFirst()
                 .orElseThrow();
-        assertEquals(0, whole.level());
-        assertEquals(STATE_HASH, whole.stateHash());
-        assertEquals(22, whole.content().allocationCount());
+        assertEquals(level, whole.level());
+        assertEquals(hash, whole.stateHash());
+        assertEquals(allocationCount, whole.content().allocationCount());
     }
 
     /** Only its level tells this region from a new one, which reserves nodes by priority. */

@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +35,7 @@ final class RollingUpgradeTest {
     private Path directory;
 
     @ParameterizedTest
-    @CsvSource({"e3bee49, 0", "45d43702, 1"})
+    @CsvSource({"e3bee49, 0", "45d43702, 1", "715f465b, 2"})
     @Tag("campaign")
     void movesToTheNewestLevelOnceEveryServerIsNew(String release, int level) throws Exception {
         String old = classPathOf(release);
@@ -59,11 +58,12 @@ final class RollingUpgradeTest {
     }
 
     /** Each build leads the other, hands the leadership to it, and has entries replaced by it. */
-    @Test
+    @ParameterizedTest
+    @CsvSource({"45d43702, 1", "715f465b, 2"})
     @Tag("extended")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void losesNothingWhileJobsArePlacedAndUpdated() throws Exception {
-        String old = classPathOf("45d43702");
+    void losesNothingWhileJobsArePlacedAndUpdated(String release, int level) throws Exception {
+        String old = classPathOf(release);
         String present = JavaCommand.ownClassPath();
         try (ServerChildren servers = new ServerChildren(directory, old, SchedulingProcess.class);
                 UpgradeLoad load = new UpgradeLoad(servers.ports())) {
@@ -77,7 +77,7 @@ final class RollingUpgradeTest {
             servers.replace(2, present);
             lead(servers, 1, "with a new leader and one old server");
             lead(servers, 3, "with an old leader and two new servers");
-            assertEquals("level 1", servers.request(1, "level"));
+            assertEquals("level " + level, servers.request(1, "level"));
             truncate(servers, 3, Map.of(1, present, 2, present));
             servers.awaitCommonMark("after a new leader has replaced entries of the old server");
             servers.replace(3, present);

@@ -5,8 +5,8 @@ import java.util.List;
 
 /**
  * The reasons for a {@link Refusal}, each with its message. The names of codes and of their parameters are part of the
- * wire format; messages may be reworded. New codes come with a new apply level, because only peers of the same or a
- * higher level are sent codes.
+ * wire format; messages may be reworded. A new code names its apply level, because peers of a lower level cannot read
+ * it.
  */
 public enum RefusalCode {
     /** The refusal of another build or of a plugin, which has no code that this build knows. */
@@ -323,10 +323,22 @@ public enum RefusalCode {
 
     private final Category category;
     private final String template;
+    private final int sinceLevel;
 
+    /** A code of level 2, the first that has codes. */
     RefusalCode(Category category, String template) {
+        this(2, category, template);
+    }
+
+    RefusalCode(int sinceLevel, Category category, String template) {
+        this.sinceLevel = sinceLevel;
         this.category = category;
         this.template = template;
+    }
+
+    /** Whether builds of this apply level can read the code. */
+    public boolean isKnownAt(int level) {
+        return level >= sinceLevel;
     }
 
     public Category category() {

@@ -4,7 +4,6 @@ import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.state.RefusalResponses.Operation;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionState;
-import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.refusal.Refusal;
@@ -20,7 +19,7 @@ final class EnforcedIndex {
     /** Refuses the job if it was read at another index than the one in this server's state; negative = any index. */
     static void check(Region region, Job job, long wanted) {
         RegionState state = region.feed().state();
-        boolean hasCodes = state.view().level() == ApplyRule.NEWEST_LEVEL;
+        boolean hasCodes = RefusalCode.JOB_INDEX_CONFLICT.isKnownAt(state.view().level());
         if (wanted < 0 || (hasCodes && job.multiregion() == null)) {
             return;
         }

@@ -77,7 +77,8 @@ record Setup(long seed, Swarm swarm, Scheduling scheduling, Rates rates, int nod
                 random.hits(500) ? SHORT_RETENTION : Retention.DEFAULT);
         // A few fleets have more nodes than a page of the state.
         int nodeCount = (int) (random.hits(30) ? random.between(250, 300) : 3 + random.skewed(50));
-        int firstLevel = random.hits(200) ? ApplyRule.NEWEST_LEVEL - 1 : ApplyRule.NEWEST_LEVEL;
+        int firstLevel =
+                random.hits(200) ? 1 + Math.floorMod(seed, ApplyRule.NEWEST_LEVEL - 1) : ApplyRule.NEWEST_LEVEL;
         return new Setup(seed, swarm(random, isCalm), scheduling, rates, nodeCount, firstLevel);
     }
 

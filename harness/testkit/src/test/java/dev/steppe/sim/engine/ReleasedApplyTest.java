@@ -27,17 +27,16 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A follower of release 45d43702 has the state of this build after every entry that a simulated leader commits at level
- * 1. That includes plans that lost a race, which the leaders of that release kept out of the log. The release is taken
+ * A follower of a release has the state of this build after every entry that a simulated leader commits at its level.
+ * That includes plans that lost a race, which the leaders of 45d43702 kept out of the log. The releases are taken
  * from {@code -Dsteppe.releases}, else from {@code shared/compat} beside the repository.
  */
 final class ReleasedApplyTest {
-    private static final Path JAR =
-            Path.of(System.getProperty("steppe.releases", "../../../shared/compat"), "45d43702", "steppe.jar");
-    private static final int LEVEL = 1;
+    private static final Path RELEASES = Path.of(System.getProperty("steppe.releases", "../../../shared/compat"));
     private static final long FAULTS_MS = 40_000;
     private static final int OUTDATED_PLANS_MAX = 8;
 
@@ -47,24 +46,27 @@ final class ReleasedApplyTest {
 
     private record Logged(AppliedEntry entry, DirectBuffer bytes) {}
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({"45d43702, 1", "715f465b, 2"})
     @Tag("campaign")
-    void reachesTheSameStateForSomeSeeds() throws Exception {
-        compare(1, 3);
+    void reachesTheSameStateForSomeSeeds(String name, int level) throws Exception {
+        compare(name, level, 1, 3);
     }
 
-    @Test
+    @ParameterizedTest
+    @CsvSource({"45d43702, 1", "715f465b, 2"})
     @Tag("extended")
-    void reachesTheSameStateForManySeeds() throws Exception {
-        compare(1_000, 80);
+    void reachesTheSameStateForManySeeds(String name, int level) throws Exception {
+        compare(name, level, 1_000, 80);
     }
 
-    private void compare(long firstSeed, int seedCount) throws Exception {
-        assumeTrue(Files.exists(JAR), "no jar of the release at " + JAR);
-        try (ReleasedReplica release = new ReleasedReplica(JAR)) {
+    private void compare(String name, int level, long firstSeed, int seedCount) throws Exception {
+        Path jar = RELEASES.resolve(name).resolve("steppe.jar");
+        assumeTrue(Files.exists(jar), "no jar of the release at " + jar);
+        try (ReleasedReplica release = new ReleasedReplica(jar)) {
             for (long seed = firstSeed; seed < firstSeed + seedCount; seed++) {
                 release.reset();
-                replay(seed, logOf(seed), release);
+                replay(seed, logOf(seed, level), release);
             }
         }
         System.out.println("ReleasedApplyTest: " + counts);
@@ -73,15 +75,15 @@ final class ReleasedApplyTest {
                 counts::toString);
     }
 
-    private static List<Logged> logOf(long seed) {
+    private static List<Logged> logOf(long seed, int level) {
         Setup drawn = Setup.of(seed);
-        Setup setup = new Setup(seed, drawn.swarm(), drawn.scheduling(), drawn.rates(), drawn.nodeCount(), LEVEL);
+        Setup setup = new Setup(seed, drawn.swarm(), drawn.scheduling(), drawn.rates(), drawn.nodeCount(), level);
         EngineRun run = new EngineRun(setup, Course.random(seed), null);
         List<Logged> log = new ArrayList<>();
         run.world().holdLevel();
         run.world().reference().listen((entry, bytes) -> log.add(new Logged(entry, copyOf(bytes))));
         assertNull(run.play(FAULTS_MS).failure(), "seed " + seed);
-        assertEquals(LEVEL, run.world().view().level());
+        assertEquals(level, run.world().view().level());
         return log;
     }
 
