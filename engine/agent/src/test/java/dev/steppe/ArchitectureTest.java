@@ -10,7 +10,7 @@ final class ArchitectureTest extends ArchitectureContract {
             access api budget client client.artifact client.consul client.driver client.fingerprint client.link client.provider
             client.network client.session client.vault command der download fsm gateway hcl ip jobfile jobspec keyvalue metrics model.config
             model.acl model.job model.job.need model.job.policy model.keyvalue model.node model.placement model.quota
-            model.refusal model.rollout model.time model.timetable model.volume pattern queue raft.api
+            model.refusal model.retention model.rollout model.time model.timetable model.volume pattern queue raft.api
             raft.log raft.quorum raft.recovery raft.storage raft.storage.file reconcile
             replication runtime server state text transport transport.tcp transport.tls
             """).packages("""
@@ -31,7 +31,7 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.metrics  | IO | agent.api agent.http agent.object
             agent.ui       | IO | agent.config agent.http
             agent.routes   | IO | agent.api agent.audit agent.catalog agent.config agent.filter agent.http agent.identity agent.log agent.metrics agent.object agent.routing agent.snapshot agent.state agent.tls agent.ui agent.variable
-            agent.process  | IO | agent.audit agent.config agent.log agent.routes agent.state agent.tls agent.variable
+            agent.process  | IO | agent.audit agent.config agent.log agent.object agent.routes agent.state agent.tls agent.variable
             """);
     }
 }

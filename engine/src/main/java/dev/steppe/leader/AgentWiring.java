@@ -61,14 +61,29 @@ public final class AgentWiring implements RoleListener {
      * How a leader schedules.
      *
      * @param entryMaxBytes the size of the largest entry that the log accepts
-     * @param heartbeatMs the shortest interval of the nodes' heartbeats; 0 if nodes send none
+     * @param heartbeats null if nodes send none
      */
     public record Scheduling(
             List<Planner> planners,
             ApplierConfig.Closing closing,
             int entryMaxBytes,
-            long heartbeatMs,
-            Retention retention) {}
+            @Nullable HeartbeatConfig heartbeats,
+            Retention retention) {
+        /** With heartbeats every {@code heartbeatMs}; 0 if nodes send none. */
+        public Scheduling(
+                List<Planner> planners,
+                ApplierConfig.Closing closing,
+                int entryMaxBytes,
+                long heartbeatMs,
+                Retention retention) {
+            this(
+                    planners,
+                    closing,
+                    entryMaxBytes,
+                    heartbeatMs == 0 ? null : HeartbeatConfig.every(heartbeatMs),
+                    retention);
+        }
+    }
 
     /**
      * The rollout watcher of a server.
@@ -206,11 +221,11 @@ public final class AgentWiring implements RoleListener {
                     signal,
                     environment));
         }
-        long heartbeatMs = scheduling.heartbeatMs();
+        HeartbeatConfig heartbeats = scheduling.heartbeats();
         LeaderTasks tasks = new LeaderTasks(
                 proposals,
                 new DeploymentWatcher(plugin == null),
-                heartbeatMs == 0 ? null : new HeartbeatMonitor(HeartbeatConfig.every(heartbeatMs)),
+                heartbeats == null ? null : new HeartbeatMonitor(heartbeats),
                 new PeriodicJobs(environment.wallClock()),
                 new GarbageCollector(scheduling.retention()),
                 new EvaluationDispatcher(proposals, appendedViews, planners, environment.meter()));

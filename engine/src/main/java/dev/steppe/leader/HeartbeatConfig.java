@@ -1,13 +1,15 @@
 package dev.steppe.leader;
 
 /**
- * How long nodes may be silent. All times are multiples of the interval, so that a region with short heartbeats is
- * quick in everything ({@code engine/docs/operate/nodes.md#heartbeats}).
+ * How long nodes may be silent. The times that are not set are multiples of the interval, so that a region with short
+ * heartbeats is quick in everything ({@code engine/docs/operate/nodes.md#heartbeats}).
  *
  * @param intervalMs the shortest time between two heartbeats of a node that a client is asked for
- * @param beatsPerSecond with many nodes the time between heartbeats grows, so that the leader gets no more than this
+ * @param spacingNs with many nodes the time between heartbeats grows to this much for each node
+ * @param graceMs how much later a heartbeat is still accepted
+ * @param failoverMinMs how long a new leader waits at least for the first heartbeat of each node
  */
-public record HeartbeatConfig(long intervalMs, int beatsPerSecond) {
+public record HeartbeatConfig(long intervalMs, long spacingNs, long graceMs, long failoverMinMs) {
     private static final int BEATS_PER_SECOND = 50;
     /** A hundred years: longer intervals mean the same, and would overflow. */
     private static final long INTERVAL_MAX_MS = 100L * 365 * 24 * 3_600_000;
@@ -21,11 +23,21 @@ public record HeartbeatConfig(long intervalMs, int beatsPerSecond) {
 
     /** Refuses numbers below 1. */
     public HeartbeatConfig {
-        if (intervalMs < 1 || beatsPerSecond < 1) {
-            throw new IllegalArgumentException(
-                    "intervalMs and beatsPerSecond must be positive: " + intervalMs + ", " + beatsPerSecond);
+        if (intervalMs < 1 || spacingNs < 1 || graceMs < 1 || failoverMinMs < 1) {
+            throw new IllegalArgumentException("the times of heartbeats must be positive: " + intervalMs + " ms, "
+                    + spacingNs + " ns, " + graceMs + " ms, " + failoverMinMs + " ms");
         }
         intervalMs = Math.min(intervalMs, INTERVAL_MAX_MS);
+        graceMs = Math.min(graceMs, INTERVAL_MAX_MS);
+    }
+
+    /** With a grace of one interval, and 30 intervals after a failover. */
+    public HeartbeatConfig(long intervalMs, int beatsPerSecond) {
+        this(
+                intervalMs,
+                1_000_000_000L / beatsPerSecond,
+                intervalMs,
+                FAILOVER_INTERVALS * Math.min(intervalMs, INTERVAL_MAX_MS));
     }
 
     /** With at most 50 heartbeats a second. */
@@ -35,12 +47,7 @@ public record HeartbeatConfig(long intervalMs, int beatsPerSecond) {
 
     /** The longest time between two heartbeats of a node in a region of {@code nodeCount} nodes. */
     public long ttlMs(int nodeCount) {
-        return Math.max(intervalMs, nodeCount * 1_000L / beatsPerSecond);
-    }
-
-    /** How much later a heartbeat is still accepted. */
-    long graceMs() {
-        return intervalMs;
+        return Math.max(intervalMs, nodeCount * spacingNs / 1_000_000);
     }
 
     /**
@@ -48,7 +55,7 @@ public record HeartbeatConfig(long intervalMs, int beatsPerSecond) {
      * it may have told a client.
      */
     long failoverMs(int nodeCount) {
-        return Math.max(FAILOVER_INTERVALS * intervalMs, 2 * ttlMs(nodeCount) + graceMs());
+        return Math.max(failoverMinMs, 2 * ttlMs(nodeCount) + graceMs());
     }
 
     /** How long a node that fell silent with many others is waited for at least. */

@@ -23,6 +23,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.retention.Retention;
 import dev.steppe.queue.QueueReport;
 import dev.steppe.queue.QueueView;
 import dev.steppe.raft.api.RaftStatus;
@@ -74,7 +75,8 @@ public final class RegionServer implements AutoCloseable {
     private final Runnable loopRemoval;
     private final FaultListener faults;
     private final boolean isInvoked;
-    private final long heartbeatMs;
+    private final ServerConfig.Work work;
+    private final ServerTuning tuning;
     private final int plannerCount;
     private final Set<OpenRequest> openRequests = ConcurrentHashMap.newKeySet();
     private final AtomicLong nextRequestId = new AtomicLong(1);
@@ -94,7 +96,8 @@ public final class RegionServer implements AutoCloseable {
     /** What the end of a server needs: its fail-stop, the removal from the event loops, the fault listener. */
     private record Shutdown(FailStop failStop, Runnable loopRemoval, FaultListener faults) {}
 
-    private RegionServer(ServerConfig config, ServerParts parts, AgentHost host, Shutdown shutdown) {
+    private RegionServer(
+            ServerConfig config, ServerTuning tuning, ServerParts parts, AgentHost host, Shutdown shutdown) {
         this.name = nameOf(config);
         region = config.region();
         authority = new Authority(region, config.lanes().authoritativeRegion());
@@ -104,7 +107,8 @@ public final class RegionServer implements AutoCloseable {
         loopRemoval = shutdown.loopRemoval();
         faults = shutdown.faults();
         isInvoked = config.work().layout() == ThreadLayout.INVOKED;
-        heartbeatMs = config.work().heartbeatMs();
+        work = config.work();
+        this.tuning = tuning;
         plannerCount = config.plannerCount();
     }
 
@@ -113,10 +117,21 @@ public final class RegionServer implements AutoCloseable {
      * directory that another process holds, or that belongs to another cluster or member, and a JVM without its flag.
      */
     public static RegionServer open(ServerConfig config, ServerWorld world) throws OperatingFault {
-        return open(config, world, (fault, isReleased) -> {});
+        return open(config, ServerTuning.NONE, world);
+    }
+
+    /** The same for the server of an agent. */
+    @Internal
+    public static RegionServer open(ServerConfig config, ServerTuning tuning, ServerWorld world) throws OperatingFault {
+        return open(config, tuning, world, (fault, isReleased) -> {});
     }
 
     static RegionServer open(ServerConfig config, ServerWorld world, FaultListener faults) throws OperatingFault {
+        return open(config, ServerTuning.NONE, world, faults);
+    }
+
+    private static RegionServer open(ServerConfig config, ServerTuning tuning, ServerWorld world, FaultListener faults)
+            throws OperatingFault {
         Required.value("config", config);
         Required.value("world", world);
         // Checked first: an Agrona class that has failed to load once fails with another error every time after.
@@ -126,7 +141,7 @@ public final class RegionServer implements AutoCloseable {
         }
         FailStop failStop = new FailStop(world.haltSwitch());
         ServerWorld.Network network = world.network();
-        ServerParts parts = ServerWiring.wire(config, world.with(failStop));
+        ServerParts parts = ServerWiring.wire(config, tuning, world.with(failStop));
         AgentHost host;
         try {
             host = startAgents(config, network, parts, failStop);
@@ -136,7 +151,8 @@ public final class RegionServer implements AutoCloseable {
             throw noThread;
         }
         Runnable loopRemoval = network == null ? () -> {} : network.stopsWith(failStop);
-        RegionServer server = new RegionServer(config, parts, host, new Shutdown(failStop, loopRemoval, faults));
+        RegionServer server =
+                new RegionServer(config, tuning, parts, host, new Shutdown(failStop, loopRemoval, faults));
         failStop.whenStopped(server::onFault);
         return server;
     }
@@ -228,9 +244,20 @@ public final class RegionServer implements AutoCloseable {
 
     /** The longest time between two heartbeats of a node at present; 0 if nodes never time out. */
     public long heartbeatTtlMs() {
-        return heartbeatMs == 0
-                ? 0
-                : HeartbeatConfig.every(heartbeatMs).ttlMs(view().nodes().nodeCount());
+        HeartbeatConfig heartbeats = tuning.heartbeatConfig(work);
+        return heartbeats == null ? 0 : heartbeats.ttlMs(view().nodes().nodeCount());
+    }
+
+    /** How long this server keeps ended rows while it leads. */
+    @Internal
+    public Retention retention() {
+        return work.retention();
+    }
+
+    /** The tuning that this server was opened with. */
+    @Internal
+    public ServerTuning tuning() {
+        return tuning;
     }
 
     /** Why no history is kept although it is configured; null if it is kept or not configured. */

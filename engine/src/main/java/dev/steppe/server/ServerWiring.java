@@ -50,6 +50,7 @@ final class ServerWiring {
     private static final String ARCHIVE_FOLDER = "archive";
 
     private final ServerConfig config;
+    private final ServerTuning tuning;
     private final ServerWorld world;
     private final ServerMeter meter;
     private final AgentWiring agentWiring;
@@ -75,15 +76,16 @@ final class ServerWiring {
         }
     }
 
-    private ServerWiring(ServerConfig config, ServerWorld world) {
+    private ServerWiring(ServerConfig config, ServerTuning tuning, ServerWorld world) {
         this.config = config;
+        this.tuning = tuning;
         this.world = world.with(new GuardedWatch(world.watch()));
         meter = new ServerMeter(world.clock());
         agentWiring = new AgentWiring(directory(), StateStore.ofEmptyLog().view(), this::onView);
     }
 
-    static ServerParts wire(ServerConfig config, ServerWorld world) throws OperatingFault {
-        return new ServerWiring(config, world).wire();
+    static ServerParts wire(ServerConfig config, ServerTuning tuning, ServerWorld world) throws OperatingFault {
+        return new ServerWiring(config, tuning, world).wire();
     }
 
     private ServerParts wire() throws OperatingFault {
@@ -214,7 +216,7 @@ final class ServerWiring {
             planners.add(new Planner(planning.at(i, work.planners()), scorers));
         }
         return new AgentWiring.Scheduling(
-                planners, work.closing(), entryMaxBytes, work.heartbeatMs(), work.retention());
+                planners, work.closing(), entryMaxBytes, tuning.heartbeatConfig(work), work.retention());
     }
 
     /** New scorers of the embedder, for planners that belong together. */

@@ -63,6 +63,16 @@ final class HeartbeatMonitorTest {
     }
 
     @Test
+    void followsItsOwnRateGraceAndFailoverTime() {
+        HeartbeatMonitor tuned = new HeartbeatMonitor(new HeartbeatConfig(1_000, 2_000_000_000, 300, 9_000));
+        put("a", NodeStatus.READY);
+        tuned.start(store.view(), 0);
+        assertEquals(9_000, tuned.nextDeadlineMs());
+        tuned.onHeartbeats(List.of("a"), 0, proposals::add);
+        assertEquals(2_300, tuned.nextDeadlineMs());
+    }
+
+    @Test
     void keepsANodeReadyThatSendsHeartbeats() {
         monitor.start(store.view(), 0);
         join("a", 0);

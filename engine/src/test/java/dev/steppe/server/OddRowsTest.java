@@ -116,7 +116,9 @@ final class OddRowsTest {
                 RaftConfig.Limits.SMALL);
         ServerConfig.Work work = new ServerConfig.Work(ThreadLayout.INVOKED, IdleChoice.BACK_OFF, 1, 3_600_000);
         parts = ServerWiring.wire(
-                new ServerConfig(raft, directory, ServerConfig.Lanes.NONE, work, new TreeMap<>()), world);
+                new ServerConfig(raft, directory, ServerConfig.Lanes.NONE, work, new TreeMap<>()),
+                ServerTuning.NONE,
+                world);
         host = AgentHost.start(ODD, ThreadLayout.INVOKED, IdleChoice.BACK_OFF, halts, parts.agents());
     }
 

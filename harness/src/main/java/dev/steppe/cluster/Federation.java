@@ -9,6 +9,7 @@ import dev.steppe.server.RegionServer;
 import dev.steppe.server.ServerConfig;
 import dev.steppe.server.ServerConfig.RegionLane;
 import dev.steppe.server.ServerConfig.ServerLane;
+import dev.steppe.server.ServerTuning;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.state.StateView;
 import dev.steppe.transport.PeerIdentity;
@@ -38,6 +39,7 @@ public final class Federation implements AutoCloseable {
     private static final long FEDERATION_ID = 1;
 
     private final FederationConfig config;
+    private final ServerTuning tuning;
     private final ServerWorld world;
     private final TcpLoops forwardLoops;
     /** By name. A loop outlives its server, which may be reopened. */
@@ -55,11 +57,13 @@ public final class Federation implements AutoCloseable {
 
     private Federation(
             FederationConfig config,
+            ServerTuning tuning,
             ServerWorld world,
             BiConsumer<String, StateView> views,
             @Nullable RegionFaults faults) {
         this.faults = faults;
         this.config = config;
+        this.tuning = tuning;
         this.world = world;
         this.views = views;
         forwardLoops = newLoops("forward");
@@ -86,7 +90,17 @@ public final class Federation implements AutoCloseable {
             BiConsumer<String, StateView> views,
             @Nullable RegionFaults faults)
             throws OperatingFault {
-        Federation federation = new Federation(config, world, views, faults);
+        return opened(new Federation(config, ServerTuning.NONE, world, views, faults));
+    }
+
+    /** Starts servers with the {@code tuning} of an agent. */
+    public static Federation start(
+            FederationConfig config, ServerTuning tuning, ServerWorld world, BiConsumer<String, StateView> views)
+            throws OperatingFault {
+        return opened(new Federation(config, tuning, world, views, null));
+    }
+
+    private static Federation opened(Federation federation) throws OperatingFault {
         try {
             federation.open();
             return federation;
@@ -147,7 +161,7 @@ public final class Federation implements AutoCloseable {
         ServerWorld.Network network =
                 ServerWorld.Network.plaintextOnLoopback(raft, forwardLoops).withExclusiveRaftLoop();
         List<Consumer<StateView>> listeners = followers(region, server.raft().memberId());
-        return RegionServer.open(server, own.with(network, view -> {
+        return RegionServer.open(server, tuning, own.with(network, view -> {
             views.accept(region, view);
             for (int i = 0; i < listeners.size(); i++) {
                 listeners.get(i).accept(view);

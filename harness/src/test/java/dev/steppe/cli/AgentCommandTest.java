@@ -34,7 +34,6 @@ final class AgentCommandTest {
     @Test
     void refusesWhatItCannotRun() {
         assertRefused("an agent needs --dev, or --config with a file or a directory");
-        assertRefused("--dev and --config exclude each other", "-dev", "-config", "a.hcl");
         assertRefused("--nodes is for --dev", "-config", "a.hcl", "--nodes", "3");
         assertRefused("--regions names a region twice: a,b,a", "-dev", "--regions", "a,b,a");
         assertRefused("--regions ../x: the name of a region has 1 to 64 letters", "--dev", "--regions", "../x");

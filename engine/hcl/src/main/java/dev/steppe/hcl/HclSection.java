@@ -70,6 +70,12 @@ public final class HclSection {
         return text != null ? text : absent(name, value, "a text", whenAbsent);
     }
 
+    /** Whether the setting {@code name} has a value that {@link #text} accepts. */
+    public boolean hasText(String name) {
+        HclValue value = value(name);
+        return value != null && Conversion.text(value) != null;
+    }
+
     /** A flag, possibly in quotes. */
     public boolean flag(String name, boolean whenAbsent) {
         HclValue value = value(name);

@@ -63,11 +63,12 @@ public final class DevAgent implements AutoCloseable {
     public static DevAgent start(DevOptions options, ServerWorld world, UnaryOperator<Node> variant)
             throws OperatingFault {
         FederationConfig config = FederationConfig.ofAgents(
-                options.regions(), 1, options.directory(), ServerDefaults.work(ServerDefaults.planners()));
+                options.regions(), 1, options.directory(), options.expiry().work(ServerDefaults.planners()));
         ViewRelay views = new ViewRelay();
         DevAgent agent = new DevAgent(
                 Federation.start(
                         config,
+                        options.expiry().tuning(),
                         world.with(new TaskVariableReader(keys(options))).withDeclaredNamespaces(),
                         views::onView),
                 world);
@@ -86,6 +87,7 @@ public final class DevAgent implements AutoCloseable {
     }
 
     private void open(DevOptions options, ViewRelay views, UnaryOperator<Node> variant) throws OperatingFault {
+        long beatMs = Math.min(BEAT_MS, options.expiry().heartbeats().ttlMinMs() / 2);
         List<Agent> clients = new ArrayList<>();
         AtomicInteger registeredCount = new AtomicInteger();
         List<RegionAccess> regions = new ArrayList<>();
@@ -108,7 +110,7 @@ public final class DevAgent implements AutoCloseable {
                                 SimulatedNodes.of(region, options.nodeCount()).stream()
                                         .map(variant)
                                         .toList(),
-                                new SimulatedFleet.Pace(SYNC_MS, BEAT_MS),
+                                new SimulatedFleet.Pace(SYNC_MS, beatMs),
                                 world.clock(),
                                 registeredCount::incrementAndGet,
                                 assignment -> SimulatedNodes.behaviour(assignment, server.view()))

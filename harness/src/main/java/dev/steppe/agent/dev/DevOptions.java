@@ -1,5 +1,6 @@
 package dev.steppe.agent.dev;
 
+import dev.steppe.agent.config.ExpiryConfig;
 import dev.steppe.client.provider.ProviderConfig;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.List;
  * @param directory for the data of the servers
  * @param hasAcls whether requests need tokens
  * @param providers that the clients use, such as Consul
+ * @param expiry of all regions
  */
 public record DevOptions(
         List<String> regions,
@@ -22,17 +24,18 @@ public record DevOptions(
         int httpPort,
         Path directory,
         boolean hasAcls,
-        List<ProviderConfig> providers) {
+        List<ProviderConfig> providers,
+        ExpiryConfig expiry) {
     /** Takes an ordered copy. */
     public DevOptions {
         regions = List.copyOf(regions);
         providers = List.copyOf(providers);
     }
 
-    /** Without providers. */
+    /** Without providers, and with the default expiry. */
     public DevOptions(
             List<String> regions, boolean hasClient, int nodeCount, int httpPort, Path directory, boolean hasAcls) {
-        this(regions, hasClient, nodeCount, httpPort, directory, hasAcls, List.of());
+        this(regions, hasClient, nodeCount, httpPort, directory, hasAcls, List.of(), ExpiryConfig.DEFAULT);
     }
 
     /** Without ACLs. */

@@ -3,6 +3,7 @@ package dev.steppe.cli.agent;
 import dev.steppe.agent.config.AgentConfig;
 import dev.steppe.agent.config.AgentConfigReader;
 import dev.steppe.agent.config.ConsulSection;
+import dev.steppe.agent.config.ExpiryConfig;
 import dev.steppe.agent.dev.DevAgent;
 import dev.steppe.agent.dev.DevOptions;
 import dev.steppe.agent.log.AgentLog;
@@ -91,11 +92,19 @@ public final class AgentCommand implements Callable<Integer> {
             runConfigured();
             return 0;
         }
+        ExpiryConfig expiry = settings.readForDevelopment();
         StopSignal signal = StopSignal.install();
         try (DataDirectory data = directory.open();
                 DevAgent agent = DevAgent.start(
                         new DevOptions(
-                                regions, hasClient, nodes, httpPort, data.path(), flags.hasAcls(), devProviders()),
+                                regions,
+                                hasClient,
+                                nodes,
+                                httpPort,
+                                data.path(),
+                                flags.hasAcls(),
+                                devProviders(),
+                                expiry),
                         ServerWorld.real().with(DataDirectory.haltSwitch()))) {
             PrintWriter out = spec.commandLine().getOut();
             agent.addresses()
@@ -186,14 +195,10 @@ public final class AgentCommand implements Callable<Integer> {
         boolean hasFlags = isDev ? !flags.fitDev() : !flags.settings().isEmpty();
         if (isDev && hasFlags) {
             violation = "--dev takes no flag that stands for a setting: write -server -client -data-dir DIR instead";
-        } else if (isDev == (settings.isGiven() || hasFlags)) {
-            violation = isDev
-                    ? "--dev and --config exclude each other: leave one of them"
-                    : "an agent needs --dev, or --config with a file or a directory";
+        } else if (!isDev && !settings.isGiven() && !hasFlags) {
+            violation = "an agent needs --dev, or --config with a file or a directory";
         } else if (!isDev && !developmentOption().isEmpty()) {
             violation = developmentOption() + " is for --dev: set it in the configuration, or with --set";
-        } else if (isDev && settings.hasSettings()) {
-            violation = "--set is for --config";
         } else if (!regions.stream().allMatch(AgentCommand::isName)) {
             violation = "--regions " + String.join(",", regions)
                     + ": the name of a region has 1 to 64 letters, digits, - and _";

@@ -2,6 +2,7 @@ package dev.steppe.cli.agent;
 
 import dev.steppe.agent.config.AgentConfigReader;
 import dev.steppe.agent.config.ConsulSection;
+import dev.steppe.agent.config.ExpiryConfig;
 import dev.steppe.base.OperatingFault;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,8 +29,11 @@ final class AgentSettings {
         return !places.isEmpty();
     }
 
-    boolean hasSettings() {
-        return !settings.isEmpty();
+    /** The settings of a development agent; logs the warnings. */
+    ExpiryConfig readForDevelopment() throws OperatingFault, IOException {
+        System.Logger log = System.getLogger("dev.steppe");
+        return AgentConfigReader.readForDevelopment(
+                places, System.getenv(), settings, warning -> log.log(System.Logger.Level.WARNING, warning));
     }
 
     /** {@code more} stands for other options; {@code --set} wins over them. */

@@ -68,7 +68,11 @@ public final class ConfigCommand extends ParentCommand {
 
         @Override
         public Integer call() throws OperatingFault, IOException {
-            warn(spec, AgentConfigReader.read(places, System.getenv(), Map.of()));
+            AgentConfigReader.Reading reading = AgentConfigReader.read(places, System.getenv(), Map.of());
+            if (!reading.invalidValues().isEmpty()) {
+                throw new OperatingFault(String.join(System.lineSeparator(), reading.invalidValues()));
+            }
+            warn(spec, reading);
             spec.commandLine().getOut().println("The configuration is valid.");
             return 0;
         }

@@ -91,6 +91,7 @@ public record AgentConfig(
             boolean isJoining,
             boolean isNonVoting,
             int plannerCount,
+            ExpiryConfig expiry,
             WatcherConfig watcher,
             String authoritativeRegion,
             @Nullable ReservationConfig reservation,

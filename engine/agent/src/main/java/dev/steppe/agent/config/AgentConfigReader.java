@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +61,10 @@ public final class AgentConfigReader {
      * A configuration with the source of each setting.
      *
      * @param warnings one for each setting that is taken but has no effect, or not all of it
+     * @param invalidValues the warnings about invalid values, which defaults replace
      */
-    public record Reading(AgentConfig config, List<Setting> settings, List<String> warnings) {}
+    public record Reading(
+            AgentConfig config, List<Setting> settings, List<String> warnings, List<String> invalidValues) {}
 
     /**
      * Reads a file, or all files of a directory that end with {@code .hcl} or {@code .json}; later ones win.
@@ -81,26 +84,54 @@ public final class AgentConfigReader {
             Map<String, String> options,
             List<InterfaceAddress> machine)
             throws OperatingFault, IOException {
-        List<HclDocument> files = new ArrayList<>();
-        List<Path> paths = new ArrayList<>();
-        for (Path place : places) {
-            for (Path file : filesOf(place)) {
-                HclDocument document = HclDocument.read(file);
-                if (!document.isWellFormed()) {
-                    // Anything more would only list the settings that the file has as missing.
-                    throw new OperatingFault(document.problems().get(0).text());
-                }
-                files.add(document);
-                paths.add(file);
-            }
-        }
-        ConfigSources sources = new ConfigSources(files, environment, options);
+        List<Path> paths = filesOf(places);
+        ConfigSources sources = new ConfigSources(documents(paths), environment, options);
         AgentConfig config = new AgentConfigReader(sources, machine).config(paths);
         List<String> problems = sources.problems();
         if (!problems.isEmpty() || config == null) {
             throw new OperatingFault(String.join(System.lineSeparator(), problems));
         }
-        return new Reading(config, sources.settings(), sources.warnings());
+        return new Reading(config, sources.settings(), sources.warnings(), sources.invalidValues());
+    }
+
+    /** Reads the settings of a development agent, and refuses all others. */
+    public static ExpiryConfig readForDevelopment(
+            List<Path> places, Map<String, String> environment, Map<String, String> options, Consumer<String> warnings)
+            throws OperatingFault, IOException {
+        ConfigSources sources = new ConfigSources(documents(filesOf(places)), environment, options);
+        ConfigSection server = sources.root().section("server");
+        if (server.isUnread("enabled") && !server.flag("enabled", true)) {
+            server.problem("enabled", "is false, but a development agent is a server: remove it");
+        }
+        ExpiryConfig config = ExpiryConfig.read(server);
+        List<String> problems = new ArrayList<>(sources.problems());
+        if (!problems.isEmpty()) {
+            problems.add("--dev takes only the server's settings of retention and heartbeats");
+            throw new OperatingFault(String.join(System.lineSeparator(), problems));
+        }
+        sources.warnings().forEach(warnings);
+        return config;
+    }
+
+    private static List<HclDocument> documents(List<Path> files) throws IOException, OperatingFault {
+        List<HclDocument> documents = new ArrayList<>();
+        for (Path file : files) {
+            HclDocument document = HclDocument.read(file);
+            if (!document.isWellFormed()) {
+                // Anything more would only list the settings that the file has as missing.
+                throw new OperatingFault(document.problems().get(0).text());
+            }
+            documents.add(document);
+        }
+        return documents;
+    }
+
+    private static List<Path> filesOf(List<Path> places) throws IOException, OperatingFault {
+        List<Path> files = new ArrayList<>();
+        for (Path place : places) {
+            files.addAll(filesOf(place));
+        }
+        return files;
     }
 
     private static List<Path> filesOf(Path place) throws IOException, OperatingFault {
@@ -358,6 +389,7 @@ public final class AgentConfigReader {
                 new WatcherConfig(section.text("rollout_watcher", ""), section.textMap("rollout_watcher_config"));
         String authoritativeRegion = authoritativeRegion(section);
         ReservationConfig reservation = ReservationSection.read(section.section("reservation"));
+        ExpiryConfig expiry = ExpiryConfig.read(section);
         IdentityConfig identities =
                 IdentityConfig.read(section, root.defaultSection("vault").section("default_identity"));
         if (!isEnabled) {
@@ -387,6 +419,7 @@ public final class AgentConfigReader {
                 isJoining,
                 isNonVoting,
                 plannerCount,
+                expiry,
                 watcher,
                 authoritativeRegion,
                 reservation,

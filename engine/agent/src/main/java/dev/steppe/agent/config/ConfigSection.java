@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** A section of the configuration, with what all files, the environment and options say about it. */
 final class ConfigSection {
@@ -101,6 +102,27 @@ final class ConfigSection {
         return nanos < 0 || text.isEmpty() ? whenAbsentMs : TimeUnit.NANOSECONDS.toMillis(nanos);
     }
 
+    /**
+     * A text that released agents accept with any value; empty if the default applies. An invalid value therefore stops
+     * no agent, unless it is given as an option: it is recorded as a warning that fails a validation.
+     *
+     * @param expected describes the valid values
+     */
+    String lenientText(String name, String shownDefault, Predicate<String> isValid, String expected) {
+        String text = value(name, "", layer -> layer.hasText(name) ? layer.text(name, "") : "no text");
+        if (isValid.test(text)) {
+            return text;
+        }
+        String violation = "is " + text + "; it must be " + expected;
+        if (!text.isEmpty() && sources.isOption(pathOf(name))) {
+            problem(name, violation);
+        } else if (!text.isEmpty()) {
+            sources.warnOfInvalid(located(name, violation + ". An agent uses the default, " + shownDefault));
+        }
+        sources.record(new Setting(pathOf(name), shownDefault, "default"));
+        return "";
+    }
+
     /** Ports or cores, written as {@code 22,80,8500-8600}. */
     List<PortRange> ranges(String name) {
         String text = text(name, "");
@@ -136,12 +158,16 @@ final class ConfigSection {
 
     /** Records a warning about the setting {@code name}; the message goes on after its path. */
     void warn(String name, String message) {
+        sources.warn(located(name, message));
+    }
+
+    private String located(String name, String message) {
         DirectSetting override = sources.isRead(pathOf(name)) ? sources.override(pathOf(name), name) : null;
         String source = override == null ? "" : override.source();
         for (int i = layers.size() - 1; i >= 0 && source.isEmpty(); i--) {
             source = layers.get(i).source(name);
         }
-        sources.warn((source.isEmpty() ? "" : source + ": ") + pathOf(name) + " " + message);
+        return (source.isEmpty() ? "" : source + ": ") + pathOf(name) + " " + message;
     }
 
     /** Records a warning about this section, which a file has. */

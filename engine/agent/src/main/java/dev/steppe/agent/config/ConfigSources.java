@@ -32,6 +32,7 @@ final class ConfigSources {
     private final List<String> violations = new ArrayList<>();
     private final Set<String> refusedPaths = new TreeSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
+    private final List<String> invalidValues = new ArrayList<>();
 
     /** A setting outside of the files, as a document of its own. */
     record DirectSetting(String source, HclDocument document) {
@@ -111,6 +112,20 @@ final class ConfigSources {
 
     void warn(String message) {
         warnings.add(message);
+    }
+
+    /** Warns of an invalid value, which the default replaces. */
+    void warnOfInvalid(String message) {
+        warn(message);
+        invalidValues.add(message);
+    }
+
+    List<String> invalidValues() {
+        return List.copyOf(invalidValues);
+    }
+
+    boolean isOption(String path) {
+        return options.containsKey(path);
     }
 
     /** What is taken, but does not work as it is written. */

@@ -44,10 +44,8 @@ final class NomadSettings {
             new Ignored(
                     "server",
                     "data_dir enabled_schedulers enable_event_broker event_buffer_size"
-                            + " node_gc_threshold job_gc_interval job_gc_threshold eval_gc_threshold"
-                            + " batch_eval_gc_threshold deployment_gc_threshold csi_volume_claim_gc_interval"
+                            + " csi_volume_claim_gc_interval"
                             + " csi_volume_claim_gc_threshold csi_plugin_gc_threshold acl_token_gc_threshold"
-                            + " heartbeat_grace min_heartbeat_ttl failover_heartbeat_ttl max_heartbeats_per_second"
                             + " license_path redundancy_zone upgrade_version plan_rejection_tracker"
                             + " raft_boltdb raft_protocol raft_multiplier raft_snapshot_threshold"
                             + " raft_snapshot_interval raft_trailing_logs"

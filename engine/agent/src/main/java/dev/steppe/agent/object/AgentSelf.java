@@ -1,8 +1,14 @@
 package dev.steppe.agent.object;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.steppe.model.retention.Retention;
 import dev.steppe.raft.api.RaftStatus;
+import dev.steppe.server.ServerTuning;
+import dev.steppe.text.DurationText;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +43,43 @@ public record AgentSelf(
             boolean enabled, @JsonProperty("ShowCLIHints") boolean showsHints) {}
 
     /** The server of the agent. */
-    public record Server(boolean enabled, int numSchedulers) {}
+    public record Server(
+            boolean enabled,
+            int numSchedulers,
+            @JsonUnwrapped Expiry expiry) {}
+
+    /** The retention and the heartbeats that apply while the server leads. */
+    public record Expiry(
+            @JsonProperty("JobGCInterval") String interval,
+            @JsonProperty("JobGCThreshold") String jobThreshold,
+            @JsonProperty("EvalGCThreshold") String evaluationThreshold,
+            @JsonProperty("BatchEvalGCThreshold") String batchThreshold,
+            @JsonProperty("DeploymentGCThreshold") String deploymentThreshold,
+            @JsonProperty("NodeGCThreshold") String nodeThreshold,
+            @JsonProperty("MinHeartbeatTTL") long ttlMinNs,
+            double maxHeartbeatsPerSecond,
+            @JsonProperty("HeartbeatGrace") long graceNs,
+            @JsonProperty("FailoverHeartbeatTTL") long failoverTtlNs) {
+        /** Of an agent without a server. */
+        public static final Expiry NONE = new Expiry("", "", "", "", "", "", 0, 0, 0, 0);
+
+        /** As in Nomad, 0 stands for a setting of heartbeats that is not set. */
+        public static Expiry of(Retention retention, ServerTuning tuning) {
+            ServerTuning.Heartbeats heartbeats =
+                    Objects.requireNonNullElse(tuning.heartbeats(), new ServerTuning.Heartbeats(0, 0, 0, 0));
+            return new Expiry(
+                    DurationText.ofMillis(retention.intervalMs()),
+                    DurationText.ofMillis(retention.jobMs()),
+                    DurationText.ofMillis(retention.evaluationMs()),
+                    DurationText.ofMillis(retention.batchMs()),
+                    DurationText.ofMillis(retention.deploymentMs()),
+                    DurationText.ofMillis(retention.nodeMs()),
+                    TimeUnit.MILLISECONDS.toNanos(heartbeats.ttlMinMs()),
+                    heartbeats.perSecondMax(),
+                    TimeUnit.MILLISECONDS.toNanos(heartbeats.graceMs()),
+                    TimeUnit.MILLISECONDS.toNanos(heartbeats.failoverTtlMs()));
+        }
+    }
 
     /** Counters and states; as in Nomad, all values are strings. Only a server has a role and a log. */
     public record Stats(

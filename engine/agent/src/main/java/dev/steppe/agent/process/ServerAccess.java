@@ -1,5 +1,6 @@
 package dev.steppe.agent.process;
 
+import dev.steppe.agent.object.AgentSelf;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.RegionAccess.Places;
@@ -160,6 +161,11 @@ public final class ServerAccess implements RegionAccess {
     @Override
     public ServerMeter meter() {
         return server.meter();
+    }
+
+    @Override
+    public AgentSelf.Expiry expiry() {
+        return AgentSelf.Expiry.of(server.retention(), server.tuning());
     }
 
     @Override

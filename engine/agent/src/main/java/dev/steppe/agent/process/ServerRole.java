@@ -54,6 +54,7 @@ final class ServerRole implements AutoCloseable {
                     .withExclusiveRaftLoop();
             server = RegionServer.open(
                     serverOf(config, own, directory, clusterId),
+                    own.expiry().tuning(),
                     world.with(network, view -> views.accept(view))
                             .with(new TaskVariableReader(keys(config, own)))
                             .withDeclaredNamespaces());
@@ -117,7 +118,7 @@ final class ServerRole implements AutoCloseable {
                                 own.joinRetries().intervalMs(),
                                 own.joinRetries().maxCount()))
                         .withAuthoritativeRegion(own.authoritativeRegion()),
-                ServerDefaults.work(own.plannerCount()).with(own.reservation()),
+                own.expiry().work(own.plannerCount()).with(own.reservation()),
                 own.watcher().settings(),
                 own.watcher().name(),
                 own.isNonVoting());

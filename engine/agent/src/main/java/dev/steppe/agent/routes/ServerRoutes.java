@@ -135,7 +135,8 @@ final class ServerRoutes {
                 new AgentSelf.Version(NomadVersion.API_VERSION),
                 /* acl= */ new AgentSelf.Feature(call.rights().status() != Rights.Status.DISABLED),
                 new AgentSelf.Ui(ui.isEnabled(), ui.showsHints()),
-                new AgentSelf.Server(isServer, region.access().planners()),
+                new AgentSelf.Server(
+                        isServer, region.access().planners(), region.access().expiry()),
                 /* client= */ new AgentSelf.Feature(!clients.isEmpty()));
         AgentSelf.ClientStats client = clients.isEmpty()
                 ? null

@@ -3,6 +3,7 @@ package dev.steppe.agent.state;
 import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
 
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.AgentSelf;
 import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.api.DryRun;
 import dev.steppe.gateway.CatalogReader;
@@ -158,6 +159,11 @@ public interface RegionAccess {
     /** How many planners this server runs while it leads; 0 if this agent is no server. */
     default int planners() {
         return 0;
+    }
+
+    /** The server's settings of retention and heartbeats. */
+    default AgentSelf.Expiry expiry() {
+        return AgentSelf.Expiry.NONE;
     }
 
     /** Joins the region whose server accepts links at {@code address}. Completes on a thread that must not wait. */

@@ -296,7 +296,7 @@ public final class ClientSession implements Agent, ClientListener {
             if (response instanceof GatewayMessage.Renewed renewed) {
                 client.contacted();
                 isRegistered = renewed.unregisteredIds().isEmpty();
-                dueMs = Math.max(dueMs, sentMs + renewed.ttlMs() / 2);
+                dueMs = renewed.ttlMs() == 0 ? dueMs : sentMs + renewed.ttlMs() / 2;
                 if (nowMs() > leaseEndMs) {
                     reportAgain();
                 }

@@ -1,0 +1,36 @@
+package dev.steppe.server;
+
+import dev.steppe.base.Internal;
+import dev.steppe.leader.HeartbeatConfig;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of an agent's server that {@link ServerConfig} does not offer to embedders.
+ *
+ * @param heartbeats null = they follow from {@link ServerConfig.Work#heartbeatMs()}
+ */
+@Internal
+public record ServerTuning(@Nullable Heartbeats heartbeats) {
+    /** Changes nothing. */
+    public static final ServerTuning NONE = new ServerTuning(null);
+
+    /**
+     * How long nodes may be silent ({@code engine/docs/operate/nodes.md#heartbeats}).
+     *
+     * @param ttlMinMs the time between two heartbeats of a node in a small fleet
+     * @param perSecondMax in a larger fleet, that time is the number of nodes divided by this rate
+     * @param graceMs how much later a heartbeat is still accepted
+     * @param failoverTtlMs how long a new leader waits at least for the first heartbeat of each node
+     */
+    public record Heartbeats(long ttlMinMs, double perSecondMax, long graceMs, long failoverTtlMs) {}
+
+    /** Null if nodes never time out. */
+    @Nullable
+    HeartbeatConfig heartbeatConfig(ServerConfig.Work work) {
+        if (heartbeats == null) {
+            return work.heartbeatMs() == 0 ? null : HeartbeatConfig.every(work.heartbeatMs());
+        }
+        long spacingNs = Math.round(1e9 / heartbeats.perSecondMax());
+        return new HeartbeatConfig(heartbeats.ttlMinMs(), spacingNs, heartbeats.graceMs(), heartbeats.failoverTtlMs());
+    }
+}
