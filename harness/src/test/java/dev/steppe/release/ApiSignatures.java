@@ -26,38 +26,25 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The signatures that a release offers: those of the types that embedders start from, and of every type that their
+ * The signatures that a release offers: those of the types that the manual lists, and of every type that their
  * public signatures refer to. One line for each type and member, as the JVM links them.
  */
 final class ApiSignatures {
     private static final String ROOT = "dev.steppe.";
 
-    /** What the documents of the second release offer; a name that ends with a dot is a package and those below it. */
-    private static final List<String> START = List.of(
-            "api.",
-            "server.RegionServer",
-            "rank.Scorer",
-            "feasible.FeasibilityCheck",
-            "region.spi.",
-            "raft.api.",
-            "raft.node.RaftNode",
-            "raft.recovery.LogBackup",
-            "raft.storage.file.FileDirectory",
-            "transport.tcp.TcpTransport",
-            "client.ClientRuntime",
-            "client.driver.",
-            "check.scheduling.",
-            "sim.region.RolloutWatcherContract");
+    /** Offered by the documents of the first releases, beside what the manual lists. */
+    private static final List<String> FORMERLY_LISTED = List.of("raft.storage.file.FileDirectory");
 
     /** Packages and types that public signatures reach, but that only Steppe itself and its tests can use. */
-    private static final List<String> INTERNAL =
-            List.of("applier.", "command.", "raft.node.NodeInspection", "state.page.");
+    private static final List<String> INTERNAL = List.of("raft.node.NodeInspection", "state.page.");
 
     private final TreeMap<String, Class<?>> types = new TreeMap<>();
     private final Deque<Class<?>> unread = new ArrayDeque<>();
@@ -66,7 +53,7 @@ final class ApiSignatures {
 
     /**
      * Prints a file for {@link ReleasedApiTest}. The arguments are the program's jar of that release, and the files of
-     * the earlier releases, whose lines are left out.
+     * the earlier releases, whose lines are left out. Runs in the folder of this module.
      */
     public static void main(String[] args) throws IOException, ClassNotFoundException {
         Path jar = Path.of(args[0]);
@@ -74,6 +61,8 @@ final class ApiSignatures {
         for (int i = 1; i < args.length; i++) {
             earlier.addAll(Files.readAllLines(Path.of(args[i])));
         }
+        Set<String> listed = listedInManual();
+        listed.addAll(FORMERLY_LISTED);
         ApiSignatures signatures = new ApiSignatures();
         PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
         try (URLClassLoader loader =
@@ -81,16 +70,53 @@ final class ApiSignatures {
                 JarFile file = new JarFile(jar.toFile())) {
             for (String name : file.stream().map(JarEntry::getName).sorted().toList()) {
                 String type = name.replace('/', '.').replaceFirst("\\.class$", "");
-                if (name.endsWith(".class") && isAmong(START, type)) {
+                if (name.endsWith(".class") && isListed(listed, type) && !isInternalToday(type)) {
                     signatures.add(Class.forName(type, false, loader));
                 }
             }
             signatures.follow();
             signatures.types.values().stream()
-                    .flatMap(type -> of(type).stream())
+                    .flatMap(type -> of(type, ApiSignatures::isPromised).stream())
                     .filter(line ->
                             !earlier.contains(line) && INTERNAL.stream().noneMatch(name -> line.contains(ROOT + name)))
                     .forEach(out::println);
+        }
+    }
+
+    /** The packages and types of the API, without {@code dev.steppe}. */
+    static Set<String> listedInManual() throws IOException {
+        Set<String> listed = new TreeSet<>();
+        for (String line : Files.readAllLines(Path.of("../engine/docs/embed/api.md"))) {
+            if (line.startsWith("| `")) {
+                Pattern.compile("`([^`]+)`")
+                        .matcher(line.substring(line.lastIndexOf("| ")))
+                        .results()
+                        .forEach(match -> listed.add(match.group(1)));
+            }
+        }
+        return listed;
+    }
+
+    /** Nested types are reached through their enclosing type, which may hide them. */
+    private static boolean isListed(Set<String> listed, String type) {
+        if (!type.startsWith(ROOT) || type.contains("$")) {
+            return false;
+        }
+        String name = type.substring(ROOT.length());
+        return listed.contains(name) || listed.contains(name.substring(0, Math.max(0, name.lastIndexOf('.'))));
+    }
+
+    /** An abstract method binds those who implement it, even if it is internal. */
+    private static boolean isPromised(AnnotatedElement member) {
+        return !isInternal(member) || (member instanceof Method method && Modifier.isAbstract(method.getModifiers()));
+    }
+
+    /** The first releases had no marks. */
+    private static boolean isInternalToday(String type) {
+        try {
+            return isInternal(Class.forName(type, false, ApiSignatures.class.getClassLoader()));
+        } catch (ClassNotFoundException removed) {
+            return false;
         }
     }
 
@@ -99,8 +125,12 @@ final class ApiSignatures {
                 .anyMatch(name -> name.endsWith(".") ? type.startsWith(ROOT + name) : type.equals(ROOT + name));
     }
 
-    /** The lines of one type. */
+    /** The lines of one type; none if other packages cannot name it. */
     static Set<String> of(Class<?> type) {
+        return isOffered(type.getModifiers()) ? of(type, member -> true) : Set.of();
+    }
+
+    private static Set<String> of(Class<?> type, Predicate<AnnotatedElement> isWanted) {
         TreeSet<String> lines = new TreeSet<>();
         String name = type.getName();
         lines.add(name + " " + (type.isInterface() ? "interface" : type.isEnum() ? "enum" : "class"));
@@ -108,41 +138,60 @@ final class ApiSignatures {
             addInterfaces(name, parent, lines);
         }
         for (Constructor<?> constructor : type.getDeclaredConstructors()) {
-            if (isOffered(constructor.getModifiers())) {
+            if (isOffered(constructor.getModifiers()) && isWanted.test(constructor)) {
                 lines.add(name + " new" + parameters(constructor.getParameterTypes()));
             }
         }
         for (Field field : type.getDeclaredFields()) {
-            if (isOffered(field.getModifiers()) && !field.isSynthetic()) {
+            if (isOffered(field.getModifiers()) && !field.isSynthetic() && isWanted.test(field)) {
                 lines.add(name + " " + kind(field.getModifiers())
                         + field.getType().getName() + " " + field.getName());
             }
         }
-        addMethods(type, name, lines);
+        addMethods(type, isWanted, lines);
         return lines;
     }
 
     /** Includes inherited methods, since callers link them through the type that they name. */
-    private static void addMethods(Class<?> type, String name, Set<String> lines) {
+    private static void addMethods(Class<?> type, Predicate<AnnotatedElement> isWanted, Set<String> lines) {
+        List<Method> methods = new ArrayList<>();
         for (Class<?> parent = type; parent != null && parent.getName().startsWith(ROOT); ) {
             for (Method method : parent.getDeclaredMethods()) {
                 if (isOffered(method.getModifiers()) && !method.isSynthetic()) {
-                    lines.add(line(name, method));
+                    methods.add(method);
                 }
             }
             parent = parent.getSuperclass();
         }
         for (Method method : type.getMethods()) {
             if (method.getDeclaringClass().getName().startsWith(ROOT) && !method.isSynthetic()) {
-                lines.add(line(name, method));
+                methods.add(method);
             }
         }
+        for (Method method : methods.stream().filter(isWanted).toList()) {
+            lines.add(line(type.getName(), method));
+            String source = sourceLine(type.getName(), method);
+            if (source.contains("<") || method.getExceptionTypes().length > 0) {
+                lines.add(source);
+            }
+        }
+    }
+
+    /** With type arguments and exceptions, on which the compiler insists though the JVM does not. */
+    private static String sourceLine(String type, Method method) {
+        return type + " source " + method.getGenericReturnType().getTypeName() + " " + method.getName() + "("
+                + names(method.getGenericParameterTypes()) + ")"
+                + (method.getExceptionTypes().length == 0 ? "" : " throws " + names(method.getExceptionTypes()));
+    }
+
+    private static String names(Type[] types) {
+        return Stream.of(types).map(Type::getTypeName).collect(Collectors.joining(", "));
     }
 
     /** Those that it extends or implements, and theirs. */
     private static void addInterfaces(String name, Class<?> type, Set<String> lines) {
         for (Class<?> offered : type.getInterfaces()) {
-            if (offered.getName().startsWith(ROOT)) {
+            if (isOffered(offered.getModifiers()) && type.getName().startsWith(ROOT)) {
                 lines.add(name + " is " + offered.getName());
             }
             addInterfaces(name, offered, lines);
@@ -163,7 +212,9 @@ final class ApiSignatures {
     }
 
     static boolean isInternal(AnnotatedElement element) {
-        return element.isAnnotationPresent(Internal.class);
+        // By name, since the jar of a release has its own class of the annotation.
+        return Stream.of(element.getAnnotations())
+                .anyMatch(mark -> mark.annotationType().getName().equals(Internal.class.getName()));
     }
 
     /** Whether this is a type of Steppe that other packages can name. */
@@ -227,7 +278,10 @@ final class ApiSignatures {
     }
 
     private void add(Class<?> type) {
-        if (isOffered(type) && !isAmong(INTERNAL, type.getName()) && types.putIfAbsent(type.getName(), type) == null) {
+        if (isOffered(type)
+                && !isInternal(type)
+                && !isAmong(INTERNAL, type.getName())
+                && types.putIfAbsent(type.getName(), type) == null) {
             unread.add(type);
         }
     }

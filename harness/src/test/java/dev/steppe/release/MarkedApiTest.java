@@ -95,16 +95,10 @@ final class MarkedApiTest {
 
     @Test
     void manualListsExactlyWhatIsMarked() throws IOException {
-        Set<String> listed = new TreeSet<>();
-        for (String line : Files.readAllLines(Path.of("../engine/docs/embed/api.md"))) {
-            if (line.startsWith("| `")) {
-                listed.addAll(matches("`([^`]+)`", line.substring(line.lastIndexOf("| "))));
-            }
-        }
         assertEquals(
                 relative(MARKED.stream()
                         .map(type -> type.isAnnotationPresent(Api.class) ? type.getName() : type.getPackageName())),
-                listed);
+                ApiSignatures.listedInManual());
     }
 
     @Test

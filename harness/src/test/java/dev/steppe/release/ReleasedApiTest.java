@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.refusal.RefusalCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
@@ -22,11 +24,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A program compiled against an earlier release links against this one. {@link ApiSignatures} wrote each file from the
- * jar of a release (0 is e3bee49, 1 is 45d43702), with the lines that the release added. The files never change, and a
- * replaced name stays as deprecated.
+ * jar of a release (0 is e3bee49, 1 is 45d43702, 2 is 715f465b), with the lines that the release added. No line is ever
+ * removed, and a replaced name stays as deprecated.
  */
 final class ReleasedApiTest {
-    static final int NEWEST = 1;
+    static final int NEWEST = 2;
 
     /** The lines of a release and its predecessors, by type. */
     static Map<String, Set<String>> released(int release) throws IOException {
@@ -62,9 +64,36 @@ final class ReleasedApiTest {
         assertEquals(List.of(), gone);
     }
 
+    /** A release has its own level, so opening the next level without recording the release fails here. */
+    @Test
+    void coversEveryReleaseAndModule() throws IOException {
+        assertEquals(ApplyRule.NEWEST_LEVEL - 1, NEWEST);
+        Set<String> types = released(NEWEST).keySet();
+        for (String type : List.of(
+                "base.Entropy",
+                "raft.api.RaftServer",
+                "api.Engine",
+                "hcl.HclProblem",
+                "jobfile.JobFileReading$Refused",
+                "client.driver.TaskDriver",
+                "check.scheduling.ScorerContract")) {
+            assertTrue(types.contains("dev.steppe." + type), type);
+        }
+    }
+
+    /** A peer of the release closes its link at a code that it does not know. */
+    @Test
+    void sendsTheNewestReleaseOnlyItsOwnRefusalCodes() throws IOException {
+        String type = RefusalCode.class.getName();
+        Set<String> lines = released(NEWEST).get(type);
+        for (RefusalCode code : RefusalCode.values()) {
+            assertEquals(lines.contains(type + " static " + type + " " + code), code.isKnownAt(NEWEST), code.name());
+        }
+    }
+
     /** Interfaces that embedders implement get no new abstract methods. */
     @ParameterizedTest
-    @ValueSource(ints = {0, NEWEST})
+    @ValueSource(ints = {0, 1, NEWEST})
     void addsNoAbstractMethodToAnInterface(int release) throws IOException, ClassNotFoundException {
         List<String> added = new ArrayList<>();
         for (Map.Entry<String, Set<String>> entry : released(release).entrySet()) {
@@ -86,5 +115,6 @@ final class ReleasedApiTest {
     void noticesMemberThatEnded() {
         assertFalse(ApiSignatures.of(String.class).contains("java.lang.String int size()"));
         assertTrue(ApiSignatures.of(Runnable.class).contains("java.lang.Runnable interface"));
+        assertEquals(Set.of(), ApiSignatures.of(ApiSignatures.class), "a type that is not public");
     }
 }

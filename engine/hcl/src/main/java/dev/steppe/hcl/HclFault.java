@@ -35,4 +35,15 @@ public final class HclFault extends Exception {
     public String message() {
         return getMessage();
     }
+
+    /**
+     * The former name of {@link #message}.
+     *
+     * @deprecated use {@link #message}
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // Its annotation is no dependency.
+    public String sentence() {
+        return message();
+    }
 }

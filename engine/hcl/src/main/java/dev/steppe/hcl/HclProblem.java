@@ -21,4 +21,14 @@ public record HclProblem(String file, Place place, String message) {
     public String text() {
         return file + ": " + message + " (line " + place.line() + ", column " + place.column() + ")";
     }
+
+    /**
+     * The former name of {@link #message}.
+     *
+     * @deprecated use {@link #message}
+     */
+    @Deprecated
+    public String sentence() {
+        return message;
+    }
 }

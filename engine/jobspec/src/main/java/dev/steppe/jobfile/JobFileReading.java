@@ -36,5 +36,16 @@ public sealed interface JobFileReading {
         public List<String> messages() {
             return problems.stream().map(HclProblem::text).toList();
         }
+
+        /**
+         * The former name of {@link #messages}.
+         *
+         * @deprecated use {@link #messages}
+         */
+        @Deprecated
+        @SuppressWarnings("InlineMeSuggester") // Its annotation is no dependency.
+        public List<String> sentences() {
+            return messages();
+        }
     }
 }
