@@ -488,6 +488,7 @@
                 <archive>
                   <manifestEntries>
                     <Automatic-Module-Name>${steppe.module}</Automatic-Module-Name>
+                    <Implementation-Version>${project.version}</Implementation-Version>
                   </manifestEntries>
                 </archive>
               </configuration>

@@ -1,6 +1,7 @@
 package dev.steppe.api;
 
 import dev.steppe.base.Required;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.model.retention.Retention;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  *     that it rejects runs on that thread all the same
  * @param watcher which plugin rolls jobs out over regions
  * @param federation the other regions; null = this region is isolated, and no other can join it
+ * @param maxLevel the region is not raised above this {@linkplain ApplyRule level} while this server is a member
  */
 public record EngineConfig(
         Path directory,
@@ -46,7 +48,8 @@ public record EngineConfig(
         @Nullable Cluster cluster,
         @Nullable Executor callbacks,
         WatcherConfig watcher,
-        @Nullable Federation federation) {
+        @Nullable Federation federation,
+        int maxLevel) {
     /**
      * Refuses null, planners out of range, a negative heartbeat, an empty region, a cluster without threads, and a
      * federation without a cluster.
@@ -59,6 +62,7 @@ public record EngineConfig(
         Required.value("history", history);
         Required.value("onFault", onFault);
         Required.value("watcher", watcher);
+        ApplyRule.checkMaxLevel(maxLevel);
         if (planners < 1 || planners > 64) {
             throw new IllegalArgumentException("planners must be 1..64: " + planners);
         }
@@ -73,6 +77,36 @@ public record EngineConfig(
         if (federation != null && cluster == null) {
             throw new IllegalArgumentException("a federated engine needs addresses: call withCluster first");
         }
+    }
+
+    /** An engine that agrees to the newest level. */
+    public EngineConfig(
+            Path directory,
+            String region,
+            EngineThreads threads,
+            int planners,
+            long heartbeatMs,
+            Retention retention,
+            HistoryLimits history,
+            Consumer<EngineFault> onFault,
+            @Nullable Cluster cluster,
+            @Nullable Executor callbacks,
+            WatcherConfig watcher,
+            @Nullable Federation federation) {
+        this(
+                directory,
+                region,
+                threads,
+                planners,
+                heartbeatMs,
+                retention,
+                history,
+                onFault,
+                cluster,
+                callbacks,
+                watcher,
+                federation,
+                ApplyRule.NEWEST_LEVEL);
     }
 
     /** Without other regions. */
@@ -178,7 +212,8 @@ public record EngineConfig(
                 cluster,
                 callbacks,
                 watcher,
-                federation);
+                federation,
+                maxLevel);
     }
 
     /** A copy with a callback for a fault that ends the engine. */
@@ -195,7 +230,8 @@ public record EngineConfig(
                 cluster,
                 callbacks,
                 watcher,
-                federation);
+                federation,
+                maxLevel);
     }
 
     /** A copy with another retention and history. */
@@ -212,7 +248,8 @@ public record EngineConfig(
                 cluster,
                 callbacks,
                 watcher,
-                federation);
+                federation,
+                maxLevel);
     }
 
     /**
@@ -232,7 +269,8 @@ public record EngineConfig(
                 Required.value("cluster", newCluster),
                 callbacks,
                 watcher,
-                federation);
+                federation,
+                maxLevel);
     }
 
     /**
@@ -252,7 +290,8 @@ public record EngineConfig(
                 cluster,
                 Required.value("executor", executor),
                 watcher,
-                federation);
+                federation,
+                maxLevel);
     }
 
     /** A copy with another rollout watcher, such as {@code WatcherConfig.named("freeze")}. */
@@ -269,7 +308,8 @@ public record EngineConfig(
                 cluster,
                 callbacks,
                 newWatcher,
-                federation);
+                federation,
+                maxLevel);
     }
 
     /** A copy for a region with another name. */
@@ -286,7 +326,8 @@ public record EngineConfig(
                 cluster,
                 callbacks,
                 watcher,
-                federation);
+                federation,
+                maxLevel);
     }
 
     /** A copy whose region is federated with others; needs a {@link #withCluster cluster}. */
@@ -303,6 +344,28 @@ public record EngineConfig(
                 cluster,
                 callbacks,
                 watcher,
-                Required.value("federation", newFederation));
+                Required.value("federation", newFederation),
+                maxLevel);
+    }
+
+    /**
+     * A copy that holds its region at {@code level}, so that the release of that level can still open the directory. A
+     * region that has passed the level keeps its own, and a warning is logged.
+     */
+    public EngineConfig withMaxLevel(int level) {
+        return new EngineConfig(
+                directory,
+                region,
+                threads,
+                planners,
+                heartbeatMs,
+                retention,
+                history,
+                onFault,
+                cluster,
+                callbacks,
+                watcher,
+                federation,
+                level);
     }
 }

@@ -6,6 +6,7 @@ import dev.steppe.base.Invariant;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.metrics.ServerMeter;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.model.time.LogShift;
 import dev.steppe.planner.Planner;
@@ -179,8 +180,14 @@ public final class AgentWiring implements RoleListener {
      * allocations that are collected. On a leader it applies entries before their commit, for the planners alone.
      */
     public SpeculativeStateMachine<CommandOutcome> newStateMachine(HistorySink history) {
+        return newStateMachine(history, ApplyRule.NEWEST_LEVEL);
+    }
+
+    /** The same for a server that agrees to no level above {@code maxLevel}. */
+    public SpeculativeStateMachine<CommandOutcome> newStateMachine(HistorySink history, int maxLevel) {
         SpeculativeFsm fsm = new SpeculativeFsm(this::onAppended, this::onCommitted, history);
         fsm.onSnapshotRequested(this::requestSnapshot);
+        fsm.holdAt(maxLevel);
         return fsm;
     }
 

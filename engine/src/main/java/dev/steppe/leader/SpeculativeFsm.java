@@ -5,6 +5,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.fsm.HistorySink;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.raft.api.machine.SnapshotImage;
@@ -31,6 +32,7 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     private final ArrayDeque<Batch> uncommitted = new ArrayDeque<>();
     private final ArrayDeque<Collected> uncommittedHistory = new ArrayDeque<>();
     private Runnable onSnapshotRequested = () -> {};
+    private int maxLevel = ApplyRule.NEWEST_LEVEL;
     private EngineFsm fsm;
     private StateView committed;
     private StateView newest;
@@ -58,6 +60,11 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     /** Runs {@code action} whenever an entry that requests a snapshot has been committed and published. */
     void onSnapshotRequested(Runnable action) {
         onSnapshotRequested = action;
+    }
+
+    /** Announces this level instead of the newest, so that no leader raises the region beyond it. */
+    void holdAt(int level) {
+        maxLevel = level;
     }
 
     private EngineFsm fsmOf(StateStore store) {
@@ -143,7 +150,7 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
 
     @Override
     public int newestLevel() {
-        return fsm.newestLevel();
+        return maxLevel;
     }
 
     @Override

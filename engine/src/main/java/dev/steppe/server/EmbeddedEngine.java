@@ -429,6 +429,7 @@ final class EmbeddedEngine implements Engine {
     public List<Gauge> metrics() {
         return new RegionGauges(settings.region())
                 .addServer(server.status(), server.meter())
+                .addLevels(server.buildOf(server.status().memberId()).orElseThrow(), server.view())
                 .addRows(
                         sender.viewIf(Rights::isManagement), row -> row.status().client())
                 .addReplication(server.authority(), server.view())

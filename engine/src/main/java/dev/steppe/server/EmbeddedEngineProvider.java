@@ -78,7 +78,8 @@ public final class EmbeddedEngineProvider implements EngineProvider {
                 work,
                 config.watcher().settings(),
                 config.watcher().name(),
-                cluster != null && cluster.isNonVoting());
+                cluster != null && cluster.isNonVoting(),
+                config.maxLevel());
     }
 
     /**

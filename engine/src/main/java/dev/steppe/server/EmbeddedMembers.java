@@ -22,7 +22,7 @@ record EmbeddedMembers(RegionServer server, EngineSender sender, LeaderClient le
         if (!sender.allows(GatewayMessage.DescribeMembers::new)) {
             return CompletableFuture.failedFuture(new SecurityException(EngineSender.DENIED));
         }
-        return leader.read(GatewayMessage.DescribeMembers::new, EngineMembers::of);
+        return leader.read(GatewayMessage.DescribeMembers::new, response -> EngineMembers.of(response, server));
     }
 
     CompletableFuture<EngineAnswer> add(Member member, boolean isAlone) {

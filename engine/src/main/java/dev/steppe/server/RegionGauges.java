@@ -3,11 +3,13 @@ package dev.steppe.server;
 import dev.steppe.api.Gauge;
 import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.metrics.ServerMeter;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.raft.api.RaftGauges;
 import dev.steppe.raft.api.RaftStatus;
+import dev.steppe.raft.node.MemberBuild;
 import dev.steppe.replication.Authority;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateContent;
@@ -61,6 +63,15 @@ public final class RegionGauges {
         add("steppe_placements_total", Map.of(), (double) meter.placementCount());
         add("steppe_raft_written_bytes_total", Map.of(), (double) meter.writtenBytes());
         meter.backlogs().forEach((queue, depth) -> add("steppe_backlog", Map.of("queue", queue), depth.getAsInt()));
+        return this;
+    }
+
+    /** Adds the build and the level of this server, and the level of its region. */
+    public RegionGauges addLevels(MemberBuild own, StateView view) {
+        add("steppe_build_info", Map.of("build", own.name()), 1);
+        add("steppe_build_level", Map.of(), ApplyRule.NEWEST_LEVEL);
+        add("steppe_server_level", Map.of(), own.level());
+        add("steppe_region_level", Map.of(), view.level());
         return this;
     }
 

@@ -27,6 +27,7 @@ import dev.steppe.model.retention.Retention;
 import dev.steppe.queue.QueueReport;
 import dev.steppe.queue.QueueView;
 import dev.steppe.raft.api.RaftStatus;
+import dev.steppe.raft.node.MemberBuild;
 import dev.steppe.replication.Authority;
 import dev.steppe.runtime.AgentHost;
 import dev.steppe.runtime.CallbackFault;
@@ -78,6 +79,7 @@ public final class RegionServer implements AutoCloseable {
     private final ServerConfig.Work work;
     private final ServerTuning tuning;
     private final int plannerCount;
+    private final int maxLevel;
     private final Set<OpenRequest> openRequests = ConcurrentHashMap.newKeySet();
     private final AtomicLong nextRequestId = new AtomicLong(1);
     private final AtomicBoolean isFaultReported = new AtomicBoolean();
@@ -110,6 +112,7 @@ public final class RegionServer implements AutoCloseable {
         work = config.work();
         this.tuning = tuning;
         plannerCount = config.plannerCount();
+        maxLevel = config.maxLevel();
     }
 
     /**
@@ -186,6 +189,14 @@ public final class RegionServer implements AutoCloseable {
     @Internal
     public ServerMeter meter() {
         return parts.meter();
+    }
+
+    /** The program of a member of the region, which may be this one; empty while there is no link to it. */
+    @Internal
+    public Optional<MemberBuild> buildOf(int memberId) {
+        return memberId == status().memberId()
+                ? Optional.of(new MemberBuild(OwnBuild.name(), maxLevel))
+                : parts.raft().buildOf(memberId);
     }
 
     /** The newest published state. */

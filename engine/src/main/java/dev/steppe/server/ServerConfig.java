@@ -3,6 +3,7 @@ package dev.steppe.server;
 import dev.steppe.applier.ApplierConfig;
 import dev.steppe.base.Api;
 import dev.steppe.base.Required;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.model.retention.Retention;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param watcherName the name of the rollout watcher's provider; empty = the default one
  * @param isNonVoting this server adds itself to its region as a learner that is never promoted, plans nothing, and
  *     relays the requests of its clients to the leader. It must be {@linkplain RaftConfig.Options#joining() joining}
+ * @param maxLevel the region is not raised above this {@linkplain ApplyRule level} while this server is a member
  */
 @Api
 public record ServerConfig(
@@ -34,14 +36,33 @@ public record ServerConfig(
         Work work,
         SortedMap<String, String> watcher,
         String watcherName,
-        boolean isNonVoting) {
+        boolean isNonVoting,
+        int maxLevel) {
 
     /** Refuses a non-voting server that is one of the first members, or has no lane for requests. */
     public ServerConfig {
+        ApplyRule.checkMaxLevel(maxLevel);
         if (isNonVoting && (!raft.options().isJoining() || lanes.address().isEmpty())) {
             throw new IllegalArgumentException(
                     "a non-voting server joins over its lanes: set RaftConfig.Options.joining() and an address");
         }
+    }
+
+    /** A server that agrees to the newest level. */
+    public ServerConfig(
+            RaftConfig raft,
+            Path directory,
+            Lanes lanes,
+            Work work,
+            SortedMap<String, String> watcher,
+            String watcherName,
+            boolean isNonVoting) {
+        this(raft, directory, lanes, work, watcher, watcherName, isNonVoting, ApplyRule.NEWEST_LEVEL);
+    }
+
+    /** A copy that holds its region at {@code level}, so that the release of that level can still open its data. */
+    public ServerConfig withMaxLevel(int level) {
+        return new ServerConfig(raft, directory, lanes, work, watcher, watcherName, isNonVoting, level);
     }
 
     /** A server that may vote. */

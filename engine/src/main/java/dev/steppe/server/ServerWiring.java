@@ -54,6 +54,7 @@ final class ServerWiring {
     private final ServerWorld world;
     private final ServerMeter meter;
     private final AgentWiring agentWiring;
+    private boolean isBeyondMaxLevel;
 
     /** Passes the progress of the log to the meter and to the embedder's watch. */
     private record MeteredWatch(ServerMeter meter, EntryWatch watch) implements EntryWatch {
@@ -91,7 +92,7 @@ final class ServerWiring {
     private ServerParts wire() throws OperatingFault {
         Archive archive = archive();
         StateMachine<CommandOutcome> fsm =
-                agentWiring.newStateMachine(archive == null ? HistorySink.NONE : archive.recorder());
+                agentWiring.newStateMachine(archive == null ? HistorySink.NONE : archive.recorder(), config.maxLevel());
         RaftNode<CommandOutcome> raft = open(fsm, archive);
         try {
             if (archive != null) {
@@ -130,7 +131,17 @@ final class ServerWiring {
                         limits);
     }
 
+    private static void warn(String message) {
+        System.getLogger("dev.steppe").log(System.Logger.Level.WARNING, message);
+    }
+
     private void onView(StateView view) {
+        if (view.level() > config.maxLevel() && !isBeyondMaxLevel) {
+            isBeyondMaxLevel = true;
+            warn("this server is set to hold level " + config.maxLevel() + ", but region " + config.region()
+                    + " is at level " + view.level() + " already, and a level is never lowered: remove max_level, or"
+                    + " restore a backup from before the upgrade to go back");
+        }
         meter.onApplied(view.index() - view.shift().index());
         world.watch().applied(config.raft().memberId(), view.index());
         try {

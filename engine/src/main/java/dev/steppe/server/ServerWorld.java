@@ -194,7 +194,9 @@ public record ServerWorld(
         }
 
         TcpTransport raftLane(PeerIdentity self) {
-            return lane("raft", raftLoops, TcpConfig.Bounds.USUAL, self);
+            TcpTransport transport = lane("raft", raftLoops, TcpConfig.Bounds.USUAL, self);
+            transport.announceBuild(OwnBuild.name());
+            return transport;
         }
 
         TcpTransport forwardLane(PeerIdentity self) {

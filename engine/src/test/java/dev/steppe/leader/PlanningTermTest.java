@@ -131,7 +131,8 @@ final class PlanningTermTest {
         LeaderMessage.Request request =
                 new LeaderMessage.Request(new GatewayMessage.Propose(5, drain), false, responses::add);
         handler.handle(request, published.get(), 0);
-        String refusal = "this region cannot drain nodes yet: every server of the region must run this build first";
+        String refusal = "this region cannot drain nodes yet: every server of the region must run this build first"
+                + ", without max_level";
         assertEquals(List.of(new GatewayMessage.Refused(5, refusal)), responses);
         handler.handle(request, published.get(), 1);
         assertEquals(1, responses.size(), "the second one is in the log");
@@ -155,7 +156,8 @@ final class PlanningTermTest {
                     published.get(),
                     0);
         }
-        String refusal = "this region cannot do that yet: every server of the region must run this build first";
+        String refusal = "this region cannot do that yet: every server of the region must run this build first"
+                + ", without max_level";
         assertEquals(Collections.nCopies(commands.size(), new GatewayMessage.Refused(5, refusal)), responses);
     }
 

@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.process.AgentProcess;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.server.OwnBuild;
 import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,8 +42,9 @@ final class ServerMembersTest {
                           enabled = true
                           id = %d
                           %s
+                          %s
                         }
-                        """.formatted(id, id, members)));
+                        """.formatted(id, id, members, id == 2 ? "max_level = 2" : "")));
             }
             ApiClient east = LocalAgents.ready(agents.start("east", """
                     region = "east"
@@ -55,6 +59,10 @@ final class ServerMembersTest {
                     """.formatted(first + 6, members, http.get(0))));
             List<ApiClient> west = servers.stream().map(LocalAgents::ready).toList();
             Eventually.equal(List.of("rack-1", "rack-2", "rack-3"), () -> ofWest(east, "/Tags/dc"));
+            String newest = Integer.toString(ApplyRule.NEWEST_LEVEL);
+            Eventually.equal(List.of(newest, "2", newest), () -> ofWest(east, "/Tags/level"));
+            Eventually.equal(List.of("2", "2", "2"), () -> ofWest(east, "/Tags/region_level"));
+            Eventually.equal(Collections.nCopies(3, OwnBuild.name()), () -> ofWest(east, "/Tags/steppe_build"));
 
             agents.end(servers.get(2));
             for (ApiClient api : List.of(west.get(0), west.get(1), east)) {

@@ -8,20 +8,23 @@ import org.agrona.DirectBuffer;
 
 /**
  * What a party announces about its end of a link, beside its identity. In a greeting, little-endian: longest frame i32,
- * length of the address u16, address in ASCII. Older builds announce nothing, and ignore it.
+ * length of the address u16, address in ASCII, and optionally the length of the build u8 and the build in ASCII. Older
+ * builds announce less, and ignore the rest.
  *
  * @param address where others reach the party, {@code host:port}, at most {@value #ADDRESS_MAX_COUNT} printable ASCII
  *     characters; empty if unknown
  * @param frameMaxBytes longest frame that it accepts, 1 or more; 0 if unknown
+ * @param build names its program, at most {@value #BUILD_MAX_COUNT} printable ASCII characters; empty if unknown
  */
 @Internal
-public record Endpoint(String address, int frameMaxBytes) {
+public record Endpoint(String address, int frameMaxBytes, String build) {
     /** Announces nothing. */
     public static final Endpoint SILENT = new Endpoint("", 0);
 
     /** Longest address: a DNS name, a colon and a port fit. */
     static final int ADDRESS_MAX_COUNT = 300;
 
+    private static final int BUILD_MAX_COUNT = 64;
     private static final int LENGTH_OFFSET = 4;
     private static final int HEAD_BYTES = 6;
 
@@ -31,6 +34,19 @@ public record Endpoint(String address, int frameMaxBytes) {
             throw new IllegalArgumentException("an address has at most " + ADDRESS_MAX_COUNT
                     + " printable characters, and a frame 0 bytes or more: " + address + ", " + frameMaxBytes);
         }
+        if (!isBuild(build)) {
+            throw new IllegalArgumentException(
+                    "a build has at most " + BUILD_MAX_COUNT + " printable characters: " + build);
+        }
+    }
+
+    /** Without a build. */
+    public Endpoint(String address, int frameMaxBytes) {
+        this(address, frameMaxBytes, "");
+    }
+
+    private static boolean isBuild(String build) {
+        return build.length() <= BUILD_MAX_COUNT && isAddress(build);
     }
 
     private static boolean isAddress(String address) {
@@ -41,9 +57,14 @@ public record Endpoint(String address, int frameMaxBytes) {
         if (equals(SILENT)) {
             return new byte[0];
         }
-        ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + address.length()).order(ByteOrder.LITTLE_ENDIAN);
+        int lengthBytes = HEAD_BYTES + address.length() + (build.isEmpty() ? 0 : 1 + build.length());
+        ByteBuffer out = ByteBuffer.allocate(lengthBytes).order(ByteOrder.LITTLE_ENDIAN);
         out.putInt(frameMaxBytes).putShort((short) address.length());
-        return out.put(address.getBytes(StandardCharsets.US_ASCII)).array();
+        out.put(address.getBytes(StandardCharsets.US_ASCII));
+        if (!build.isEmpty()) {
+            out.put((byte) build.length()).put(build.getBytes(StandardCharsets.US_ASCII));
+        }
+        return out.array();
     }
 
     /** Whether {@link #decode} can decode the bytes; none at all are valid too. */
@@ -58,9 +79,26 @@ public record Endpoint(String address, int frameMaxBytes) {
     }
 
     static Endpoint decode(DirectBuffer buffer, int offset, int length) {
-        return length == 0
-                ? SILENT
-                : new Endpoint(addressAt(buffer, offset), buffer.getInt(offset, ByteOrder.LITTLE_ENDIAN));
+        if (length == 0) {
+            return SILENT;
+        }
+        int usedBytes = HEAD_BYTES + lengthAt(buffer, offset);
+        return new Endpoint(
+                addressAt(buffer, offset),
+                buffer.getInt(offset, ByteOrder.LITTLE_ENDIAN),
+                buildAt(buffer, offset + usedBytes, length - usedBytes));
+    }
+
+    /** Empty if the bytes name no build. It is only displayed, and so no reason to refuse a link. */
+    private static String buildAt(DirectBuffer buffer, int offset, int length) {
+        int count = length == 0 ? 0 : Byte.toUnsignedInt(buffer.getByte(offset));
+        if (count >= length) {
+            return "";
+        }
+        byte[] bytes = new byte[count];
+        buffer.getBytes(offset + 1, bytes);
+        String build = new String(bytes, StandardCharsets.US_ASCII);
+        return isBuild(build) ? build : "";
     }
 
     private static int lengthAt(DirectBuffer buffer, int offset) {

@@ -43,6 +43,11 @@ public interface Link {
         return 0;
     }
 
+    /** The name of the peer's program; empty, as here, if it announces none. Any thread. */
+    default String peerBuild() {
+        return "";
+    }
+
     /**
      * Where this side reached the peer, {@code host:port}; empty, as here, if the peer dialled, or if the transport
      * does not record it. Any thread.

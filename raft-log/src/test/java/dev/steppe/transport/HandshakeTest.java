@@ -285,13 +285,13 @@ class HandshakeTest {
     /** The replies contain the address and frame limit of each side; older builds ignore them. */
     @Test
     void announcesItsAddressAndFrameLimit() {
-        Handshake dialler = withEndpoint(ONE, true, new Endpoint("one.example:4646", 8_192));
+        Handshake dialler = withEndpoint(ONE, true, new Endpoint("one.example:4646", 8_192, "1.0+0a1b2c3d"));
         Handshake acceptor = withEndpoint(TWO, false, new Endpoint("two.example:4647", 4_096));
         var welcome = assertInstanceOf(Handshake.Step.Send.class, hear(acceptor, dialler.firstFrame()));
         var dialled = assertInstanceOf(Handshake.Step.Up.class, hear(dialler, welcome.frame()));
         var accepted = assertInstanceOf(Handshake.Step.Up.class, hear(acceptor, dialled.frame()));
         assertEquals(new Endpoint("two.example:4647", 4_096), dialled.endpoint());
-        assertEquals(new Endpoint("one.example:4646", 8_192), accepted.endpoint());
+        assertEquals(new Endpoint("one.example:4646", 8_192, "1.0+0a1b2c3d"), accepted.endpoint());
     }
 
     private static Handshake withEndpoint(PeerIdentity self, boolean dials, Endpoint endpoint) {

@@ -1,5 +1,7 @@
 package dev.steppe.model.config;
 
+import dev.steppe.base.Internal;
+
 /**
  * Changes to the results of apply since level 0. Replaying a log must produce the same state on every server and in
  * every build, so the state has a level: a rule applies from its level on, and below it apply behaves as before. The
@@ -249,5 +251,13 @@ public enum ApplyRule {
     /** Whether apply follows this rule in a state of {@code level}. */
     public boolean holdsAt(int level) {
         return level >= sinceLevel;
+    }
+
+    /** Refuses a {@code maxLevel} of a configuration that is not a level of this build. */
+    @Internal
+    public static void checkMaxLevel(int maxLevel) {
+        if (maxLevel < 0 || maxLevel > NEWEST_LEVEL) {
+            throw new IllegalArgumentException("maxLevel must be 0.." + NEWEST_LEVEL + ": " + maxLevel);
+        }
     }
 }

@@ -33,7 +33,7 @@ public enum RefusalCode {
     // Any request
     LEVEL_TOO_LOW(
             Category.WRONG_STATE,
-            "this region cannot {action} yet: every server of the region must run this build first"),
+            "this region cannot {action} yet: every server of the region must run this build first, without max_level"),
     TOO_MANY_ROWS(Category.INVALID_REQUEST, "{count} {rows} in one request; name at most {limit}"),
     NAME_TOO_LONG(Category.INVALID_REQUEST, "a {name} has {length} characters; it may have at most {limit}"),
     COMMAND_TOO_LARGE(

@@ -10,12 +10,17 @@ import dev.steppe.console.Console;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 
 /** {@code steppe server members}: fails if a region has no leader. */
 @Command(name = "members", description = "Lists the servers, and tells which of them lead.")
 final class ServerMembersCommand extends RemoteCommand {
+    private static final String UNKNOWN = "-";
+    private static final List<String> COLUMNS =
+            List.of("SERVER", "ADDRESS", "REGION", "STATUS", "LEADS", "BUILD", "LEVEL", "REGION LEVEL");
+
     ServerMembersCommand() {}
 
     @Override
@@ -45,14 +50,17 @@ final class ServerMembersCommand extends RemoteCommand {
                     address,
                     region,
                     member.status(),
-                    address.equals(leaders.get(region)) ? "yes" : "no"));
+                    address.equals(leaders.get(region)) ? "yes" : "no",
+                    Objects.requireNonNullElse(member.tags().steppeBuild(), UNKNOWN),
+                    Objects.requireNonNullElse(member.tags().level(), UNKNOWN),
+                    Objects.requireNonNullElse(member.tags().regionLevel(), UNKNOWN)));
         }
         print(
                 root -> {
                     root.set("members", json);
                     leaders.forEach(root.putObject("leaders")::put);
                 },
-                text -> text.table(List.of("SERVER", "ADDRESS", "REGION", "STATUS", "LEADS"), rows));
+                text -> text.table(COLUMNS, rows));
         faults.forEach((region, fault) -> output().warn("region " + region + " has no leader: " + fault));
         return faults.isEmpty() ? 0 : Console.ERROR_EXIT_CODE;
     }

@@ -17,6 +17,7 @@ import dev.steppe.transport.Transport;
 import java.net.BindException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.agrona.DirectBuffer;
@@ -256,6 +257,18 @@ final class PeerLinks implements LinkListener, AutoCloseable {
             lowest = Math.min(lowest, known.getAsInt());
         }
         return OptionalInt.of(lowest);
+    }
+
+    /** What another member announced over its newest link; empty while it has none. Any thread. */
+    Optional<MemberBuild> buildOf(int otherId) {
+        Membership.Server server = membership.find(otherId);
+        if (server == null) {
+            return Optional.empty();
+        }
+        return linked.get(otherId).stream()
+                .filter(link -> server.admits(link.peer().directoryId()))
+                .reduce((older, newer) -> newer)
+                .map(link -> new MemberBuild(link.peerBuild(), link.peerLevel()));
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.steppe.raft.node;
 
 import dev.steppe.base.Api;
+import dev.steppe.base.Internal;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.raft.api.ChangeListener;
 import dev.steppe.raft.api.MembershipChange;
@@ -45,6 +46,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -501,6 +503,12 @@ public final class RaftNode<R> implements RaftServer<R> {
     @Override
     public OptionalInt membersLevel() {
         return links == null ? OptionalInt.of(level) : links.membersLevel();
+    }
+
+    /** What another member has announced about its program; empty while there is no link to it. Any thread. */
+    @Internal
+    public Optional<MemberBuild> buildOf(int otherId) {
+        return links == null ? Optional.empty() : links.buildOf(otherId);
     }
 
     @Override

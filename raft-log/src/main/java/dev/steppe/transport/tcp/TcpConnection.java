@@ -199,6 +199,11 @@ final class TcpConnection implements Link, FrameSink {
     }
 
     @Override
+    public String peerBuild() {
+        return peerEndpoint.build();
+    }
+
+    @Override
     public String peerAddress() {
         return peerEndpoint.address();
     }

@@ -106,7 +106,15 @@ public final class TcpTransport implements Transport {
 
     @Override
     public void announceAddress(String address) {
-        endpoint = new Endpoint(address, config.bounds().frameMaxBytes());
+        endpoint = new Endpoint(address, config.bounds().frameMaxBytes(), endpoint.build());
+    }
+
+    /**
+     * Announces on all future links which program this party runs, in at most 64 printable ASCII characters without
+     * spaces. Call it before the first {@link #listen} and {@link #dial}.
+     */
+    public void announceBuild(String build) {
+        endpoint = new Endpoint(endpoint.address(), endpoint.frameMaxBytes(), build);
     }
 
     /** What this side announces about its end in a greeting. */

@@ -77,6 +77,7 @@ public record AgentConfig(
      * @param isJoining whether it was added to a region that runs; {@code members} are then those of now, and itself
      * @param isNonVoting whether it is the proxy of a site, which joins by itself and never votes
      * @param plannerCount planners that run in parallel while this server leads
+     * @param maxLevel the apply level beyond which the region is not raised
      * @param watcher the plugin that rolls jobs out over regions
      * @param authoritativeRegion whose ACLs, namespaces, quotas and node pools all regions copy; empty if none
      */
@@ -92,6 +93,7 @@ public record AgentConfig(
             boolean isNonVoting,
             int plannerCount,
             ExpiryConfig expiry,
+            int maxLevel,
             WatcherConfig watcher,
             String authoritativeRegion,
             @Nullable ReservationConfig reservation,

@@ -11,6 +11,7 @@ import dev.steppe.api.WatcherConfig;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.hcl.HclDocument;
 import dev.steppe.ip.InterfaceAddress;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.tls.TlsConfig;
@@ -385,6 +386,7 @@ public final class AgentConfigReader {
         boolean isNonVoting = section.flag("non_voting_server", false);
         boolean isJoining = section.flag("joins", false) || isNonVoting;
         int plannerCount = plannerCount(section, isNonVoting);
+        int maxLevel = section.whole("max_level", 1, ApplyRule.NEWEST_LEVEL, ApplyRule.NEWEST_LEVEL);
         WatcherConfig watcher =
                 new WatcherConfig(section.text("rollout_watcher", ""), section.textMap("rollout_watcher_config"));
         String authoritativeRegion = authoritativeRegion(section);
@@ -420,6 +422,7 @@ public final class AgentConfigReader {
                 isNonVoting,
                 plannerCount,
                 expiry,
+                maxLevel,
                 watcher,
                 authoritativeRegion,
                 reservation,

@@ -8,7 +8,13 @@ import org.jspecify.annotations.Nullable;
 /** A server of any region. */
 @Schema("Member")
 public record Member(String name, String addr, int port, Tags tags, String status) {
-    /** Only a server itself knows its datacenter and its build. */
+    /**
+     * What is not known of a server is left out.
+     *
+     * @param build the version of Nomad whose API the server offers
+     * @param steppeBuild its own version, and the first digits of its jar's SHA-256
+     * @param level the highest apply level to which it agrees
+     */
     public record Tags(
             @JsonProperty("role") String role,
             @JsonProperty("region") String region,
@@ -18,7 +24,10 @@ public record Member(String name, String addr, int port, Tags tags, String statu
             @JsonProperty("raft_vsn") String raftVersion,
             @JsonProperty("dc") @Omitted @Nullable String datacenter,
             @JsonProperty("build") @Omitted @Nullable String build,
-            @JsonProperty("nonvoter") @Omitted @Nullable String nonVoter) {}
+            @JsonProperty("nonvoter") @Omitted @Nullable String nonVoter,
+            @JsonProperty("steppe_build") @Omitted @Nullable String steppeBuild,
+            @JsonProperty("level") @Omitted @Nullable String level,
+            @JsonProperty("region_level") @Omitted @Nullable String regionLevel) {}
 
     /**
      * The servers that an agent knows, after its own name and place; those of other regions as their agents list them.

@@ -16,6 +16,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.raft.api.RaftStatus;
+import dev.steppe.raft.node.MemberBuild;
 import dev.steppe.replication.Authority;
 import dev.steppe.server.RegionServer;
 import dev.steppe.state.StateView;
@@ -156,6 +157,11 @@ public final class ServerAccess implements RegionAccess {
             }
         }
         return null;
+    }
+
+    @Override
+    public Optional<MemberBuild> buildOf(int memberId) {
+        return server.buildOf(memberId);
     }
 
     @Override

@@ -121,7 +121,8 @@ final class ServerRole implements AutoCloseable {
                 own.expiry().work(own.plannerCount()).with(own.reservation()),
                 own.watcher().settings(),
                 own.watcher().name(),
-                own.isNonVoting());
+                own.isNonVoting(),
+                own.maxLevel());
     }
 
     private static List<ServerLane> lanesOf(Map<Integer, HostAddress> members) {

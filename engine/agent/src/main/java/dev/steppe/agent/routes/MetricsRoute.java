@@ -94,6 +94,9 @@ final class MetricsRoute {
         ServerMeter meter = region.access().meter();
         if (meter != null) {
             scrape.gauges().addServer(region.access().status(), meter);
+            RegionAccess access = region.access();
+            access.buildOf(access.status().memberId())
+                    .ifPresent(own -> scrape.gauges().addLevels(own, access.view()));
             scrape.addStages(meter, resolution);
         }
         return scrape;

@@ -18,6 +18,7 @@ import dev.steppe.gateway.GatewayMessage.Members;
 import dev.steppe.jobspec.NomadVersion;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.keyvalue.Tables;
+import dev.steppe.raft.node.MemberBuild;
 import dev.steppe.raft.quorum.Membership;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,10 +42,24 @@ final class ServerMembers {
     private final ServerProbe probe = new ServerProbe();
 
     /** A server, with the address of its log. */
-    private record Server(String region, int memberId, String host, int port, boolean isNonVoting) {
+    private record Server(
+            String region,
+            int memberId,
+            String host,
+            int port,
+            boolean isNonVoting,
+            @Nullable MemberBuild announced,
+            @Nullable String regionLevel) {
         static Server of(Region region, Membership.Server server) {
             boolean isNonVoting = Tables.NON_VOTERS.stored(region.access().view(), server.memberId()) != null;
-            return new Server(region.name(), server.memberId(), server.host(), server.port(), isNonVoting);
+            return new Server(
+                    region.name(),
+                    server.memberId(),
+                    server.host(),
+                    server.port(),
+                    isNonVoting,
+                    region.access().buildOf(server.memberId()).orElse(null),
+                    Integer.toString(region.access().view().level()));
         }
 
         static Server at(String region, int memberId, String address) {
@@ -54,7 +69,9 @@ final class ServerMembers {
                     memberId,
                     address.substring(0, colon),
                     Integer.parseInt(address.substring(colon + 1)),
-                    false);
+                    false,
+                    null,
+                    null);
         }
 
         Member write(boolean isAlive) {
@@ -72,7 +89,10 @@ final class ServerMembers {
                     ServerRoutes.RAFT_PROTOCOL,
                     datacenter,
                     build,
-                    isNonVoting ? "1" : null);
+                    isNonVoting ? "1" : null,
+                    announced == null || announced.name().isEmpty() ? null : announced.name(),
+                    announced == null ? null : Integer.toString(announced.level()),
+                    regionLevel);
             return new Member(ServerRoutes.nameOf(region, memberId), host, port, tags, isAlive ? "alive" : "failed");
         }
     }

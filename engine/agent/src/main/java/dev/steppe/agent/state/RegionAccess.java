@@ -22,6 +22,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.queue.QueueReport;
 import dev.steppe.raft.api.RaftStatus;
+import dev.steppe.raft.node.MemberBuild;
 import dev.steppe.replication.Authority;
 import dev.steppe.state.StateView;
 import java.util.Collections;
@@ -154,6 +155,11 @@ public interface RegionAccess {
     /** The measurements of the server; null if this agent is no server. */
     default @Nullable ServerMeter meter() {
         return null;
+    }
+
+    /** The program of a server of the region; empty while this agent has no link of the log to it. */
+    default Optional<MemberBuild> buildOf(int memberId) {
+        return Optional.empty();
     }
 
     /** How many planners this server runs while it leads; 0 if this agent is no server. */
