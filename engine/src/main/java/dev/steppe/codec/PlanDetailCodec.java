@@ -7,6 +7,7 @@ import dev.steppe.model.placement.Plan.DeploymentChange;
 import dev.steppe.model.placement.Plan.Eviction;
 import dev.steppe.model.placement.Plan.FollowUp;
 import dev.steppe.model.placement.Plan.GroupGoal;
+import dev.steppe.model.placement.Plan.InPlace;
 import dev.steppe.model.placement.Plan.Mark;
 import dev.steppe.model.placement.Plan.Place;
 import dev.steppe.model.placement.Plan.Stop;
@@ -19,6 +20,7 @@ import java.util.List;
  * @param places one for each placement of the plan, or none if all of them are plain
  * @param followUpsOfStops one for each stop, or none if no stop has a follow-up
  * @param canaries one for each goal, or none if there are no canaries
+ * @param nodeSpecsOfUpdates one for each update, or none if no update names a registration of its node
  */
 record PlanDetailCodec(
         List<PlaceExtras> places,
@@ -27,10 +29,11 @@ record PlanDetailCodec(
         List<Mark> marks,
         List<Eviction> evictions,
         List<FollowUp> followUps,
-        List<GroupGoal> adjust) {
+        List<GroupGoal> adjust,
+        List<Long> nodeSpecsOfUpdates) {
     /** The details of a plain plan. */
     static final PlanDetailCodec NONE =
-            new PlanDetailCodec(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
+            new PlanDetailCodec(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
 
     private static final ValueCodec<List<PlaceExtras>> PLACES = ValueCodec.<PlaceExtras>of(
                     (extras, out) -> {
@@ -74,8 +77,10 @@ record PlanDetailCodec(
                     in -> new GroupGoal(in.text(), in.number(), in.number()))
             .rows();
 
-    /** The details of the plans of an entry, in their order. */
-    static final ValueCodec<List<PlanDetailCodec>> FORM = ValueCodec.<PlanDetailCodec>of(
+    private static final ValueCodec<List<Long>> INDEXES =
+            ValueCodec.<Long>of((index, out) -> out.var(index), WireReader::var).rows();
+
+    private static final ValueCodec<List<PlanDetailCodec>> WITHOUT_NODE_SPECS = ValueCodec.<PlanDetailCodec>of(
                     (codec, out) -> {
                         PLACES.put(codec.places(), out);
                         NUMBERS.put(codec.followUpsOfStops(), out);
@@ -92,9 +97,50 @@ record PlanDetailCodec(
                             MARKS.take(in),
                             EVICTIONS.take(in),
                             FOLLOW_UPS.take(in),
-                            GOALS.take(in)))
+                            GOALS.take(in),
+                            List.of()))
             .unless(NONE)
             .rows();
+
+    /**
+     * The details of the plans of an entry, in their order. The node specs of all plans follow at the end, and only if
+     * there are any: builds below level 3 cannot read them.
+     */
+    static final ValueCodec<List<PlanDetailCodec>> FORM =
+            ValueCodec.of(PlanDetailCodec::putAll, PlanDetailCodec::takeAll);
+
+    private static void putAll(List<PlanDetailCodec> plans, ValueWriter out) {
+        WITHOUT_NODE_SPECS.put(
+                plans.stream().map(plan -> plan.withNodeSpecs(List.of())).toList(), out);
+        if (hasNodeSpecs(plans)) {
+            plans.forEach(plan -> INDEXES.put(plan.nodeSpecsOfUpdates, out));
+        }
+    }
+
+    private static List<PlanDetailCodec> takeAll(WireReader in) throws MalformedBytes {
+        List<PlanDetailCodec> plans = WITHOUT_NODE_SPECS.take(in);
+        if (in.restBytes() == 0) {
+            return plans;
+        }
+        List<PlanDetailCodec> whole = new ArrayList<>(plans.size());
+        for (PlanDetailCodec plan : plans) {
+            whole.add(plan.withNodeSpecs(INDEXES.take(in)));
+        }
+        if (!hasNodeSpecs(whole)) {
+            throw new MalformedBytes("node specs of plans that say nothing");
+        }
+        return whole;
+    }
+
+    private static boolean hasNodeSpecs(List<PlanDetailCodec> plans) {
+        return plans.stream().anyMatch(plan -> !plan.nodeSpecsOfUpdates.isEmpty());
+    }
+
+    private PlanDetailCodec withNodeSpecs(List<Long> indexes) {
+        return indexes.equals(nodeSpecsOfUpdates)
+                ? this
+                : new PlanDetailCodec(places, followUpsOfStops, canaries, marks, evictions, followUps, adjust, indexes);
+    }
 
     /** Details of a placement: whether it is a canary or a replacement, and what it holds besides amounts. */
     private record PlaceExtras(boolean canary, boolean rescheduled, Held held) {
@@ -117,6 +163,9 @@ record PlanDetailCodec(
         }
         for (int i = 0; i < plan.deployment().create().size() && isPlain; i++) {
             isPlain = plan.deployment().create().get(i).desiredCanaries() == 0;
+        }
+        for (int i = 0; i < plan.updates().size() && isPlain; i++) {
+            isPlain = plan.updates().get(i).nodeSpecIndex() == 0;
         }
         return isPlain;
     }
@@ -148,7 +197,8 @@ record PlanDetailCodec(
                 plan.marks(),
                 plan.evictions(),
                 plan.followUps(),
-                plan.deployment().adjust());
+                plan.deployment().adjust(),
+                unlessAll(0L, plan.updates().stream().map(InPlace::nodeSpecIndex).toList()));
     }
 
     private static <T> List<T> unlessAll(T defaultValue, List<T> rows) {
@@ -172,11 +222,13 @@ record PlanDetailCodec(
         }
         need(places, PlaceExtras.NONE, plain.places());
         need(followUpsOfStops, 0, plain.stops());
+        need(nodeSpecsOfUpdates, 0L, plain.updates());
         need(canaries, 0, plain.deployment().create());
         DeploymentChange change = plain.deployment();
         return plain.toBuilder()
                 .places(placesOf(plain))
                 .stops(stopsOf(plain))
+                .updates(updatesOf(plain))
                 .deployment(new DeploymentChange(goalsOf(change), change.cancelId(), change.complete(), adjust))
                 .marks(marks)
                 .evictions(evictions)
@@ -228,6 +280,18 @@ record PlanDetailCodec(
         for (int i = 0; i < followUpsOfStops.size(); i++) {
             Stop stop = plain.stops().get(i);
             rows.add(new Stop(stop.id(), stop.lost(), stop.reason(), followUpsOfStops.get(i)));
+        }
+        return rows;
+    }
+
+    private List<InPlace> updatesOf(Plan plain) {
+        if (nodeSpecsOfUpdates.isEmpty()) {
+            return plain.updates();
+        }
+        List<InPlace> rows = new ArrayList<>(nodeSpecsOfUpdates.size());
+        for (int i = 0; i < nodeSpecsOfUpdates.size(); i++) {
+            InPlace update = plain.updates().get(i);
+            rows.add(new InPlace(update.id(), update.inDeployment(), nodeSpecsOfUpdates.get(i)));
         }
         return rows;
     }

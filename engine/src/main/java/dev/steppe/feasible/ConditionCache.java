@@ -41,9 +41,9 @@ public final class ConditionCache {
         return refusal(conditionsOf(job, group, parser), node);
     }
 
-    /** The conditions of {@code group} in all jobs of this template; null if an installed check may tell them apart. */
-    public @Nullable Numbered ofTemplate(Job job, TaskGroup group, ConditionParser parser) {
-        return GroupConditions.hasInstalledChecks() ? null : conditionsOf(job, group, parser);
+    /** The conditions of {@code group} in all jobs of this template. */
+    public Numbered ofTemplate(Job job, TaskGroup group, ConditionParser parser) {
+        return conditionsOf(job, group, parser);
     }
 
     /** The first reason why the node does not meet conditions of this cache; null if it does. */
@@ -93,8 +93,7 @@ public final class ConditionCache {
             byRequirements.clear();
             conditionParser = parser;
         }
-        // An installed check may look at the whole job.
-        known = GroupConditions.hasInstalledChecks() ? numbered(job, group, parser) : shared(job, group, parser);
+        known = shared(job, group, parser);
         latestJob = job;
         latestGroup = group;
         latest = known;

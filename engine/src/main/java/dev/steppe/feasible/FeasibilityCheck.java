@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A requirement on nodes that embedders can add to those of the jobs.
  *
- * <p>Implementations found by {@link java.util.ServiceLoader} are checked by planners and again when plans are applied:
- * all servers of a region must have the same ones. A check that is only passed to a {@link FeasibilityMemo} affects
- * that planner alone. Results must be deterministic and the same on any thread: no clock, no randomness, no I/O.
+ * <p>Implementations found by {@link java.util.ServiceLoader} are run by the planners of the leader, so all servers of
+ * a region should have the same ones. A changed check affects new plans only; for regions below level 3, see
+ * {@code engine/docs/reference/feasibility.md#checks-of-your-own}. Results must be deterministic and the same on any
+ * thread: no clock, no randomness, no I/O.
  *
- * <p>If a check throws an exception, the node is infeasible, and the reason names the check and the exception. An
- * {@link Error} while a plan is applied stops the server.
+ * <p>If a check throws an exception, the node is infeasible, and the reason names the check and the exception.
  */
 @FunctionalInterface
 @Api

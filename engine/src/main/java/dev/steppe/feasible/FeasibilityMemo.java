@@ -8,7 +8,6 @@ import dev.steppe.model.volume.Volume;
 import dev.steppe.state.StateView;
 import dev.steppe.state.VerifyView;
 import dev.steppe.state.proposal.ProposedState;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -39,20 +38,23 @@ public final class FeasibilityMemo {
 
     /** @param setsMax most sets of requirements to cache, 1 and up */
     public FeasibilityMemo(int setsMax) {
-        this(setsMax, VerifyView::volumes, List.of());
+        this(setsMax, PluginChecks.installed());
+    }
+
+    /** The same with other checks than the installed ones. */
+    public FeasibilityMemo(int setsMax, PluginChecks checks) {
+        this(setsMax, VerifyView::volumes, checks.all());
     }
 
     /**
      * Caches at most {@code setsMax} (1 and up) sets of requirements; clears the cache when another one is needed.
      *
      * @param volumes returns the registered volumes of a view, in a defined order
-     * @param checks run after the installed checks
      */
     FeasibilityMemo(int setsMax, Function<VerifyView, Collection<Volume>> volumes, List<FeasibilityCheck> checks) {
         this.setsMax = setsMax;
         this.volumes = volumes;
-        this.checks = new ArrayList<>(GroupConditions.installed());
-        this.checks.addAll(checks);
+        this.checks = checks;
     }
 
     /** Feasibility of the nodes of {@code view} for {@code group} of this version. */

@@ -8,9 +8,7 @@ import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.Node;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,17 +25,6 @@ public final class GroupConditions {
     private final boolean jobEscapes;
     private final boolean groupEscapes;
 
-    /** The checks found by {@link ServiceLoader}, which every server of a region has. */
-    private static final class Installed {
-        static final List<FeasibilityCheck> CHECKS =
-                ServiceLoader.load(FeasibilityCheck.class, FeasibilityCheck.class.getClassLoader()).stream()
-                        .map(ServiceLoader.Provider::get)
-                        .sorted(Comparator.comparing(check -> check.getClass().getName()))
-                        .toList();
-
-        private Installed() {}
-    }
-
     private GroupConditions(
             List<NodeRequirement> requirements, int groupFrom, boolean jobEscapes, boolean groupEscapes) {
         this.requirements = requirements;
@@ -46,23 +33,14 @@ public final class GroupConditions {
         this.groupEscapes = groupEscapes;
     }
 
-    /** The requirements of {@code group} of {@code job} and the installed checks, with the newest syntax. */
+    /** The requirements of {@code group} of {@code job}, with the newest syntax and no checks of embedders. */
     public static GroupConditions of(Job job, TaskGroup group) {
-        return of(job, group, ConditionParser.NEWEST, installed());
+        return of(job, group, ConditionParser.NEWEST, List.of());
     }
 
     /** The same with the syntax that the state uses. */
     public static GroupConditions of(Job job, TaskGroup group, ConditionParser conditionParser) {
-        return of(job, group, conditionParser, installed());
-    }
-
-    /** Whether embedders have added checks, which know the whole job. */
-    static boolean hasInstalledChecks() {
-        return !installed().isEmpty();
-    }
-
-    static List<FeasibilityCheck> installed() {
-        return Installed.CHECKS;
+        return of(job, group, conditionParser, List.of());
     }
 
     static GroupConditions of(

@@ -2,6 +2,7 @@ package dev.steppe.feasible;
 
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.state.StateReads;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import dev.steppe.state.table.NodeColumns;
@@ -176,7 +177,7 @@ public final class GroupFeasibility {
         return cache.shared(families.of(row.ordinal(), nodeClass, row.node()), nodeClass, row.node());
     }
 
-    static int classOf(StateView view, int nodeOrdinal) {
+    static int classOf(StateReads view, int nodeOrdinal) {
         return view.nodes()
                 .page(nodeOrdinal >> NodeColumns.PAGE_SHIFT)
                 .nodeClass()[nodeOrdinal & (NodeColumns.PAGE_ROWS - 1)];

@@ -160,7 +160,8 @@ interface NodeRequirement {
             return reason == null ? "" : reason;
         }
 
-        private @Nullable String refusal(Node node) {
+        @Nullable
+        String refusal(Node node) {
             try {
                 return check.refusal(node, job, group);
             } catch (InvariantBroken e) {

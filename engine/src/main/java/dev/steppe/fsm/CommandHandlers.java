@@ -2,6 +2,7 @@ package dev.steppe.fsm;
 
 import dev.steppe.model.job.Job;
 import dev.steppe.state.StateStore;
+import dev.steppe.verify.LegacyChecks;
 import dev.steppe.verify.PlanVerifier;
 import java.util.function.ToLongFunction;
 
@@ -16,8 +17,13 @@ final class CommandHandlers {
     final EpochCommands epochs;
     final SnapshotCommands snapshots;
 
-    CommandHandlers(ToLongFunction<Job> specHash, HistorySink history, StateStore store, boolean takesShortcuts) {
-        plans = new PlanCommands(new PlanVerifier(), takesShortcuts ? new SinglePlacements() : null);
+    CommandHandlers(
+            ToLongFunction<Job> specHash,
+            HistorySink history,
+            StateStore store,
+            LegacyChecks checks,
+            boolean takesShortcuts) {
+        plans = new PlanCommands(new PlanVerifier(checks), takesShortcuts ? new SinglePlacements(checks) : null);
         epochs = new EpochCommands(store);
         snapshots = new SnapshotCommands(store);
         jobs = new JobCommands(specHash, takesShortcuts);

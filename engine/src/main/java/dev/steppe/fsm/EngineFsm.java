@@ -33,6 +33,7 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
     private final StateStore store;
     private final CommandHandlers handlers;
     private final HistorySink history;
+    private final ReplayAudit audit;
     private final Consumer<StateView> published;
     private boolean isSnapshotRequested;
 
@@ -58,7 +59,12 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
 
     /** The same; {@code history} receives allocations that are collected. */
     public EngineFsm(StateStore store, Consumer<StateView> published, HistorySink history) {
-        this(store, published, history, true);
+        this(store, published, history, ReplayAudit.silent());
+    }
+
+    /** The same for a server that replays its log. */
+    public EngineFsm(StateStore store, Consumer<StateView> published, HistorySink history, ReplayAudit audit) {
+        this(store, published, history, audit, true);
     }
 
     /**
@@ -66,14 +72,20 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
      * compare it with the others: outcomes and states must be equal.
      */
     public static EngineFsm withoutShortcuts(StateStore store, Consumer<StateView> published) {
-        return new EngineFsm(store, published, HistorySink.NONE, false);
+        return new EngineFsm(store, published, HistorySink.NONE, ReplayAudit.silent(), false);
     }
 
-    private EngineFsm(StateStore store, Consumer<StateView> published, HistorySink history, boolean takesShortcuts) {
+    private EngineFsm(
+            StateStore store,
+            Consumer<StateView> published,
+            HistorySink history,
+            ReplayAudit audit,
+            boolean takesShortcuts) {
+        this.audit = audit;
         this.store = store;
         this.published = published;
         this.history = history;
-        handlers = new CommandHandlers(codec::specHash, history, store, takesShortcuts);
+        handlers = new CommandHandlers(codec::specHash, history, store, audit.checks(), takesShortcuts);
     }
 
     @Override
@@ -99,6 +111,7 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
             store.putShift(shift.unfenced());
         }
         CommandOutcome outcome = CommandTable.of(command).apply(handlers, entry, command);
+        audit.onEntry(at.index(), command, outcome, store.tx());
         isSnapshotRequested |= entry.isSnapshotRequested();
         if (store.tx().shift().fenceEndMs() == 0) { // A restored timeline has no epoch of this log yet.
             store.recordTime(entry.index(), entry.nowMs());
@@ -125,6 +138,7 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
 
     @Override
     public void applied(long index, long logTimeMs) {
+        audit.onApplied(index);
         LogShift shift = store.tx().shift();
         published.accept(store.commit(index + shift.index(), logTimeMs + shift.logTimeMs()));
     }
@@ -152,6 +166,7 @@ public final class EngineFsm implements StateMachine<CommandOutcome> {
 
     @Override
     public void restore(SnapshotSource source) throws OperatingFault {
+        audit.forget();
         StateImageReader reader = new StateImageReader(source);
         StateLoader loader = reader.read();
         store.become(loader, reader.index(), reader.logTimeMs());

@@ -9,6 +9,7 @@ import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.state.NewJobs;
 import dev.steppe.state.StateTx;
 import dev.steppe.state.table.AllocationDraft;
+import dev.steppe.verify.LegacyChecks;
 import dev.steppe.verify.SinglePlacementCheck;
 
 /**
@@ -18,13 +19,21 @@ import dev.steppe.verify.SinglePlacementCheck;
  */
 final class SinglePlacements {
     private final SinglePlacementCheck check = new SinglePlacementCheck();
+    private final LegacyChecks legacyChecks;
     private long committedCount;
+
+    SinglePlacements(LegacyChecks legacyChecks) {
+        this.legacyChecks = legacyChecks;
+    }
 
     /**
      * Commits the single plan at {@code position} and completes its evaluation; or returns false, and writes nothing.
      */
     boolean commit(EntryTx entry, PlanColumns plans, int position) {
         StateTx state = entry.state();
+        if (legacyChecks.runIn(state)) {
+            return false;
+        }
         NewJobs newJobs = state.newJobs();
         long createIndex = plans.jobCreateIndex(position);
         long version = plans.jobVersion(position);

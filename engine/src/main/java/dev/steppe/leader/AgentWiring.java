@@ -5,6 +5,7 @@ import dev.steppe.base.Entropy;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.HistorySink;
+import dev.steppe.fsm.ReplayAudit;
 import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.retention.Retention;
@@ -180,14 +181,14 @@ public final class AgentWiring implements RoleListener {
      * allocations that are collected. On a leader it applies entries before their commit, for the planners alone.
      */
     public SpeculativeStateMachine<CommandOutcome> newStateMachine(HistorySink history) {
-        return newStateMachine(history, ApplyRule.NEWEST_LEVEL);
+        return newStateMachine(history, ApplyRule.NEWEST_LEVEL, ReplayAudit.silent());
     }
 
     /** The same for a server that agrees to no level above {@code maxLevel}. */
-    public SpeculativeStateMachine<CommandOutcome> newStateMachine(HistorySink history, int maxLevel) {
-        SpeculativeFsm fsm = new SpeculativeFsm(this::onAppended, this::onCommitted, history);
+    public SpeculativeStateMachine<CommandOutcome> newStateMachine(
+            HistorySink history, int maxLevel, ReplayAudit audit) {
+        SpeculativeFsm fsm = new SpeculativeFsm(this::onAppended, this::onCommitted, history, maxLevel, audit);
         fsm.onSnapshotRequested(this::requestSnapshot);
-        fsm.holdAt(maxLevel);
         return fsm;
     }
 

@@ -5,6 +5,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.fsm.HistorySink;
+import dev.steppe.fsm.ReplayAudit;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.raft.api.machine.EntryPosition;
@@ -29,10 +30,11 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     private final Consumer<AppendedView> onAppended;
     private final Consumer<StateView> onCommitted;
     private final HistorySink history;
+    private final int maxLevel;
+    private final ReplayAudit audit;
     private final ArrayDeque<Batch> uncommitted = new ArrayDeque<>();
     private final ArrayDeque<Collected> uncommittedHistory = new ArrayDeque<>();
     private Runnable onSnapshotRequested = () -> {};
-    private int maxLevel = ApplyRule.NEWEST_LEVEL;
     private EngineFsm fsm;
     private StateView committed;
     private StateView newest;
@@ -40,6 +42,7 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     private long applyingIndex;
 
     private long reloadCount;
+    private boolean isSnapshotDue;
 
     /** {@code index} is that of the log, without the shift of the view. */
     private record Batch(long index, AppendedView view, boolean isSnapshotRequested) {}
@@ -48,6 +51,18 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
 
     /** The state machine for a log from its first entry. */
     SpeculativeFsm(Consumer<AppendedView> onAppended, Consumer<StateView> onCommitted, HistorySink history) {
+        this(onAppended, onCommitted, history, ApplyRule.NEWEST_LEVEL, ReplayAudit.silent());
+    }
+
+    /** The same; it announces {@code maxLevel} as its newest, so that no leader raises the region beyond it. */
+    SpeculativeFsm(
+            Consumer<AppendedView> onAppended,
+            Consumer<StateView> onCommitted,
+            HistorySink history,
+            int maxLevel,
+            ReplayAudit audit) {
+        this.maxLevel = maxLevel;
+        this.audit = audit;
         this.onAppended = onAppended;
         this.onCommitted = onCommitted;
         this.history = history;
@@ -62,13 +77,8 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
         onSnapshotRequested = action;
     }
 
-    /** Announces this level instead of the newest, so that no leader raises the region beyond it. */
-    void holdAt(int level) {
-        maxLevel = level;
-    }
-
     private EngineFsm fsmOf(StateStore store) {
-        return new EngineFsm(store, view -> newest = view, new DeferredHistory());
+        return new EngineFsm(store, view -> newest = view, new DeferredHistory(), audit);
     }
 
     @Override
@@ -105,9 +115,11 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
             Batch batch = uncommitted.removeFirst();
             committed = batch.view().commit();
             onCommitted.accept(committed);
-            if (batch.isSnapshotRequested()) {
-                onSnapshotRequested.run();
-            }
+            isSnapshotDue |= batch.isSnapshotRequested();
+        }
+        if (isSnapshotDue && !audit.isInDoubt()) {
+            isSnapshotDue = false;
+            onSnapshotRequested.run();
         }
     }
 
@@ -144,8 +156,8 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     }
 
     @Override
-    public SnapshotImage capture() {
-        return fsm.imageOf(committed);
+    public @Nullable SnapshotImage capture() {
+        return audit.isInDoubt() ? null : fsm.imageOf(committed);
     }
 
     @Override

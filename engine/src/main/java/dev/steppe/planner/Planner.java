@@ -4,7 +4,9 @@ import dev.steppe.capacity.GroupUsage;
 import dev.steppe.feasible.ConditionParser;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -56,7 +58,9 @@ import org.jspecify.annotations.Nullable;
 public final class Planner {
     private final PlannerConfig config;
     private final List<Scorer> scorers;
-    private final FeasibilityMemo memo;
+    private final PluginChecks checks;
+    private FeasibilityMemo memo;
+    private boolean checksEachNode;
     private final @Nullable RecordCache records; // kept only for scorers, which may read every node for every plan
     private ConditionParser conditionParser = ConditionParser.NEWEST;
     private PlacementSearch search;
@@ -74,16 +78,28 @@ public final class Planner {
 
     /** A planner with additional score terms of the embedder. */
     public Planner(PlannerConfig config, List<Scorer> scorers) {
+        this(config, scorers, PluginChecks.installed());
+    }
+
+    /** The same with other checks than the installed ones. */
+    public Planner(PlannerConfig config, List<Scorer> scorers, PluginChecks checks) {
+        this.checks = checks;
         this.config = config;
         this.scorers = scorers;
         records = scorers.isEmpty() ? null : new RecordCache();
         search = newSearch();
-        memo = new FeasibilityMemo(config.conditionSetsMax());
+        memo = new FeasibilityMemo(config.conditionSetsMax(), checks);
     }
 
     /** A planner like this one that has seen no view, for a state that does not continue the earlier ones. */
     public Planner renewed() {
-        return new Planner(config, scorers);
+        return new Planner(config, scorers, checks);
+    }
+
+    private void renewSearch() {
+        visitedBefore += search.visitedCount();
+        copiedBefore += search.copiedCount();
+        search = newSearch();
     }
 
     private PlacementSearch newSearch() {
@@ -96,14 +112,28 @@ public final class Planner {
      * the searches for its allocations.
      */
     public PlanAttempt attempt(Evaluation evaluation, StateView view) {
-        return new Attempt(evaluation, proposalOn(view)).answer();
+        PlanAttempt result = new Attempt(evaluation, proposalOn(view)).answer();
+        return beginsToCheckEachNode(result, view) ? attempt(evaluation, view) : result;
     }
 
     /** The same for a job at {@code position} of the queue, which keeps off the nodes that jobs ahead of it claim. */
     PlanAttempt attempt(Evaluation evaluation, StateView view, Claims claims, QueuePosition position) {
         Attempt attempt = new Attempt(evaluation, proposalOn(view));
         attempt.yieldTo(claims, view.job(evaluation.job()), position);
-        return attempt.answer();
+        PlanAttempt result = attempt.answer();
+        return beginsToCheckEachNode(result, view) ? attempt(evaluation, view, claims, position) : result;
+    }
+
+    /** A check that refuses a chosen node tells the nodes of a family apart, although it has not declared that. */
+    private boolean beginsToCheckEachNode(PlanAttempt attempt, StateView view) {
+        Plan plan = attempt.plan();
+        if (checks.isEmpty() || checksEachNode || plan == null || CheckedRows.passOnTheirNodes(plan, view, checks)) {
+            return false;
+        }
+        checksEachNode = true;
+        memo = new FeasibilityMemo(config.conditionSetsMax(), checks.forEachNode());
+        renewSearch();
+        return true;
     }
 
     /** Records that the plan of the last attempt is being submitted. */
@@ -145,9 +175,7 @@ public final class Planner {
         ConditionParser now = ConditionParser.in(view::follows);
         if (now != conditionParser) { // rare; the old search has cached parsed constraints
             conditionParser = now;
-            visitedBefore += search.visitedCount();
-            copiedBefore += search.copiedCount();
-            search = newSearch();
+            renewSearch();
             proposal = null;
         }
         if (proposal != null && proposal.view() == view) {
@@ -312,7 +340,7 @@ public final class Planner {
                     : new PlanLimits(config.rowsMax(), bytesMax);
             PlanDraft draft = new PlanDraft(proposal, search, this, limits, !explains && inFlight.rowCount() > 0);
             draft.stop(wanted.stops(), quota);
-            List<Plan.InPlace> updates = draft.update(wanted.updates());
+            List<Plan.InPlace> updates = draft.update(pinned(wanted.updates()));
             List<Plan.Mark> marks = draft.mark(wanted.marks());
             if (explains && job != null) {
                 checkNodes(job);
@@ -354,6 +382,12 @@ public final class Planner {
                     draft.evictions(),
                     wanted.followUps());
             return concluded(plan, draft, job, system);
+        }
+
+        private List<Plan.InPlace> pinned(List<Plan.InPlace> updates) {
+            return checks.isEmpty() || !view.follows(ApplyRule.RUNS_NO_PLUGINS)
+                    ? updates
+                    : CheckedRows.pinned(updates, view);
         }
 
         /** Adds to the plan how its evaluation ends. */
@@ -480,7 +514,7 @@ public final class Planner {
         @Override
         public boolean canUpdateInPlace(Allocation allocation, JobVersion version, TaskGroup group) {
             NodeRow node = view.node(allocation.nodeId());
-            if (node == null) {
+            if (node == null || (!checks.isEmpty() && checks.refusal(node.node(), version.spec(), group) != null)) {
                 return false;
             }
             GroupContext groupContext = inPlaceTerms;

@@ -3,7 +3,9 @@ package dev.steppe.server;
 import dev.steppe.archive.Archive;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.fsm.HistorySink;
+import dev.steppe.fsm.ReplayAudit;
 import dev.steppe.leader.AgentWiring;
 import dev.steppe.leader.GuardedWatch;
 import dev.steppe.leader.LeaderAgent;
@@ -23,6 +25,7 @@ import dev.steppe.region.RegionDirectory;
 import dev.steppe.region.spi.RolloutWatcherProvider;
 import dev.steppe.runtime.CallbackFault;
 import dev.steppe.runtime.FailStop;
+import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.server.ServerConfig.RegionLane;
 import dev.steppe.server.ServerConfig.ServerLane;
@@ -46,6 +49,7 @@ final class ServerWiring {
     /** Tickets begin at a random number of nine digits, which nobody takes for the short id of a row. */
     private static final long TICKET_BASE_MIN = 100_000_000;
 
+    private static final String ACCEPT_REPLAY = "steppe.acceptReplay";
     private static final long TICKET_BASE_RANGE = 800_000_000;
     private static final String ARCHIVE_FOLDER = "archive";
 
@@ -91,9 +95,11 @@ final class ServerWiring {
 
     private ServerParts wire() throws OperatingFault {
         Archive archive = archive();
-        StateMachine<CommandOutcome> fsm =
-                agentWiring.newStateMachine(archive == null ? HistorySink.NONE : archive.recorder(), config.maxLevel());
+        ReplayAudit audit = new ReplayAudit(PluginChecks::installed, ServerWiring::warn, this::stopsAtLoss);
+        StateMachine<CommandOutcome> fsm = agentWiring.newStateMachine(
+                archive == null ? HistorySink.NONE : archive.recorder(), config.maxLevel(), audit);
         RaftNode<CommandOutcome> raft = open(fsm, archive);
+        audit.replaysUpTo(raft.status().indexes().lastIndex());
         try {
             if (archive != null) {
                 archive.open();
@@ -129,6 +135,19 @@ final class ServerWiring {
                         config.directory().resolve(ARCHIVE_FOLDER),
                         config.raft().clusterId(),
                         limits);
+    }
+
+    private boolean stopsAtLoss(String loss) {
+        if (Boolean.getBoolean(ACCEPT_REPLAY)) {
+            warn(loss + "; continuing without it, since " + ACCEPT_REPLAY + " is set");
+            return false;
+        }
+        String message = loss + ". The log in " + config.directory() + " is intact, but seems written with other"
+                + " FeasibilityCheck plugins. Start with the former checks, and change them once the region is at level"
+                + " 3 and this server has taken its snapshot. If they have not changed, or to give up such allocations,"
+                + " start with -D" + ACCEPT_REPLAY + "=true";
+        world.haltSwitch().halt(HaltSwitch.FAULT, message, new OperatingFault(message));
+        return true;
     }
 
     private static void warn(String message) {

@@ -233,7 +233,7 @@ final class PlacementCheck {
         if (node.specIndex() != places.nodeSpecIndex(row)) {
             return "it was read at " + places.nodeSpecIndex(row) + " and changed at " + node.specIndex();
         }
-        String reason = context.infeasibility(kind.version().spec(), kind.group(), node);
+        String reason = context.infeasibility(row, kind.version().spec(), kind.group(), node);
         if (row == 0 && places.size() > 1) {
             context.prefetchFeasibility();
         }

@@ -36,6 +36,7 @@ final class PlanContext {
     private final JobAllocations allocations;
     private final ConditionParser conditionParser;
     private final ConditionCache conditions;
+    private final LegacyChecks legacyChecks;
     private final PlacedNodes placed;
     private final @Nullable QuotaBudget quota;
     private @Nullable LiveCount latestLive; // null until the allocations are counted
@@ -64,7 +65,13 @@ final class PlanContext {
     }
 
     /** The context of a plan that is verified against {@code view} at log time {@code nowMs}. */
-    PlanContext(Plan plan, VerifyView view, long nowMs, PlannedJob planned, ConditionCache conditions) {
+    PlanContext(
+            Plan plan,
+            VerifyView view,
+            long nowMs,
+            PlannedJob planned,
+            ConditionCache conditions,
+            LegacyChecks legacyChecks) {
         allocations = new JobAllocations(view, plan.job());
         this.plan = plan;
         this.view = view;
@@ -75,6 +82,7 @@ final class PlanContext {
                 planned.current() != null && planned.current().spec().type().isOnEveryNode();
         conditionParser = ConditionParser.in(view::follows);
         this.conditions = conditions;
+        this.legacyChecks = legacyChecks;
         places = PlaceColumns.of(plan.places());
         placed = new PlacedNodes(places.size());
         quota = places.isEmpty() ? null : Quota.budgetOf(view, plan.job().namespace());
@@ -116,10 +124,17 @@ final class PlanContext {
         return conditionParser;
     }
 
-    /** Why {@code node} is not feasible for {@code group} of {@code spec}, or null. */
+    /**
+     * Why {@code node} is not feasible for {@code group} of {@code spec}, or null.
+     *
+     * @param row of the placement, or {@link LegacyChecks#UPDATE}
+     */
     @Nullable
-    String infeasibility(Job spec, TaskGroup group, NodeRow node) {
+    String infeasibility(int row, Job spec, TaskGroup group, NodeRow node) {
         String reason = conditions.refusal(spec, group, node, conditionParser);
+        if (reason == null) {
+            reason = legacyChecks.refusal(this, row, spec, group, node);
+        }
         return reason == null ? null : "it does not meet the conditions of group " + group.name() + ": " + reason;
     }
 

@@ -1,6 +1,7 @@
 package dev.steppe.verify;
 
 import dev.steppe.feasible.ConditionCache;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.TemplateCache;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Plan;
@@ -30,6 +31,16 @@ public final class PlanVerifier implements Verifier {
     private final NodeFreeCapacity capacity = new NodeFreeCapacity();
     private final ConditionCache conditions = new ConditionCache();
     private final TemplateCache<GroupDemands> demands = new TemplateCache<>();
+    private final LegacyChecks legacyChecks;
+
+    /** With the installed checks for plans below level 3. */
+    public PlanVerifier() {
+        this(new LegacyChecks(PluginChecks::installed, (objection, isKept) -> {}));
+    }
+
+    public PlanVerifier(LegacyChecks legacyChecks) {
+        this.legacyChecks = legacyChecks;
+    }
 
     /**
      * The parts of {@code plan} that are valid in {@code view}. Costs O(rows of the plan), and O(allocations of the
@@ -47,7 +58,7 @@ public final class PlanVerifier implements Verifier {
         reason = DeploymentCheck.refusal(plan, job.current(), view);
         return reason != null
                 ? new PlanVerdict.Refused(reason)
-                : rows(new PlanContext(plan, view, nowMs, job, conditions));
+                : rows(new PlanContext(plan, view, nowMs, job, conditions, legacyChecks));
     }
 
     private PlanVerdict rows(PlanContext context) {

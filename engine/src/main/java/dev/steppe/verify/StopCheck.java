@@ -67,7 +67,7 @@ final class StopCheck {
             return row.record().slot().name() + " is not wanted in version "
                     + context.job().version();
         }
-        String reason = ofNode(context, constraintsCheck, row, wanted);
+        String reason = ofNode(context, constraintsCheck, update, row, wanted);
         if (reason != null) {
             return "allocation " + row.id() + " is on " + row.nodeId() + ": " + reason;
         }
@@ -84,7 +84,11 @@ final class StopCheck {
 
     /** Why the node is no longer feasible, or null. */
     private static @Nullable String ofNode(
-            PlanContext context, PlacementConstraintsCheck constraintsCheck, AllocationCursor row, TaskGroup wanted) {
+            PlanContext context,
+            PlacementConstraintsCheck constraintsCheck,
+            Plan.InPlace update,
+            AllocationCursor row,
+            TaskGroup wanted) {
         NodeRow node = context.view().node(row.nodeId());
         if (node == null) {
             return "it does not exist";
@@ -92,7 +96,10 @@ final class StopCheck {
         if (isOnlyRunLimitChanged(context, row, wanted)) {
             return null;
         }
-        String reason = context.infeasibility(context.job().spec(), wanted, node);
+        if (update.nodeSpecIndex() != 0 && update.nodeSpecIndex() != node.specIndex()) {
+            return "it was read at " + update.nodeSpecIndex() + " and changed at " + node.specIndex();
+        }
+        String reason = context.infeasibility(LegacyChecks.UPDATE, context.job().spec(), wanted, node);
         return reason == null ? constraintsCheck.ofUpdate(row, node, wanted) : reason;
     }
 

@@ -110,6 +110,18 @@ final class CommandGoldenTest {
     }
 
     @Test
+    void keepsTheBytesOfAnUpdateThatNamesItsNodeSpec() throws MalformedBytes {
+        List<Plan.InPlace> updates = List.of(new Plan.InPlace(AllocationId.of(3, 2, 3), true, 21));
+        Plan.Basis basis = new Plan.Basis(1, 2, 3, 0, 0);
+        Plan plan = new Plan(7, SHOP, basis, false, List.of(), List.of(), updates, Plan.DeploymentChange.NONE);
+        Command command = new Command.CommitPlans(3, List.of(new Command.CommitPlans.Numbered(4, plan)));
+        int length = codec.encode(command, buffer, 0);
+        // One plan, no other details, one node spec, 21.
+        assertEquals("0200022a", HexFormat.of().formatHex(buffer.byteArray(), length - 4, length));
+        assertEquals(command, codec.decode(buffer, 0, length));
+    }
+
+    @Test
     void keepsTheHashOfASpec() {
         assertEquals(5_435_941_023_500_119_192L, new JobCodec().specHash(job()));
     }

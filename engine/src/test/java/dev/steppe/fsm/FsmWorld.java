@@ -49,8 +49,12 @@ final class FsmWorld {
     }
 
     private FsmWorld(StateStore store) {
+        this(store, ReplayAudit.silent());
+    }
+
+    FsmWorld(StateStore store, ReplayAudit audit) {
         this.store = store;
-        fsm = new EngineFsm(store, views::add);
+        fsm = new EngineFsm(store, views::add, HistorySink.NONE, audit);
     }
 
     /** A region at level 0, where apply behaves as in release e3bee49. */

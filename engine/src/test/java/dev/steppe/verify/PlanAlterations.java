@@ -319,6 +319,7 @@ public final class PlanAlterations {
         whole("updates[0].id: stopped too", withUpdate(plan, new InPlace(REPLACED, true)));
         row("updates[0].id: ended", withUpdate(plan, new InPlace(STOPPED, true)));
         row("updates[0].inDeployment", withUpdate(plan, new InPlace(IN_PLACE, false)));
+        row("updates[0].nodeSpecIndex", withUpdate(plan, new InPlace(IN_PLACE, true, Long.MAX_VALUE)));
     }
 
     private void ofDeployment(Plan plan) {

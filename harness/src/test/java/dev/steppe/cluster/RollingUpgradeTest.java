@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,23 @@ final class RollingUpgradeTest {
                     () -> servers.request(3, "level").equals("level " + ApplyRule.NEWEST_LEVEL),
                     "server 3 to be at the newest level");
             servers.awaitAcknowledged(21, "of three new servers");
+            servers.verify();
+        }
+    }
+
+    @Test
+    @Tag("campaign")
+    void returnsToTheReleaseWhileTheLevelIsHeld() throws Exception {
+        String old = classPathOf("715f465b");
+        try (ServerChildren servers = new ServerChildren(directory, old)) {
+            for (int member = 1; member <= 3; member++) {
+                servers.replace(member, JavaCommand.ownClassPath(), "-DmaxLevel=2");
+            }
+            for (int member = 1; member <= 3; member++) {
+                servers.awaitAcknowledged(100, "before server " + member + " goes back");
+                servers.replace(member, old);
+            }
+            servers.awaitAcknowledged(21, "of three old servers");
             servers.verify();
         }
     }

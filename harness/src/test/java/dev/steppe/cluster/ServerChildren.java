@@ -71,9 +71,9 @@ final class ServerChildren implements AutoCloseable {
     }
 
     /** Kills a server with SIGKILL and restarts it with {@code classPath}. */
-    void replace(int member, String classPath) throws Exception {
+    void replace(int member, String classPath, String... jvmOptions) throws Exception {
         children.get(member - 1).kill();
-        children.set(member - 1, new Child(member, classPath));
+        children.set(member - 1, new Child(member, classPath, jvmOptions));
     }
 
     /** Sends a signal, such as {@code STOP}. */
@@ -155,10 +155,11 @@ final class ServerChildren implements AutoCloseable {
         private final List<String> tail = new CopyOnWriteArrayList<>();
         private volatile long lastMark;
 
-        private Child(int member, String classPath) throws IOException {
+        private Child(int member, String classPath, String... jvmOptions) throws IOException {
             this.member = member;
             process = JavaCommand.of(main)
                     .options("-Xmx256m")
+                    .options(jvmOptions)
                     .classPath(classPath)
                     .arguments(directory.resolve("server-" + member), member)
                     .arguments(ports)

@@ -88,7 +88,8 @@ public final class ServerProcess {
                 new TcpLoops("forward", real.clock(), real.entropy().get(), halt));
         // Uses only the API of release e3bee49, since this class also runs with its jar.
         ServerWorld world = new ServerWorld(real.clock(), real.wallClock(), real.entropy(), halt, network, view -> {});
-        server = RegionServer.open(config, world);
+        Integer maxLevel = Integer.getInteger("maxLevel"); // Set only for builds that know it.
+        server = RegionServer.open(maxLevel == null ? config : config.withMaxLevel(maxLevel), world);
     }
 
     private void obey(String line) {

@@ -237,7 +237,13 @@ public enum ApplyRule {
      * A failed allocation of a service is not collected while it counts for its group. Before, it was collected if a
      * younger allocation had its name, and the next evaluation replaced it against its reschedule policy.
      */
-    COUNTED_FAILURES_STAY(2);
+    COUNTED_FAILURES_STAY(2),
+
+    /**
+     * Only planners run the feasibility checks of embedders, and an update in place may name the registration of the
+     * node that passed them. Before, apply ran them too, so that a replay depended on the class path.
+     */
+    RUNS_NO_PLUGINS(3);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 3;

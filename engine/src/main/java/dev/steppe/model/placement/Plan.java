@@ -333,8 +333,15 @@ public record Plan(
      * An allocation that is updated in place to the job version of the basis; its resources do not change.
      *
      * @param inDeployment whether it belongs to the deployment of the basis or the one that this plan creates
+     * @param nodeSpecIndex the {@code NodeRow.specIndex} of its node when that passed the checks of embedders, which
+     *     apply cannot repeat; 0 = the node may have changed
      */
-    public record InPlace(AllocationId id, boolean inDeployment) {}
+    public record InPlace(AllocationId id, boolean inDeployment, long nodeSpecIndex) {
+        /** An update that is valid on any registration of the node that meets the job's own conditions. */
+        public InPlace(AllocationId id, boolean inDeployment) {
+            this(id, inDeployment, 0);
+        }
+    }
 
     /**
      * Changes of a plan to the deployments of its job.

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Tests whether a {@link FeasibilityCheck} keeps the contract that planners and apply rely on. */
+/** Tests whether a {@link FeasibilityCheck} keeps the contract that planners rely on. */
 public final class FeasibilityContract {
     private static final int REASON_MAX_CHARS = 128;
 

@@ -1,0 +1,99 @@
+package dev.steppe.feasible;
+
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.state.StateReads;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link FeasibilityCheck}s of a process, in the order in which they run. Immutable. */
+public record PluginChecks(List<FeasibilityCheck> all) {
+    private static final class Installed {
+        static final PluginChecks CHECKS = new PluginChecks(
+                ServiceLoader.load(FeasibilityCheck.class, FeasibilityCheck.class.getClassLoader()).stream()
+                        .map(ServiceLoader.Provider::get)
+                        .sorted(Comparator.comparing(check -> check.getClass().getName()))
+                        .toList());
+
+        private Installed() {}
+    }
+
+    /** Takes an ordered copy. */
+    public PluginChecks {
+        all = List.copyOf(all);
+    }
+
+    /** The checks that {@link ServiceLoader} finds. */
+    public static PluginChecks installed() {
+        return Installed.CHECKS;
+    }
+
+    public boolean isEmpty() {
+        return all.isEmpty();
+    }
+
+    /** The first reason against this very node; null if there is none. */
+    public @Nullable String refusal(Node node, Job job, TaskGroup group) {
+        for (FeasibilityCheck check : all) {
+            String reason = new NodeRequirement.Added(check, job, group).refusal(node);
+            if (reason != null) {
+                return reason;
+            }
+        }
+        return null;
+    }
+
+    /** Whether a check that planners run for each node refuses this node. */
+    public boolean refusesUniquely(Node node, Job job, TaskGroup group) {
+        return requirements(job, group).anyMatch(check -> check.isUnique() && !check.isMetBy(node));
+    }
+
+    /**
+     * The ordinals of the node's family if the other checks refuse each of its nodes, whichever a planner lets stand
+     * for all; otherwise none. Reads every node.
+     */
+    public BitSet refusedFamily(NodeRow node, Job job, TaskGroup group, StateReads state) {
+        NodeFamilies families = new NodeFamilies();
+        int nodeClass = GroupFeasibility.classOf(state, node.ordinal());
+        int family = families.of(node.ordinal(), nodeClass, node.node());
+        BitSet refused = new BitSet();
+        for (int ordinal = 0; ordinal < state.nodeCount(); ordinal++) {
+            Node other = state.nodeAt(ordinal).node();
+            if (GroupFeasibility.classOf(state, ordinal) == nodeClass
+                    && families.of(ordinal, nodeClass, other) == family) {
+                if (requirements(job, group).allMatch(check -> check.isUnique() || check.isMetBy(other))) {
+                    return new BitSet();
+                }
+                refused.set(ordinal);
+            }
+        }
+        return refused;
+    }
+
+    private Stream<NodeRequirement> requirements(Job job, TaskGroup group) {
+        return all.stream().map(check -> new NodeRequirement.Added(check, job, group));
+    }
+
+    /** The same checks as one that runs for each node, whatever they declare. */
+    public PluginChecks forEachNode() {
+        return new PluginChecks(List.of(new ForEachNode(this)));
+    }
+
+    private record ForEachNode(PluginChecks checks) implements FeasibilityCheck {
+        @Override
+        public @Nullable String refusal(Node node, Job job, TaskGroup group) {
+            return checks.refusal(node, job, group);
+        }
+
+        @Override
+        public boolean isUnique() {
+            return true;
+        }
+    }
+}
