@@ -24,6 +24,9 @@ public final class EmbeddedEngineProvider implements EngineProvider {
     /** Equal for all engines, so that one that was alone can become the first of a cluster. */
     private static final long CLUSTER_ID = 1;
 
+    /** An engine honours the lease of an agent in its group; its own lease ends before a round can confirm it. */
+    private static final int NO_TRUST_IN_CLOCKS_PPM = 999_999;
+
     private static final RaftConfig.Timing TIMING = new RaftConfig.Timing(20, 1_000, 2_000);
 
     @Override
@@ -89,7 +92,9 @@ public final class EmbeddedEngineProvider implements EngineProvider {
      */
     private static RaftConfig raft(EngineConfig config, int memberId, List<Member> members, boolean isJoining) {
         // Whoever promotes a member has decided where it is.
-        RaftConfig.Options options = RaftConfig.Options.DEFAULT.withVotersWithin(RaftConfig.Options.ANY_DISTANCE);
+        RaftConfig.Options options = RaftConfig.Options.DEFAULT
+                .withVotersWithin(RaftConfig.Options.ANY_DISTANCE)
+                .withLease(NO_TRUST_IN_CLOCKS_PPM);
         return new RaftConfig(
                 CLUSTER_ID,
                 config.region(),

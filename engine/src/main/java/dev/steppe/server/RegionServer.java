@@ -16,6 +16,7 @@ import dev.steppe.leader.HeartbeatConfig;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.leader.PendingRegistrations;
 import dev.steppe.metrics.ServerMeter;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
@@ -26,6 +27,7 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.queue.QueueReport;
 import dev.steppe.queue.QueueView;
+import dev.steppe.raft.api.RaftServer;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.node.MemberBuild;
 import dev.steppe.replication.Authority;
@@ -34,8 +36,10 @@ import dev.steppe.runtime.CallbackFault;
 import dev.steppe.runtime.FailStop;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.NamedThreads;
+import dev.steppe.runtime.SteadyClock;
 import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.state.StateView;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +56,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.agrona.BufferUtil;
+import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +74,8 @@ public final class RegionServer implements AutoCloseable {
 
     private final String name;
     private final String region;
+    private final Path directory;
+    private final NanoClock clock;
     private final Authority authority;
     private final ServerParts parts;
     private final AgentHost host;
@@ -99,9 +106,16 @@ public final class RegionServer implements AutoCloseable {
     private record Shutdown(FailStop failStop, Runnable loopRemoval, FaultListener faults) {}
 
     private RegionServer(
-            ServerConfig config, ServerTuning tuning, ServerParts parts, AgentHost host, Shutdown shutdown) {
+            ServerConfig config,
+            ServerTuning tuning,
+            ServerParts parts,
+            AgentHost host,
+            Shutdown shutdown,
+            NanoClock clock) {
+        this.clock = SteadyClock.of(clock);
         this.name = nameOf(config);
         region = config.region();
+        directory = config.directory();
         authority = new Authority(region, config.lanes().authoritativeRegion());
         this.parts = parts;
         this.host = host;
@@ -145,6 +159,7 @@ public final class RegionServer implements AutoCloseable {
         FailStop failStop = new FailStop(world.haltSwitch());
         ServerWorld.Network network = world.network();
         ServerParts parts = ServerWiring.wire(config, tuning, world.with(failStop));
+        parts.raft().leaseOnlyIf(() -> parts.published().get().follows(ApplyRule.LEADERS_HOLD_LEASES));
         AgentHost host;
         try {
             host = startAgents(config, network, parts, failStop);
@@ -154,8 +169,8 @@ public final class RegionServer implements AutoCloseable {
             throw noThread;
         }
         Runnable loopRemoval = network == null ? () -> {} : network.stopsWith(failStop);
-        RegionServer server =
-                new RegionServer(config, tuning, parts, host, new Shutdown(failStop, loopRemoval, faults));
+        Shutdown shutdown = new Shutdown(failStop, loopRemoval, faults);
+        RegionServer server = new RegionServer(config, tuning, parts, host, shutdown, world.clock());
         failStop.whenStopped(server::onFault);
         return server;
     }
@@ -183,6 +198,24 @@ public final class RegionServer implements AutoCloseable {
     /** A consistent snapshot of the status of its Raft member. */
     public RaftStatus status() {
         return parts.raft().status();
+    }
+
+    /** See {@link RaftServer#leaseIndex}; like the indexes of {@link #status}, it has no shift. */
+    @Internal
+    public long leaseIndex() {
+        return parts.raft().leaseIndex();
+    }
+
+    /** A reading of its monotonic clock. */
+    @Internal
+    public long nowNs() {
+        return clock.nanoTime();
+    }
+
+    /** Where its log and snapshots are. */
+    @Internal
+    public Path directory() {
+        return directory;
     }
 
     /** The times of its stages and the depths of its queues. */

@@ -91,6 +91,12 @@ record ShiftedLog(RaftServer<CommandOutcome> raft, Published<StateView> publishe
         raft.snapshotNow();
     }
 
+    /** Not shifted: an entry that is not applied yet may change the shift. */
+    @Override
+    public long leaseIndex() {
+        return raft.leaseIndex();
+    }
+
     @Override
     public RaftStatus status() {
         return raft.status();

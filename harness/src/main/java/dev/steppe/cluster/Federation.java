@@ -1,5 +1,6 @@
 package dev.steppe.cluster;
 
+import dev.steppe.agent.config.ServerDefaults;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.link.GatewayClient;
 import dev.steppe.raft.api.Member;
@@ -142,7 +143,7 @@ public final class Federation implements AutoCloseable {
                     FEDERATION_ID + 1 + region, name, member.id(), members, config.timing(), config.limits());
             ServerLane lane = lanes.get(region).servers().get(member.id() - 1);
             ServerConfig server = new ServerConfig(
-                    raft,
+                    raft.with(ServerDefaults.OPTIONS),
                     config.directory().resolve(name + "-" + member.id()),
                     new ServerConfig.Lanes(FEDERATION_ID, lane.address(), reached),
                     config.work(),

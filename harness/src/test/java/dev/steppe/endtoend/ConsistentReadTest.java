@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -58,11 +59,15 @@ final class ConsistentReadTest {
                     List.of(),
                     RegionAccess.Places.NONE,
                     VariableKeys.own(directory.resolve("keys")));
-            StateView old = follower.view();
-            RegionAccess access = proxy((self, method, arguments) ->
-                    method.getName().equals("view") ? old : method.invoke(real, arguments));
+            AtomicReference<StateView> old = new AtomicReference<>();
+            RegionAccess access = proxy((self, method, arguments) -> {
+                Object result = method.invoke(real, arguments);
+                return result instanceof StateView && old.get() != null ? old.get() : result;
+            });
             try (ApiServer server = new ApiServer(List.of(access), world.wallClock()::time)) {
                 ApiClient api = new ApiClient(server.listen(REGION, 0));
+                Eventually.holds("the follower is current", server::isCurrent);
+                old.set(follower.view());
                 register(leader, Node.of("n1", "dc1", new Resources(100, 100, 100)));
 
                 FutureTask<Integer> nodeCount =
@@ -95,21 +100,26 @@ final class ConsistentReadTest {
                     List.of(),
                     RegionAccess.Places.NONE,
                     VariableKeys.own(directory.resolve("keys")));
-            // The election lasts until somebody checks whether it has ended.
+            // The election lasts until a worker has met it.
             AtomicBoolean isElecting = new AtomicBoolean();
             InvocationHandler electing = (proxy, method, arguments) -> {
-                if (method.getName().equals("isReady")) {
-                    isElecting.set(false);
-                }
                 Object result = method.invoke(real, arguments);
-                return result instanceof RaftStatus status && isElecting.get() ? asFollower(status, -1) : result;
+                return result instanceof RaftStatus status && isWorker() && isElecting.getAndSet(false)
+                        ? asFollower(status, -1)
+                        : result;
             };
             try (ApiServer server = new ApiServer(List.of(proxy(electing)), world.wallClock()::time)) {
                 ApiClient api = new ApiClient(server.listen(REGION, 0));
                 isElecting.set(true);
                 assertEquals(200, api.get("/v1/status/leader").status());
+                assertFalse(isElecting.get(), "the read has met no election");
             }
         }
+    }
+
+    /** Whether this thread serves a request, and is no timer of the API. */
+    static boolean isWorker() {
+        return Thread.currentThread().getName().matches(".*api(\\W\\d+)?");
     }
 
     private static RegionAccess proxy(InvocationHandler handler) {

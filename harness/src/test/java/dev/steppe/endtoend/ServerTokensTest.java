@@ -156,12 +156,13 @@ final class ServerTokensTest {
         return secretOf(manage("PUT", "/v1/acl/token", "{'Type': 'client', 'Policies': ['" + policy + "']}"));
     }
 
-    /** A follower that keeps an old state until it has requested a read index, or has waited for an election. */
+    /** A follower that keeps an old state until a request has seen it, and a read index is requested. */
     private static final class Follower implements InvocationHandler {
         private final RegionAccess real = access(RegionAccess.Places.NONE);
         private final ApiClient api;
         private volatile @Nullable StateView oldState;
         private volatile boolean isElecting;
+        private volatile boolean hasShownOldState;
 
         Follower(StateView oldState, ApiOptions options) throws OperatingFault {
             api = listen(
@@ -173,9 +174,14 @@ final class ServerTokensTest {
 
         @Override
         public Object invoke(Object proxy, Method method, Object[] arguments) throws Exception {
+            if (method.getName().equals("leaseIndex")) {
+                return -1L;
+            }
+            hasShownOldState |= ConsistentReadTest.isWorker() && method.getName().equals("view");
             boolean isRead = method.getName().equals("request")
                     && ((LongFunction<?>) arguments[0]).apply(0) instanceof GatewayMessage.Read;
-            if (isRead || (isElecting && method.getName().equals("isReady"))) {
+            if (isRead && hasShownOldState) {
+                hasShownOldState = false;
                 isElecting = false;
                 oldState = null;
             }

@@ -33,4 +33,9 @@ public final class SuspensionDetector {
         leastAheadNs = isLeap ? aheadNs : Math.min(leastAheadNs, aheadNs);
         return isLeap;
     }
+
+    /** The earliest wall-clock time at a reading of the monotonic clock; only after {@link #hasBeenSuspended}. */
+    public long wallMsAt(long readingNs) {
+        return TimeUnit.NANOSECONDS.toMillis(readingNs + leastAheadNs);
+    }
 }

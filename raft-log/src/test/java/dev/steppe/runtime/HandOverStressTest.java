@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class HandOverStressTest {
     /** One case races three threads, which needs as many cores where threads can be bound to them. */
-    private static final int CASE_COUNT = Runtime.getRuntime().availableProcessors() > 2 ? 12 : 11;
+    private static final int CASE_COUNT = Runtime.getRuntime().availableProcessors() > 2 ? 13 : 12;
 
     private static final Pattern SUMMARY = Pattern.compile("Results: (\\d+) planned; (\\d+) passed");
 

@@ -212,6 +212,12 @@ public enum ApplyRule {
      */
     REFUSES_UNVERIFIABLE_PLANS(2),
 
+    /**
+     * A server votes for nobody just after its start, so a leader may read under a lease. Before, a restarted server
+     * could help to elect another leader within a lease that it had confirmed.
+     */
+    LEADERS_HOLD_LEASES(3),
+
     /** Servers may be marked as non-voting. Before, a leader would promote or remove them like any learner. */
     KEEPS_NON_VOTERS(2),
 

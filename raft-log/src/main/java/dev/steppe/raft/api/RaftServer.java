@@ -52,6 +52,15 @@ public interface RaftServer<R> extends AutoCloseable {
     ProposeVerdict read(ReadListener listener);
 
     /**
+     * The commit index if this member is certain that it leads during this call: it is the only voter, or holds a
+     * {@linkplain RaftConfig.Options#withLease lease}. A read of a state that contains this entry is then linearizable.
+     * Otherwise -1, as by default: use {@link #read}. Allocates nothing and takes no lock.
+     */
+    default long leaseIndex() {
+        return -1;
+    }
+
+    /**
      * Requests one membership change. ACCEPTED promises exactly one call of {@code listener}; a member that does not
      * lead refuses through it.
      */

@@ -127,8 +127,9 @@ final class LeaderState {
         output.proposal(ProposalVerdict.ACCEPTED);
     }
 
-    void onReadRequested(long readId, long nowNs, RaftOutput output) {
-        if (hasLease(nowNs)) {
+    void onReadRequested(RaftInput.ReadRequested request, long nowNs, RaftOutput output) {
+        long readId = request.readId();
+        if (memberState.settings.hasLease() && request.mayUseLease() && nowNs < leaseEndNs()) {
             output.read(readId, memberState.commitIndex());
         } else if (!pendingReads.offer(readId)) {
             output.read(readId, -1);
@@ -427,17 +428,18 @@ final class LeaderState {
         pendingReads.confirm(confirmedRoundId, output);
     }
 
-    private boolean hasLease(long nowNs) {
+    /** See {@link RaftCore#leaseEndNs}. */
+    long leaseEndNs() {
+        if (!isSettled() || leadershipTransfer.isOpen() || leadershipTransfer.hasNotifiedAnyone()) {
+            return Long.MIN_VALUE;
+        }
+        if (followers.isAlone()) {
+            return Long.MAX_VALUE;
+        }
         CoreSettings own = memberState.settings;
-        boolean mayLease = own.hasLease()
-                && isSettled()
-                && !leadershipTransfer.isOpen()
-                && !leadershipTransfer.hasNotifiedAnyone();
-        return mayLease
-                && (followers.isAlone()
-                        || nowNs
-                                < heartbeatRounds.leaseEndNs(
-                                        confirmedRoundId, lowestElectionMinNs, own.maxClockDriftPpm()));
+        return own.hasLease()
+                ? heartbeatRounds.leaseEndNs(confirmedRoundId, lowestElectionMinNs, own.maxClockDriftPpm())
+                : Long.MIN_VALUE;
     }
 
     /**

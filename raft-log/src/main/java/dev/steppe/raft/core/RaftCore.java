@@ -183,6 +183,14 @@ public final class RaftCore {
         return memberState.electionMinNs();
     }
 
+    /**
+     * Before which time no other member can lead, unless a later step gives the lease up. {@code Long.MIN_VALUE}
+     * without a lease; {@code Long.MAX_VALUE} for a sole voter, which needs no clock.
+     */
+    public long leaseEndNs() {
+        return memberState.role() == Role.LEADER ? leaderState.leaseEndNs() : Long.MIN_VALUE;
+    }
+
     /** Current role. */
     public Role role() {
         return memberState.role();
@@ -358,7 +366,7 @@ public final class RaftCore {
         } else if (input instanceof RaftInput.Proposed proposed) {
             onProposed(proposed, nowNs, output);
         } else if (input instanceof RaftInput.ReadRequested request) {
-            onReadRequested(request.readId(), nowNs, output);
+            onReadRequested(request, nowNs, output);
         } else if (input instanceof RaftInput.HardStateForced hardState) {
             onHardStateForced(hardState.hardSequence(), nowNs, output);
         } else if (input instanceof RaftInput.MembershipRequested request) {
@@ -498,11 +506,11 @@ public final class RaftCore {
         }
     }
 
-    private void onReadRequested(long readId, long nowNs, RaftOutput output) {
+    private void onReadRequested(RaftInput.ReadRequested request, long nowNs, RaftOutput output) {
         if (memberState.role() == Role.LEADER) {
-            leaderState.onReadRequested(readId, nowNs, output);
+            leaderState.onReadRequested(request, nowNs, output);
         } else {
-            output.read(readId, -1);
+            output.read(request.readId(), -1);
         }
     }
 

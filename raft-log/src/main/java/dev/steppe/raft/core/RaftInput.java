@@ -122,11 +122,22 @@ public sealed interface RaftInput {
     /** The embedder requests a linearizable read. */
     final class ReadRequested implements RaftInput {
         private long readId;
+        private boolean mayUseLease;
 
         /** Sets the embedder's id of the read, which is returned with the response. */
         public ReadRequested set(long newReadId) {
+            return set(newReadId, true);
+        }
+
+        /** The same for a read that may need a round although the leader has a lease. */
+        public ReadRequested set(long newReadId, boolean newMayUseLease) {
             readId = newReadId;
+            mayUseLease = newMayUseLease;
             return this;
+        }
+
+        boolean mayUseLease() {
+            return mayUseLease;
         }
 
         /** The embedder's id of the read. */

@@ -58,6 +58,7 @@ final class ConsensusAgent<R> implements WakeableAgent {
     private final Parts<R> parts;
     private final NodeClock clock;
     private final StatusPublisher publisher;
+    private final ReadLease lease;
     private final AddressUpdater addresses;
     private final RemovalMonitor removals;
     private final RaftOutput output = new RaftOutput();
@@ -158,11 +159,12 @@ final class ConsensusAgent<R> implements WakeableAgent {
         private final RaftInput.ReadRequested readRequested = new RaftInput.ReadRequested();
     }
 
-    ConsensusAgent(RaftCore core, Parts<R> parts, NodeClock clock, StatusPublisher board) {
+    ConsensusAgent(RaftCore core, Parts<R> parts, NodeClock clock, StatusPublisher board, ReadLease lease) {
         this.core = core;
         this.parts = parts;
         this.clock = clock;
         this.publisher = board;
+        this.lease = lease;
         addresses = new AddressUpdater(parts.memberLinks());
         removals = new RemovalMonitor(parts.memberLinks(), parts.messageOutbox());
     }
@@ -264,6 +266,7 @@ final class ConsensusAgent<R> implements WakeableAgent {
     }
 
     void close() {
+        lease.end();
         parts.messageOutbox().close();
         parts.pendingChanges().abandon("this member was closed before the outcome was known");
         if (!isStopped) {
@@ -278,6 +281,7 @@ final class ConsensusAgent<R> implements WakeableAgent {
 
     private void step(RaftInput input, DirectBuffer records, int recordsOffset, int recordsBytes) {
         core.step(input, nowNs, output);
+        lease.publish(core.commitIndex(), core.leaseEndNs());
         parts.executor().perform(output, core, records, recordsOffset, recordsBytes);
         parts.monitor().stepped(output, core);
         parts.pendingChanges().stepped(output, core);
@@ -507,7 +511,7 @@ final class ConsensusAgent<R> implements WakeableAgent {
         // that.
         nowNs = clock.nowNs();
         noteSuspension();
-        step(inputs.readRequested.set(batchId));
+        step(inputs.readRequested.set(batchId, lease.isPermitted()));
         return 1;
     }
 

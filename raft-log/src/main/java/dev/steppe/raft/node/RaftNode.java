@@ -51,6 +51,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochClock;
@@ -76,6 +77,7 @@ public final class RaftNode<R> implements RaftServer<R> {
     private final StatusPublisher publisher;
     private final ConsensusAgent.NodeClock clock;
     private final ConsensusAgent<R> consensus;
+    private final ReadLease lease;
     private final LogAgent log;
     private final SupplyAgent supply;
     private final ApplyAgent<R> apply;
@@ -121,7 +123,8 @@ public final class RaftNode<R> implements RaftServer<R> {
         StartMonitor start = new StartMonitor(mailboxes, isBlank);
         publisher = new StatusPublisher(config, durability, monitor, start, core, replica.stateHash());
         ConsensusAgent.Parts<R> parts = consensusParts(recovery, sizes, monitor, quarantine, replica);
-        consensus = new ConsensusAgent<>(core, parts, clock, publisher);
+        lease = new ReadLease(clock, wallClock);
+        consensus = new ConsensusAgent<>(core, parts, clock, publisher, lease);
         supply = new SupplyAgent(mailboxes.faults, mailboxes.logSignal);
         log = new LogAgent(open, mailboxes, supply, new LogAgent.Watch(world.clock(), events));
         apply = new ApplyAgent<>(
@@ -414,6 +417,20 @@ public final class RaftNode<R> implements RaftServer<R> {
             return ProposeVerdict.NOT_LEADER;
         }
         return requestQueues.reads().offer(listener);
+    }
+
+    @Override
+    public long leaseIndex() {
+        return mailboxes.failStop.isStopped() ? -1 : lease.index();
+    }
+
+    /**
+     * Uses a configured lease only while {@code condition} holds. A lease is safe once all members have it configured,
+     * so a running group that turns leases on needs a condition that shows this. Called before the agents run; any
+     * thread evaluates the condition, which must be quick.
+     */
+    public void leaseOnlyIf(BooleanSupplier condition) {
+        lease.permitOnlyIf(condition);
     }
 
     @Override

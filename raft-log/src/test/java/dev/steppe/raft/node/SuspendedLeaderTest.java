@@ -2,6 +2,7 @@ package dev.steppe.raft.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.api.ReadListener;
@@ -93,6 +94,59 @@ class SuspendedLeaderTest {
         old.node.doWork();
         old.node.doWork();
         assertEquals(List.of("refused"), responses);
+    }
+
+    @Test
+    void offersItsCommitIndexToOtherThreadsUntilBeforeAnotherMemberLeads() {
+        InvokedGroup group = leasing(446);
+        Server old = group.leader();
+        for (Server server : group.servers) {
+            assertEquals(server == old ? old.node.status().indexes().commitIndex() : -1, server.node.leaseIndex());
+        }
+        cutOff(group, old);
+
+        while (group.servers.stream().noneMatch(server -> server != old && server.leads())) {
+            group.roundBeside(old);
+        }
+
+        assertTrue(old.leads(), "its agents have run, so nothing is tested");
+        assertEquals(-1, old.node.leaseIndex());
+    }
+
+    @Test
+    void offersNoIndexAfterASuspension() {
+        InvokedGroup group = leasing(447);
+        Server old = group.leader();
+        cutOff(group, old);
+
+        group.suspend(old, 10_000);
+
+        assertEquals(-1, old.node.leaseIndex());
+    }
+
+    @Test
+    void usesNoLeaseWhileItsConditionFails() {
+        InvokedGroup group = leasing(448);
+        Server leader = group.leader();
+
+        leader.node.leaseOnlyIf(() -> false);
+        request(leader);
+
+        assertEquals(-1, leader.node.leaseIndex());
+        assertEquals(List.of(), responses);
+        group.until(() -> responses.size() == 1, "no round confirms the read");
+    }
+
+    @Test
+    void aSoleVoterOffersItsIndexWithoutALeaseUntilItIsClosed() {
+        InvokedGroup group = new InvokedGroup(1, 449);
+        commit(group, 1);
+        Server alone = group.leader();
+        group.clock.advanceNs(60_000_000_000L);
+
+        assertTrue(alone.node.leaseIndex() > 1);
+        alone.node.close();
+        assertEquals(-1, alone.node.leaseIndex());
     }
 
     @Test

@@ -6,6 +6,7 @@ public final class ApiPaths {
     public static final String CLIENT = "/v1/client/";
 
     public static final String ALLOCATION = CLIENT + "allocation/";
+    public static final String EVENTS = "/v1/event/stream";
     public static final String MONITOR = "/v1/agent/monitor";
     /** Its body is streamed, since it may be larger than the heap. */
     public static final String REGION_SNAPSHOT = "/v1/operator/snapshot";

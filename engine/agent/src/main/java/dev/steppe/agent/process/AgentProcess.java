@@ -139,9 +139,9 @@ public final class AgentProcess implements AutoCloseable {
         return address;
     }
 
-    /** Whether requests are taken: the region has a leader, and the servers know this machine. */
+    /** Whether requests are taken: the server is current, and the servers know this machine. */
     public boolean isReady() {
-        return (server == null || server.isReady()) && (client == null || client.isReady());
+        return api != null && api.isCurrent() && (client == null || client.isReady());
     }
 
     /** Fails once the client has given up on its servers. For whoever waits until the agent {@link #isReady}. */

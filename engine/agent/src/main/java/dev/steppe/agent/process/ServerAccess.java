@@ -20,6 +20,7 @@ import dev.steppe.raft.node.MemberBuild;
 import dev.steppe.replication.Authority;
 import dev.steppe.server.RegionServer;
 import dev.steppe.state.StateView;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -177,6 +178,21 @@ public final class ServerAccess implements RegionAccess {
     @Override
     public int planners() {
         return server.plannerCount();
+    }
+
+    @Override
+    public long leaseIndex() {
+        return server.leaseIndex();
+    }
+
+    @Override
+    public long nowNs() {
+        return server.nowNs();
+    }
+
+    @Override
+    public Path directory() {
+        return server.directory();
     }
 
     @Override

@@ -94,7 +94,7 @@ final class ServerRole implements AutoCloseable {
             members.add(
                     id == own.id() ? member.listeningAt(own.listening().log().toString()) : member);
         });
-        RaftConfig.Options options = RaftConfig.Options.DEFAULT.withVotersWithin(RaftConfig.Options.ANY_DISTANCE);
+        RaftConfig.Options options = ServerDefaults.OPTIONS.withVotersWithin(RaftConfig.Options.ANY_DISTANCE);
         RaftConfig raft = new RaftConfig(
                 clusterId,
                 config.region(),
@@ -149,11 +149,6 @@ final class ServerRole implements AutoCloseable {
         return own == null || own.members().size() > 1
                 ? VariableKeys.shared(defaultPath)
                 : VariableKeys.own(defaultPath);
-    }
-
-    /** Whether a leader is known, so that requests are taken. */
-    boolean isReady() {
-        return server.status().leaderId() > 0;
     }
 
     private void closeLoops() {

@@ -86,7 +86,7 @@ final class ApiRoutes {
         routes.addAll(new ScalingRoutes(wallClock).routes());
         routes.addAll(ScalingPolicyRoutes.routes());
         routes.add(SubmissionRoutes.route());
-        routes.addAll(new SnapshotRoutes(wallClock).routes());
+        routes.addAll(new SnapshotRoutes(wallClock, new StatePoller(executor)).routes());
         routes.add(new MetricsRoute(wallClock, certificates, http).route());
         routes.add(events(streams));
         OpenApi openApi = new OpenApi(routes);
@@ -98,7 +98,7 @@ final class ApiRoutes {
     private static Route events(Map<String, EventStreams> streams) {
         return new Route(
                         "GET",
-                        "/v1/event/stream",
+                        ApiPaths.EVENTS,
                         "follows changes, one line of JSON for each log entry",
                         List.of("topic", "index"),
                         ApiEvent.Line.class,

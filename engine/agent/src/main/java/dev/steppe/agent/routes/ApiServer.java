@@ -35,6 +35,7 @@ import dev.steppe.agent.routing.RouteTable;
 import dev.steppe.agent.state.BlockingQueries;
 import dev.steppe.agent.state.FeedExecutor;
 import dev.steppe.agent.state.ReadBarrier;
+import dev.steppe.agent.state.ReadBarrier.ReadIndex;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.RegionFeed;
@@ -68,6 +69,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -87,8 +89,6 @@ public final class ApiServer implements AutoCloseable {
 
     private static final int FILE_THREADS = 4;
     private static final int HELD_MAX = 20_000;
-    /** How long a read waits for its region to elect a leader. */
-    private static final long LEADER_WAIT_MS = 5_000;
 
     private static final long CERTIFICATE_CHECK_SECONDS = TimeUnit.HOURS.toSeconds(12);
 
@@ -103,6 +103,7 @@ public final class ApiServer implements AutoCloseable {
     private final Forwarder forwarder;
     private final Forwarding forwarding;
     private final StatePoller poller = new StatePoller(feeds);
+    private final ConsistencyCheck consistency = new ConsistencyCheck(poller);
     private final RepeatedWrites repeatedWrites;
     private final ReadDispatcher reads;
     private final Regions regions;
@@ -150,6 +151,8 @@ public final class ApiServer implements AutoCloseable {
         for (Region region : followed) {
             if (region.access().isServer()) {
                 repeat(new ServerAddresses(region)::publish, ServerAddresses.PERIOD_SECONDS);
+                ScheduledFuture<?> unused = feeds.scheduleWithFixedDelay(
+                        () -> checkCurrent(region), 0, ReadBarrier.TICK_MS, TimeUnit.MILLISECONDS);
             }
         }
         HttpMetrics http = new HttpMetrics(connections, this::waitingCount, () -> HELD_MAX - freeReads.get());
@@ -183,6 +186,24 @@ public final class ApiServer implements AutoCloseable {
 
     private void repeat(Runnable task, long periodSeconds) {
         ScheduledFuture<?> unused = feeds.scheduleWithFixedDelay(task, 0, periodSeconds, TimeUnit.SECONDS);
+    }
+
+    private static void checkCurrent(Region region) {
+        region.barrier().tick();
+        if (!region.barrier().isCurrent()) {
+            region.blockingQueries().onNotCurrent();
+        }
+    }
+
+    /** Whether every server of this process knows a leader, and is current. */
+    public boolean isCurrent() {
+        return regions.names().stream()
+                .map(regions::named)
+                .allMatch(region -> !region.access().isServer() || isCurrent(region));
+    }
+
+    private static boolean isCurrent(Region region) {
+        return region.barrier().knowsLeader() && region.barrier().isCurrent();
     }
 
     private void warn() {
@@ -225,15 +246,13 @@ public final class ApiServer implements AutoCloseable {
                         compute(workers, List.of(exchange), () -> servePage(own, request, exchange));
                         return;
                     }
+                    ReadIndex readIndex = own.barrier().readIndex();
                     Rights rights = tokens.rights(own, request.secret());
                     Response known = isAllowed(request) && certificateCheck.admits(request, rights)
-                            ? ReadDispatcher.known(own, request, rights)
+                            ? ReadDispatcher.known(own, request, rights, readIndex)
                             : null;
                     if (known == null) {
-                        if (workers.getQueue().size() > WORKERS) {
-                            own.responseCache().onBacklog(System.nanoTime());
-                        }
-                        compute(executorFor(request), List.of(exchange), () -> auditAndHandle(own, request, exchange));
+                        enqueue(own, request, readIndex, exchange);
                     } else {
                         exchange.respond(known);
                     }
@@ -250,8 +269,7 @@ public final class ApiServer implements AutoCloseable {
                 tokens,
                 tls != null,
                 certificateCheck.setting(),
-                (request, exchange) ->
-                        compute(executorFor(request), List.of(exchange), () -> auditAndHandle(own, request, exchange)));
+                (request, exchange) -> enqueue(own, request, own.barrier().readIndex(), exchange));
         return socket -> VertxHttpServer.listen(loops, socket, JobRequest.BODY_MAX_BYTES, connections, admission);
     }
 
@@ -259,7 +277,7 @@ public final class ApiServer implements AutoCloseable {
         if (!own.access().isServer()) {
             return new Readiness(false, 0);
         }
-        return new Readiness(!own.access().isReady(), repeatedWrites.offerTimeMs(own));
+        return new Readiness(!isCurrent(own), repeatedWrites.offerTimeMs(own));
     }
 
     /** Requests the data of an ended allocation from the agent of its node. Blocks. */
@@ -328,19 +346,18 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
-    private void auditAndHandle(Region own, Request request, Exchange exchange) {
-        if (audit == null) {
-            handle(own, request, exchange);
-        } else {
-            audit.admit(own, request, exchange, executorFor(request), audited -> handle(own, request, audited));
-        }
+    private void enqueue(Region own, Request request, ReadIndex readIndex, Exchange exchange) {
+        Executor executor = executorFor(request);
+        compute(executor, List.of(exchange), () -> {
+            if (audit == null) {
+                handle(own, request, readIndex, exchange);
+            } else {
+                audit.admit(own, request, exchange, executor, audited -> handle(own, request, readIndex, audited));
+            }
+        });
     }
 
-    private void handle(Region own, Request request, Exchange exchange) {
-        handle(own, request, exchange, false);
-    }
-
-    private void handle(Region own, Request request, Exchange exchange, boolean isLookedUp) {
+    private void handle(Region own, Request request, ReadIndex ownIndex, Exchange exchange) {
         try {
             requireAllowed(request);
             RouteTable.Match match = routes.find(request.method(), request.path());
@@ -382,20 +399,11 @@ public final class ApiServer implements AutoCloseable {
                 forwardUnchecked(jobRegion, own, route, request, exchange);
                 return;
             }
-            CompletionStage<Void> lookUp = isLookedUp ? null : tokens.lookUp(route, call, request);
-            if (lookUp != null) {
-                handleAfter(lookUp, own, request, exchange);
-                return;
-            }
-            certificateCheck.require(request, call.rights());
-            call.authorize(target.access().view());
-            Admitted admitted = new Admitted(route, call, passed.warnings(), request);
-            Exchange guarded = tokens.guard(route, call, exchange);
-            if (RepeatedWrites.mayBeRepeated(route, request)) {
-                repeatedWrites.once(call, request, guarded, collector -> serve(admitted, collector, false));
-            } else {
-                serve(admitted, guarded, route.method().equals("GET"));
-            }
+            ReadIndex readIndex = target.name().equals(own.name())
+                    ? ownIndex
+                    : target.barrier().readIndex();
+            Routed routed = new Routed(route, call, passed.warnings(), request, readIndex);
+            after(consistency.onArrival(route, call, readIndex), routed, exchange, this::lookUpToken);
         } catch (RuntimeException | StackOverflowError fault) {
             exchange.respond(Responses.refusal(fault));
         }
@@ -410,54 +418,101 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
-    private void handleAfter(CompletionStage<Void> lookUp, Region own, Request request, Exchange exchange) {
-        lookUp.whenComplete((unused, fault) -> {
-            if (fault == null) {
-                compute(executorFor(request), List.of(exchange), () -> handle(own, request, exchange, true));
-            } else {
-                exchange.respond(Responses.refusal(fault));
-            }
-        });
-    }
-
-    /** A request that its route's rule has admitted in a region of this process. */
-    private record Admitted(Route route, Call call, List<String> warnings, Request request) {}
-
-    private void serve(Admitted admitted, Exchange exchange, boolean mayAwaitLeader) {
-        Route route = admitted.route();
-        Call call = admitted.call();
-        try {
-            try {
-                Forwarding.requireHere(route, call);
-                respond(route.endpoint(), call, admitted.warnings(), admitted.request(), exchange);
-            } catch (ServedElsewhere elsewhere) {
-                forwarding.to(elsewhere.destination(), call.region(), route, admitted.request(), exchange);
-            }
-        } catch (RuntimeException | StackOverflowError fault) {
-            if (mayAwaitLeader && Region.isNoLeader(fault)) {
-                poller.await(call.region().access()::isReady, LEADER_WAIT_MS)
-                        .thenRun(() -> compute(workers, List.of(exchange), () -> serveAgain(admitted, exchange)));
-            } else {
-                exchange.respond(Responses.refusal(fault));
-            }
+    /** A request for a region of this process. */
+    private record Routed(Route route, Call call, List<String> warnings, Request request, ReadIndex readIndex) {
+        /** The token may have been created or deleted while the request waited. */
+        Routed resumed(ReadIndex newIndex) {
+            return new Routed(route, call.withCurrentRights(), warnings, request, newIndex);
         }
     }
 
-    /** The new leader may have told this server that the token is deleted. */
-    private void serveAgain(Admitted admitted, Exchange exchange) {
-        Call call = admitted.call().withCurrentRights();
-        try {
-            call.authorize(call.region().access().view());
-        } catch (RuntimeException refusal) {
-            exchange.respond(Responses.refusal(refusal));
+    /** Runs {@code step} on a worker after {@code wait}, or at once if that is null. */
+    private void after(
+            @Nullable CompletionStage<ReadIndex> wait,
+            Routed routed,
+            Exchange exchange,
+            BiConsumer<Routed, Exchange> step) {
+        if (wait == null) {
+            step.accept(routed, exchange);
             return;
         }
-        serve(new Admitted(admitted.route(), call, admitted.warnings(), admitted.request()), exchange, false);
+        wait.whenComplete((readIndex, refusal) -> compute(executorFor(routed.request()), List.of(exchange), () -> {
+            try {
+                if (refusal == null) {
+                    step.accept(routed.resumed(readIndex), exchange);
+                } else {
+                    exchange.respond(Responses.refusal(refusal));
+                }
+            } catch (RuntimeException | StackOverflowError fault) {
+                exchange.respond(Responses.refusal(fault));
+            }
+        }));
     }
 
-    private void respond(Endpoint endpoint, Call call, List<String> warnings, Request request, Exchange exchange) {
+    private void lookUpToken(Routed routed, Exchange exchange) {
+        CompletionStage<Void> lookUp = tokens.lookUp(routed.route(), routed.call(), routed.request());
+        after(
+                lookUp == null ? null : lookUp.thenApply(unused -> routed.readIndex()),
+                routed,
+                exchange,
+                this::admitOrRetry);
+    }
+
+    /** A refusal that is thrown here precedes any proposal, so the request can be served again. */
+    private void admitOrRetry(Routed routed, Exchange exchange) {
+        boolean isCurrent = routed.call().region().barrier().isOpen(routed.readIndex());
+        try {
+            admit(routed, exchange);
+        } catch (RequestRefused refused) {
+            CompletionStage<ReadIndex> wait = isCurrent && !Region.isNoLeader(refused)
+                    ? null
+                    : consistency.onRefusal(routed.route(), routed.call(), routed.readIndex(), refused);
+            if (wait == null) {
+                throw refused;
+            }
+            after(wait, routed, exchange, this::admit);
+        }
+    }
+
+    private void admit(Routed routed, Exchange exchange) {
+        Route route = routed.route();
+        Call call = routed.call();
+        certificateCheck.require(routed.request(), call.rights());
+        call.authorize(call.region().access().view());
+        Exchange guarded = tokens.guard(route, call, exchange);
+        if (RepeatedWrites.mayBeRepeated(route, routed.request())) {
+            repeatedWrites.once(call, routed.request(), guarded, collector -> serveClaimed(routed, collector));
+        } else if (route.path().equals(ApiPaths.EVENTS) && !call.query().flag("stale")) {
+            serve(routed, new CurrentStreamGuard(guarded, call.region().barrier(), feeds));
+        } else {
+            serve(routed, guarded);
+        }
+    }
+
+    /** The entry of the claim has made the state current, and a refusal belongs in the receipt. */
+    private void serveClaimed(Routed routed, Exchange collector) {
+        try {
+            serve(routed, collector);
+        } catch (RuntimeException | StackOverflowError fault) {
+            collector.respond(Responses.refusal(fault));
+        }
+    }
+
+    private void serve(Routed routed, Exchange exchange) {
+        try {
+            Forwarding.requireHere(routed.route(), routed.call());
+            respond(routed, exchange);
+        } catch (ServedElsewhere elsewhere) {
+            forwarding.to(elsewhere.destination(), routed.call().region(), routed.route(), routed.request(), exchange);
+        }
+    }
+
+    private void respond(Routed routed, Exchange exchange) {
+        Endpoint endpoint = routed.route().endpoint();
+        Call call = routed.call();
+        List<String> warnings = routed.warnings();
         if (endpoint instanceof Route.Read read) {
-            reads.respond(read, call, request, exchange);
+            reads.respond(read, call, routed.request(), routed.readIndex(), exchange);
         } else if (endpoint instanceof Route.Report report) {
             exchange.respond(Responses.json(OK, report.report().apply(call), call.query(), Map.of()));
         } else if (endpoint instanceof Route.Whole whole) {

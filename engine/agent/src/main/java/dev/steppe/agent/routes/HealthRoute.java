@@ -26,11 +26,16 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Whether an agent works: its server can write, its client is known to the servers, its certificates are valid. */
+/** Whether an agent works: its server is current and can write, its client is known, its certificates are valid. */
 final class HealthRoute {
 
     private static final String SERVER = "server";
     private static final String CLIENT = "client";
+    private static final String NOT_CURRENT =
+            "the server is not current: it replays its log, lags behind, or is cut off from the others";
+
+    /** Less than the timeout of a typical probe, which should get the reason. */
+    private static final long CONFIRMATION_WAIT_MS = 2_000;
 
     private final CertificateWatch certificates;
     private final Map<String, WriteWatch> watches = new TreeMap<>();
@@ -100,13 +105,22 @@ final class HealthRoute {
         String fault = writeFault(region);
         if (!region.access().isReady()) {
             return CompletableFuture.completedFuture("No cluster leader" + (fault.isEmpty() ? "" : "; " + fault));
-        } else if (!fault.isEmpty() || status.leaderId() == status.memberId()) {
+        } else if (!fault.isEmpty()) {
             return CompletableFuture.completedFuture(fault);
+        }
+        CompletionStage<String> ownFault = region.barrier()
+                .pass()
+                .thenApply(isCurrent -> isCurrent ? "" : NOT_CURRENT)
+                .toCompletableFuture()
+                .completeOnTimeout(NOT_CURRENT, CONFIRMATION_WAIT_MS, TimeUnit.MILLISECONDS);
+        if (status.leaderId() == status.memberId()) {
+            return ownFault;
         }
         return call.regions()
                 .healthOf(region, status.leaderId())
                 .thenApply(leader -> ApiJson.read(leader, AgentHealth.class).server())
-                .thenApply(server -> server == null || server.ok() ? "" : server.message());
+                .thenApply(server -> server == null || server.ok() ? "" : server.message())
+                .thenCombine(ownFault, (ofLeader, own) -> ofLeader.isEmpty() ? own : ofLeader);
     }
 
     private static String clientFault(RegionAccess access) {

@@ -87,8 +87,8 @@ final class ServerTokens implements TokenResolver {
 
     /** A server that finds no ACLs must have caught up once: its state may be older than the bootstrap. */
     private boolean isRecent(Rights known) {
-        return region.barrier()
-                .wasCurrentWithin(known.status() == Rights.Status.DISABLED ? Long.MAX_VALUE : AGE_MAX_NS);
+        ReadBarrier barrier = region.barrier();
+        return known.status() == Rights.Status.DISABLED ? barrier.hasReplayed() : barrier.ageNs() <= AGE_MAX_NS;
     }
 
     /** A global token may still be on its way from the authoritative region. */

@@ -75,12 +75,12 @@ final class ServiceInRegions {
 
     private static CompletionStage<List<ApiService>> local(Region region, Call call) {
         CompletionStage<Boolean> current =
-                call.query().flag("stale") || region.barrier().isOpen()
+                call.query().flag("stale") && region.barrier().hasReplayed()
                         ? CompletableFuture.completedFuture(true)
                         : region.barrier().pass();
         return current.thenApply(isCurrent -> {
             if (!isCurrent) {
-                throw Region.noLeader();
+                throw region.barrier().refusal();
             }
             Call.require(call.rightsIn(region).allowsServices(call.query().namespace()));
             return region.feed().catalog().service(ServiceRoutes.key(call)).instances();

@@ -17,6 +17,7 @@ import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.snapshot.SnapshotUpload;
 import dev.steppe.agent.snapshot.SnapshotWriter;
 import dev.steppe.agent.state.Region;
+import dev.steppe.agent.state.StatePoller;
 import dev.steppe.agent.variable.VariablePath;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.model.acl.Capability;
@@ -25,11 +26,13 @@ import dev.steppe.runtime.NamedThreads;
 import dev.steppe.state.StateView;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** Saves and restores the state of a region. Each request takes a thread of its own, so few run at a time. */
@@ -44,13 +47,17 @@ final class SnapshotRoutes {
     /** Keeps a wrong clock from using up the indexes. */
     private static final long AGE_MAX_MS = TimeUnit.DAYS.toMillis(365);
 
+    private static final long APPLY_WAIT_MS = 10_000;
+
     private final LongSupplier wallClock;
+    private final StatePoller poller;
     private final ThreadFactory threads = new NamedThreads("api-snapshot", HaltSwitch.log());
     private final Semaphore saves = new Semaphore(SAVES_MAX);
     private final Semaphore restores = new Semaphore(1);
 
     /** {@code wallClock} in Unix milliseconds. */
-    SnapshotRoutes(LongSupplier wallClock) {
+    SnapshotRoutes(LongSupplier wallClock, StatePoller poller) {
+        this.poller = poller;
         this.wallClock = wallClock;
     }
 
@@ -106,8 +113,8 @@ final class SnapshotRoutes {
     private Runnable save(Call call, Exchange exchange) throws IOException {
         Region region = call.region();
         StateView view = call.query().flag("stale")
-                ? region.access().view()
-                : SnapshotSubmission.await(region.newestState()).view();
+                ? committedView(call)
+                : region.feed().state().view();
         long term = region.access().status().term() + view.shift().term();
         SnapshotWriter writer = new SnapshotWriter(region.name(), view, term, wallClock.getAsLong());
         HttpServer.Stream stream = exchange.stream(
@@ -118,6 +125,28 @@ final class SnapshotRoutes {
         } catch (IOException clientGone) {
             return stream::fail;
         }
+    }
+
+    /** A view with every entry that this server knows to be committed; apply may lag behind. */
+    private StateView committedView(Call call) {
+        Region region = call.region();
+        long commitIndex = region.access().status().indexes().commitIndex();
+        BooleanSupplier isApplied = () -> region.feed().state().raftIndex() >= commitIndex;
+        SnapshotSubmission.await(poller.await(isApplied, APPLY_WAIT_MS));
+        if (!isApplied.getAsBoolean()) {
+            throw new RequestRefused(
+                    ERROR, "this server has not applied all committed entries of its log; " + backupAdvice(call));
+        }
+        return region.feed().state().view();
+    }
+
+    /** The backup that needs neither a leader nor a state. Only a caller who may save snapshots learns the path. */
+    static String backupAdvice(Call call) {
+        Path directory = call.region().access().directory();
+        String path = directory != null && call.rights().allows(Capability.SNAPSHOT_SAVE)
+                ? directory.toAbsolutePath().toString()
+                : "DATA_DIR/server";
+        return "to back up the log, run on the server's machine: steppe log backup " + path + " --to BACKUP";
     }
 
     /** Nothing reaches the log before the whole file was verified. */

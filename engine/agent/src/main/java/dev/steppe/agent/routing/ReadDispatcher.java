@@ -7,14 +7,17 @@ import dev.steppe.agent.http.HttpServer.Request;
 import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.state.BlockingQueries.BlockingQuery;
+import dev.steppe.agent.state.BlockingQueries.Ending;
 import dev.steppe.agent.state.Found;
+import dev.steppe.agent.state.ReadBarrier;
+import dev.steppe.agent.state.ReadBarrier.ReadIndex;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.ResponseCache;
 import dev.steppe.agent.state.ResponseCache.Known;
 import dev.steppe.model.acl.Rights;
-import dev.steppe.raft.api.RaftStatus;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,25 +37,26 @@ public final class ReadDispatcher {
      * The response to a request whose equal was answered for equal rights, in the same state of {@code own}; null if
      * there is none. The rule of the route has admitted that request, so it admits this one.
      */
-    public static @Nullable Response known(Region own, Request request, Rights rights) {
-        if (!request.method().equals("GET")
+    public static @Nullable Response known(Region own, Request request, Rights rights, ReadIndex readIndex) {
+        if (!own.barrier().isOpen(readIndex)
+                || !request.method().equals("GET")
                 || request.body().bytes().length > 0
                 || ResponseCache.hasOwnTerms(request.query())) {
             return null;
         }
         ResponseCache.Key key =
                 new ResponseCache.Key(ResponseCache.key(request.path(), request.query()), rights.fingerprint());
-        Known known = recent(own, key, own.feed().state(), true);
-        return known == null || !own.barrier().isOpen() ? null : known.response();
+        Known known = own.responseCache().findSince(key, own.feed().state(), true, readIndex.raftIndex());
+        return known == null ? null : known.response();
     }
 
-    private static @Nullable Known recent(Region region, ResponseCache.Key key, RegionState state, boolean hasLeader) {
-        return region.responseCache()
-                .findRecent(key, state, hasLeader, region.feed().writtenIndex(), System.nanoTime());
+    private static boolean isStale(Call call) {
+        return call.query().flag("stale");
     }
 
-    private static boolean hasLeader(Region region) {
-        return region.access().status().leaderId() >= 0;
+    /** Any other read was confirmed by a leader. */
+    private static boolean hasLeader(Call call) {
+        return !isStale(call) || call.region().barrier().knowsLeader();
     }
 
     /** Responds to reads that were held; most of them are equal, so one worker computes them all. */
@@ -61,32 +65,11 @@ public final class ReadDispatcher {
                 reads.stream().map(BlockingQuery::exchange).toList(), () -> reads.forEach(BlockingQuery::response));
     }
 
-    /** Responds to {@code request}, or holds it until what it reads has changed. */
-    public void respond(Route.Read read, Call call, Request request, Exchange exchange) {
-        Region region = call.region();
-        boolean isStale = call.query().flag("stale");
-        if (!isStale && !hasLeader(region)) {
-            throw Region.noLeader();
-        }
-        if (isStale || call.query().index() > 0 || region.barrier().isOpen()) {
-            respondLocally(read, call, request, exchange);
-            return;
-        }
-        region.barrier()
-                .pass()
-                .thenAccept(isCurrent -> workers.accept(List.of(exchange), () -> {
-                    try {
-                        if (!isCurrent) {
-                            throw Region.noLeader();
-                        }
-                        respondLocally(read, call.withCurrentRights(), request, exchange);
-                    } catch (RuntimeException fault) {
-                        exchange.respond(Responses.refusal(fault));
-                    }
-                }));
-    }
-
-    private void respondLocally(Route.Read read, Call call, Request request, Exchange exchange) {
+    /**
+     * Responds to {@code request}, or holds it until what it reads has changed. Unless it is stale, the barrier must be
+     * open for {@code readIndex}.
+     */
+    public void respond(Route.Read read, Call call, Request request, ReadIndex readIndex, Exchange exchange) {
         Region region = call.region();
         long after = call.query().index();
         long waitMs = call.query().waitMs();
@@ -99,10 +82,10 @@ public final class ReadDispatcher {
                 call.rights().fingerprint());
         RegionState state = region.feed().state();
         Known known = after == 0
-                ? recent(region, key, state, hasLeader(region))
-                : region.responseCache().find(key, state, hasLeader(region));
+                ? region.responseCache().findSince(key, state, hasLeader(call), readIndex.raftIndex())
+                : region.responseCache().find(key, state, hasLeader(call));
         if (known != null && (after == 0 || known.index() > after)) {
-            exchange.respond(withLastContact(known.response(), call));
+            exchange.respond(forRequest(known.response(), known.index(), call, state));
             return;
         }
         Found found = find(read, call, state);
@@ -116,7 +99,10 @@ public final class ReadDispatcher {
                 after,
                 found.interest(),
                 exchange,
-                () -> respondToBlocked(new Query(read, call, key, exchange)));
+                ending -> onEnd(new Query(read, call, key, exchange), ending));
+        if (isStale(call)) {
+            query.allowStale();
+        }
         Runnable giveUp = region.blockingQueries().hold(query, waitMs, region.feed()::state);
         if (giveUp == null) {
             throw new RequestRefused(
@@ -136,16 +122,40 @@ public final class ReadDispatcher {
         }
     }
 
+    /**
+     * Only a current server can state that nothing has changed, or that the region never had the index of the request.
+     * For a stale read it is enough that the state has reached this index.
+     */
+    private void onEnd(Query query, Ending ending) {
+        Call call = query.call();
+        ReadBarrier barrier = call.region().barrier();
+        long stateIndex = call.region().feed().state().view().index();
+        if (ending == Ending.CHANGED
+                || (isStale(call) && stateIndex >= call.query().index())) {
+            respondToBlocked(query);
+        } else if (!barrier.isCurrent()) {
+            query.exchange().respond(Responses.refusal(barrier.refusal()));
+        } else {
+            barrier.pass().thenAccept(isCurrent -> {
+                if (isCurrent) {
+                    workers.accept(List.of(query.exchange()), () -> respondToBlocked(query));
+                } else {
+                    query.exchange().respond(Responses.refusal(barrier.refusal()));
+                }
+            });
+        }
+    }
+
     private void respondToBlocked(Query blocked) {
         Query query = blocked.withCurrentRights();
         try {
             Region region = query.call().region();
             RegionState state = region.feed().state();
-            Known known = region.responseCache().find(query.key(), state, hasLeader(region));
+            Known known = region.responseCache().find(query.key(), state, hasLeader(query.call()));
             if (known == null) {
                 respond(find(query.read(), query.call(), state), query, state);
             } else {
-                query.exchange().respond(withLastContact(known.response(), query.call()));
+                query.exchange().respond(forRequest(known.response(), known.index(), query.call(), state));
             }
         } catch (RuntimeException fault) {
             query.exchange().respond(Responses.refusal(fault));
@@ -155,7 +165,7 @@ public final class ReadDispatcher {
     private void respond(Found found, Query query, RegionState state) {
         Call call = query.call();
         Exchange exchange = query.exchange();
-        boolean hasLeader = hasLeader(call.region());
+        boolean hasLeader = hasLeader(call);
         Found.Remote remote = found.remote();
         if (remote == null) {
             Response response = Responses.found(found, call.query(), hasLeader);
@@ -171,17 +181,17 @@ public final class ReadDispatcher {
                                         tablesIndex,
                                         hasLeader,
                                         response,
-                                        state.view().index(),
-                                        System.nanoTime()));
+                                        state.raftIndex()));
             }
-            exchange.respond(withLastContact(response, call));
+            exchange.respond(forRequest(response, found.index(), call, state));
             return;
         }
         call.regions()
                 .read(remote.agent(), remote.path(), call.caller().secret())
                 .thenAccept(value -> workers.accept(List.of(exchange), () -> {
                     Found whole = value.isMissingNode() ? found : found.with(remote.name(), value);
-                    exchange.respond(withLastContact(Responses.found(whole, call.query(), hasLeader), call));
+                    Response response = Responses.found(whole, call.query(), hasLeader);
+                    exchange.respond(forRequest(response, whole.index(), call, state));
                 }));
     }
 
@@ -191,15 +201,15 @@ public final class ReadDispatcher {
         return read.read().apply(call, state).notBefore(state.view().shift().restoreIndex());
     }
 
-    /** A read that the leader has not confirmed tells how old it may be. Cached responses do not have that. */
-    private static Response withLastContact(Response response, Call call) {
-        if ((!call.query().flag("stale") && call.query().index() == 0)
-                || !call.region().access().isServer()) {
+    /** Adds what cached responses do not have: the age of the state, and an index no lower than that of the request. */
+    private static Response forRequest(Response response, long index, Call call, RegionState state) {
+        long after = call.query().index();
+        if (after == 0 && !isStale(call)) {
             return response;
         }
-        RaftStatus status = call.region().access().status();
-        return status.role() == RaftStatus.Role.LEADER
-                ? response
-                : Responses.withLastContact(response, status.progress().leaderSilentMs());
+        long ageMs = TimeUnit.NANOSECONDS.toMillis(call.region().barrier().ageNs());
+        // A client whose index the region never had must learn the true one, or it would miss changes.
+        long shownIndex = after <= state.view().index() ? Math.max(index, after) : index;
+        return ageMs == 0 && shownIndex == index ? response : Responses.asOf(response, shownIndex, ageMs);
     }
 }

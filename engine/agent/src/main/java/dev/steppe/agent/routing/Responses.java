@@ -25,8 +25,6 @@ import java.util.concurrent.RejectedExecutionException;
 public final class Responses {
     private static final String JSON = "application/json";
     private static final String LAST_CONTACT = "X-Nomad-LastContact";
-    /** The longest duration that Go's clients can hold. */
-    private static final long NEVER_MS = Long.MAX_VALUE / 1_000_000;
 
     private static final ObjectWriter COMPACT = ApiJson.MAPPER.writer();
     private static final ObjectWriter PRETTY = COMPACT.withDefaultPrettyPrinter();
@@ -52,10 +50,11 @@ public final class Responses {
                 : json(OK, body.json(), query, headers);
     }
 
-    /** The result of a read on a server that last heard a leader {@code silentMs} ago; -1 = never. */
-    static Response withLastContact(Response response, long silentMs) {
+    /** The result of a read on a server that a leader last confirmed as current {@code ageMs} ago. */
+    static Response asOf(Response response, long index, long ageMs) {
         Map<String, String> headers = new LinkedHashMap<>(response.headers());
-        headers.put(LAST_CONTACT, Long.toString(silentMs < 0 ? NEVER_MS : silentMs));
+        headers.put("X-Nomad-Index", Long.toString(index));
+        headers.put(LAST_CONTACT, Long.toString(ageMs));
         return new Response(response.status(), response.contentType(), headers, response.body());
     }
 

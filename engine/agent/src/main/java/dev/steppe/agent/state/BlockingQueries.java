@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,14 @@ public final class BlockingQueries {
         this.wake = wake;
     }
 
+    /** Why a read waits no longer. */
+    public enum Ending {
+        CHANGED,
+        TIMED_OUT,
+        /** The server would not notice a change. */
+        NOT_CURRENT
+    }
+
     /** A waiting read. */
     public static final class BlockingQuery {
         private final ResponseCache.Key key;
@@ -55,7 +64,9 @@ public final class BlockingQueries {
         private final long after;
         private final Interest interest;
         private final HttpServer.Exchange exchange;
-        private final Runnable response;
+        private final Consumer<Ending> response;
+        private boolean allowsStale;
+        private Ending ending = Ending.CHANGED;
         private @Nullable ScheduledFuture<?> end;
         private boolean isOver;
 
@@ -73,7 +84,7 @@ public final class BlockingQueries {
                 long after,
                 Interest interest,
                 HttpServer.Exchange exchange,
-                Runnable response) {
+                Consumer<Ending> response) {
             this.key = key;
             this.read = read;
             this.after = after;
@@ -82,12 +93,17 @@ public final class BlockingQueries {
             this.response = response;
         }
 
+        /** Lets the read wait at a server that is not current. Called before it is held. */
+        public void allowStale() {
+            allowsStale = true;
+        }
+
         public HttpServer.Exchange exchange() {
             return exchange;
         }
 
         public void response() {
-            response.run();
+            response.accept(ending);
         }
     }
 
@@ -147,7 +163,7 @@ public final class BlockingQueries {
             if (index(query, newest.get()) > query.after) { // It changed before the read was in the list.
                 finish(query, true);
             } else {
-                query.end = executor.schedule(() -> finish(query, true), waitMs, TimeUnit.MILLISECONDS);
+                query.end = executor.schedule(() -> timeOut(query), waitMs, TimeUnit.MILLISECONDS);
             }
         });
         return () -> executor.execute(() -> finish(query, false));
@@ -189,6 +205,23 @@ public final class BlockingQueries {
                     .forEach(group -> group.collect(state, answered));
         }
         respond(answered);
+    }
+
+    /** The server is not current: ends all reads but the stale ones. */
+    public void onNotCurrent() {
+        List<BlockingQuery> ended = Stream.of(ofTables, ofRows, ofServices)
+                .flatMap(byInterest -> byInterest.values().stream())
+                .flatMap(byKey -> byKey.values().stream())
+                .flatMap(group -> group.reads.stream())
+                .filter(query -> !query.allowsStale)
+                .toList();
+        ended.forEach(query -> query.ending = Ending.NOT_CURRENT);
+        respond(ended);
+    }
+
+    private void timeOut(BlockingQuery query) {
+        query.ending = Ending.TIMED_OUT;
+        finish(query, true);
     }
 
     private void respond(List<BlockingQuery> answered) {

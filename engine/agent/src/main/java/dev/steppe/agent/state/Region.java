@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param access leads to the servers
  * @param feed follows the state
- * @param barrier holds reads while the state may lag behind the leader's
+ * @param barrier decides whether the state is current
  * @param blockingQueries the queries that wait for a change
  * @param responseCache answers that equal reads share
  * @param workers compute responses: agents of a server only hand them over
@@ -263,6 +263,11 @@ public record Region(
 
     public static RequestRefused noLeader() {
         return new RequestRefused(ERROR, NO_LEADER);
+    }
+
+    /** The same with an explanation. Clients recognize the first words, and try again. */
+    public static RequestRefused noLeader(String explanation) {
+        return new RequestRefused(ERROR, NO_LEADER + ": " + explanation);
     }
 
     public static boolean isNoLeader(Throwable fault) {

@@ -25,6 +25,7 @@ import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.node.MemberBuild;
 import dev.steppe.replication.Authority;
 import dev.steppe.state.StateView;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -216,6 +217,21 @@ public interface RegionAccess {
         public String http() {
             return httpAddresses.isEmpty() ? "" : httpAddresses.get(0);
         }
+    }
+
+    /** See {@link dev.steppe.server.RegionServer#leaseIndex}; -1 where no server runs. */
+    default long leaseIndex() {
+        return -1;
+    }
+
+    /** A reading of the server's monotonic clock. */
+    default long nowNs() {
+        return System.nanoTime();
+    }
+
+    /** The directory of the server's log; null where no server runs. */
+    default @Nullable Path directory() {
+        return null;
     }
 
     /** The status of the server behind this access. */

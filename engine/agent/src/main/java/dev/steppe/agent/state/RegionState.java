@@ -88,6 +88,11 @@ public record RegionState(RegionRows rows, Changes changes) {
         }
     }
 
+    /** The last entry of this state as Raft numbers it, without the shift that a restore adds. */
+    public long raftIndex() {
+        return view().index() - view().shift().index();
+    }
+
     public StateView view() {
         return rows.view();
     }

@@ -6,30 +6,20 @@ import dev.steppe.model.acl.Rights;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The newest responses to the reads of one region, so that equal requests share one. A response holds until one of the
- * tables that its route depends on changes. While the API has a backlog it is given for a moment longer; otherwise
- * never, since a client that has just seen a change in one response expects it in the next. Any thread.
+ * tables that its route depends on changes. Requests that queue up also share a response that was computed after they
+ * arrived. Any thread.
  */
 public final class ResponseCache {
     private static final int COUNT_MAX = 10_000;
     private static final long BYTES_MAX = 32 << 20;
-    /** While jobs roll, the state changes hundreds of times a second. */
-    private static final long LAG_MAX_NS = TimeUnit.MILLISECONDS.toNanos(20);
-
-    /** A proxy reads services when an event arrives, and would keep an older response until the next event. */
-    private static final Set<Table> NEVER_LAGGING = Set.of(Table.SERVICES);
-
-    private static final long BACKLOG_MEMORY_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Map<Key, Known> byRequest = new ConcurrentHashMap<>(); // look-up only
     private final AtomicLong byteCount = new AtomicLong();
-    /** When requests last queued up; null if they never did. */
-    private volatile @Nullable Long backlogNs;
 
     /**
      * What requests that share a response have in common.
@@ -46,17 +36,10 @@ public final class ResponseCache {
      * @param tables what the response depends on
      * @param tablesIndex the last change of these tables
      * @param hasLeader what the response says about the region
-     * @param stateIndex the last entry of the state that was read
-     * @param readNs when that was
+     * @param raftIndex the {@linkplain RegionState#raftIndex last entry} of the state that was read
      */
     public record Known(
-            long index,
-            Set<Table> tables,
-            long tablesIndex,
-            boolean hasLeader,
-            Response response,
-            long stateIndex,
-            long readNs) {}
+            long index, Set<Table> tables, long tablesIndex, boolean hasLeader, Response response, long raftIndex) {}
 
     /**
      * What equal reads have in common: the path and the parameters, except for those that say when to answer and which
@@ -93,25 +76,10 @@ public final class ResponseCache {
                 : null;
     }
 
-    /** Requests queue up: answers may lag for the next second. */
-    public void onBacklog(long nowNs) {
-        backlogNs = nowNs;
-    }
-
-    /**
-     * A response that holds, or after a backlog one that held a moment ago and has everything up to
-     * {@code writtenIndex}; null if there is none.
-     */
-    public @Nullable Known findRecent(Key key, RegionState state, boolean hasLeader, long writtenIndex, long nowNs) {
+    /** A response that still holds, or that contains entry {@code raftIndex}; null if there is none. */
+    public @Nullable Known findSince(Key key, RegionState state, boolean hasLeader, long raftIndex) {
         Known known = byRequest.get(key);
-        Long busyNs = backlogNs;
-        boolean isRecent = known != null
-                && !known.tables().equals(NEVER_LAGGING)
-                && busyNs != null
-                && nowNs - busyNs < BACKLOG_MEMORY_NS
-                && known.hasLeader() == hasLeader
-                && known.stateIndex() >= writtenIndex
-                && nowNs - known.readNs() < LAG_MAX_NS;
+        boolean isRecent = known != null && known.hasLeader() == hasLeader && known.raftIndex() >= raftIndex;
         return isRecent ? known : find(key, state, hasLeader);
     }
 

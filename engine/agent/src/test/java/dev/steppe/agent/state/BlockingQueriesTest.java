@@ -47,7 +47,7 @@ final class BlockingQueriesTest {
         Found.Interest interest = new Found.OfJob(job);
         Runnable giveUp = held.hold(
                 new BlockingQuery(
-                        new ResponseCache.Key(job.id(), ""), read, after, interest, null, () -> woken.add(name)),
+                        new ResponseCache.Key(job.id(), ""), read, after, interest, null, ending -> woken.add(name)),
                 WAIT_MS,
                 () -> at(3));
         settle();

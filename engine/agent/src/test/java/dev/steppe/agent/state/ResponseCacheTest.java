@@ -15,13 +15,11 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class ResponseCacheTest {
-    private static final long READ_NS = 1_000;
-
     private final ResponseCache cache = new ResponseCache();
 
     private static Known known(int byteCount) {
         Response response = new Response(200, "", Map.of(), Content.of(new byte[byteCount]));
-        return new Known(3, Set.of(Table.NODES), 3, true, response, 5, READ_NS);
+        return new Known(3, Set.of(Table.NODES), 3, true, response, 5);
     }
 
     private static RegionState state(long jobs, long nodes) {
@@ -45,24 +43,13 @@ final class ResponseCacheTest {
     }
 
     @Test
-    void neverLagsWithoutARecentBacklog() {
-        cache.keep(key("/v1/nodes?"), known(1));
-        assertNull(cache.findRecent(key("/v1/nodes?"), state(3, 6), true, 5, READ_NS + 1));
-        cache.onBacklog(READ_NS - 1_000_000_000);
-        assertNull(cache.findRecent(key("/v1/nodes?"), state(3, 6), true, 5, READ_NS + 1));
-    }
-
-    @Test
-    void mayLagForAMomentInABacklogButNotBehindAWrite() {
-        cache.onBacklog(READ_NS);
+    void sharesAnOutdatedResponseOnlyWithRequestsThatArrivedBeforeTheChange() {
         Known known = known(1);
         cache.keep(key("/v1/nodes?"), known);
-        RegionState newer = state(3, 6);
-        long momentLaterNs = READ_NS + 19_000_000;
-        assertSame(known, cache.findRecent(key("/v1/nodes?"), newer, true, 5, momentLaterNs));
-        assertNull(cache.findRecent(key("/v1/nodes?"), newer, true, 6, momentLaterNs), "whoever wrote 6 must see it");
-        assertNull(cache.findRecent(key("/v1/nodes?"), newer, true, 5, READ_NS + 20_000_000));
-        assertSame(known, cache.findRecent(key("/v1/nodes?"), state(3, 3), true, 6, READ_NS + 20_000_000));
+
+        assertSame(known, cache.findSince(key("/v1/nodes?"), state(3, 6), true, 5));
+        assertNull(cache.findSince(key("/v1/nodes?"), state(3, 6), true, 6));
+        assertSame(known, cache.findSince(key("/v1/nodes?"), state(6, 3), true, 6), "no node has changed");
     }
 
     @Test
