@@ -29,6 +29,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The disk of {{ $labels.instance }} is short of space. Free space before it is full.
+      - alert: SteppeStateNearlyFull
+        expr: min by (region) (steppe_state_headroom_bytes / steppe_state_budget_bytes) < 0.1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Region {{ $labels.region }} will soon refuse new work. Purge jobs, or raise -Xmx of its servers.
+      - alert: SteppeStateFull
+        expr: sum by (region) (increase(steppe_state_refusals_total[5m])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Region {{ $labels.region }} refuses new work. Purge jobs, or raise -Xmx of its servers.
       - alert: SteppeServerQuarantined
         expr: steppe_raft_quarantined == 1
         for: 5m

@@ -31,7 +31,7 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.metrics  | IO | agent.api agent.http agent.object
             agent.ui       | IO | agent.config agent.http
             agent.routes   | IO | agent.api agent.audit agent.catalog agent.config agent.filter agent.http agent.identity agent.log agent.metrics agent.object agent.routing agent.snapshot agent.state agent.tls agent.ui agent.variable
-            agent.process  | IO | agent.audit agent.config agent.log agent.object agent.routes agent.state agent.tls agent.variable
+            agent.process  | IO | agent.audit agent.config agent.log agent.object agent.routes agent.snapshot agent.state agent.tls agent.variable
             """);
     }
 }

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads what {@link WireWriter} wrote; never beyond the end, and no count is trusted before its bytes are there. */
 public class WireReader {
+    /** Texts that occur once must not double the memory that a state needs while it is loaded. */
+    private static final int SHARED_TEXTS_MAX = 1 << 16;
+
     private static final char REPLACEMENT = '\ufffd';
 
     private static final int WINDOW_BYTES = 256;
@@ -291,6 +294,9 @@ public class WireReader {
 
     private String shared(String text) {
         Map<String, String> known = texts;
+        if (known != null && known.size() == SHARED_TEXTS_MAX) {
+            known.clear();
+        }
         String before = known == null ? null : known.putIfAbsent(text, text);
         return before == null ? text : before;
     }

@@ -505,7 +505,10 @@ public sealed interface Command {
      * @param uploadId random, and equal for all chunks of the image
      * @param number from 0, without gaps
      */
-    record StageSnapshot(long uploadId, int number, Opaque chunk) implements OfOperator {}
+    record StageSnapshot(long uploadId, int number, Opaque chunk) implements OfOperator {
+        /** The beginning of the keys under which the chunks wait. */
+        public static final String KEY_PREFIX = "snapshot-upload/";
+    }
 
     /**
      * Replaces the whole state by the image of an upload. The outcome has the index at which the region continues.

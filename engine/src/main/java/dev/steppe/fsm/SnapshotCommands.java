@@ -4,27 +4,24 @@ import dev.steppe.base.InvariantBroken;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.model.job.Opaque;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.time.LogShift;
-import dev.steppe.raft.api.machine.SnapshotSource;
 import dev.steppe.state.StateImageReader;
 import dev.steppe.state.StateLoader;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateTx;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import org.agrona.MutableDirectBuffer;
 
 /**
  * Replaces the state by an operator's snapshot ({@code engine/docs/internals/snapshots.md}). Its image arrives in
  * chunks, which wait in the key-value table, so that a server that restarts or joins meanwhile has them too.
  */
 final class SnapshotCommands {
-    private static final String CHUNKS = "snapshot-upload/";
+    private static final String CHUNKS = Command.StageSnapshot.KEY_PREFIX;
     /** Least distance from the indexes of both logs, for entries that a lost region wrote after the save. */
     private static final long INDEX_GAP = 1 << 20;
     /** Half of what the id of an evaluation has room for. */
@@ -56,9 +53,10 @@ final class SnapshotCommands {
             return entry.refused(RefusalCode.SNAPSHOT_UPLOAD_REPLACED);
         }
         dropChunks(entry.state(), entry.index());
-        StateImageReader reader = new StateImageReader(new Chunks(chunks.iterator()));
+        StagedImage image = new StagedImage(chunks, entry.state().follows(ApplyRule.IMAGES_ARE_COMPACT));
+        StateImageReader reader = new StateImageReader(image);
         StateLoader loader;
-        try {
+        try (image) {
             loader = reader.read();
         } catch (OperatingFault | InvariantBroken | IllegalArgumentException fault) {
             // Only the loader has seen the rows, and a bad file must not stop the servers.
@@ -102,31 +100,5 @@ final class SnapshotCommands {
 
     private static String key(long uploadId, int number) {
         return prefix(uploadId) + String.format(Locale.ROOT, "%08x", number);
-    }
-
-    /** Reads chunks as one image. */
-    private static final class Chunks implements SnapshotSource {
-        private final Iterator<KeyValue> rest;
-        private byte[] current = Opaque.NONE.bytes();
-        private int readBytes;
-
-        private Chunks(Iterator<KeyValue> rest) {
-            this.rest = rest;
-        }
-
-        @Override
-        public int read(MutableDirectBuffer buffer, int offset, int lengthMax) {
-            while (readBytes == current.length) {
-                if (!rest.hasNext()) {
-                    return END;
-                }
-                current = rest.next().value().bytes();
-                readBytes = 0;
-            }
-            int length = Math.min(lengthMax, current.length - readBytes);
-            buffer.putBytes(offset, current, readBytes, length);
-            readBytes += length;
-            return length;
-        }
     }
 }

@@ -34,6 +34,16 @@ public final class Tables {
     public static final KeyValueTable<Integer, Opaque> NON_VOTERS = new KeyValueTable<>(
             "operator/non-voting/", SERVER_ADDRESSES.keys(), RowCodec.BYTES, KeyValueTable.Owner.none());
 
+    /**
+     * How many bytes of its heap each server of a group gives to the state, by member id. The leader's autopilot
+     * removes the row of a former member.
+     */
+    public static final KeyValueTable<Integer, Long> STATE_BUDGETS = new KeyValueTable<>(
+            "operator/state-budget/",
+            SERVER_ADDRESSES.keys(),
+            RowCodec.json(1, bytes -> new JsonFields().put("Bytes", bytes), fields -> fields.number("Bytes")),
+            KeyValueTable.Owner.none());
+
     /** The states of an allocation's tasks, in the JSON of the HTTP API. The allocation owns the row. */
     public static final KeyValueTable<AllocationId, String> TASK_STATES = new KeyValueTable<>(
             TaskStateKeys.PREFIX,
@@ -72,6 +82,7 @@ public final class Tables {
             FederatedRegion.TABLE,
             Receipts.TABLE,
             NON_VOTERS,
+            STATE_BUDGETS,
             TASK_STATES,
             RolloutGrant.TABLE,
             StopIntent.TABLE,

@@ -235,8 +235,10 @@ public final class AgentWiring implements RoleListener {
                 new DeploymentWatcher(plugin == null),
                 heartbeats == null ? null : new HeartbeatMonitor(heartbeats),
                 new PeriodicJobs(environment.wallClock()),
-                new GarbageCollector(scheduling.retention()),
+                scheduling.retention(),
+                new StateBudget(raft),
                 new EvaluationDispatcher(proposals, appendedViews, planners, environment.meter()));
+        federation.admitBy(tasks);
         RequestValidator validator = new RequestValidator(scheduling.entryMaxBytes());
         PendingRegistrations pending = new PendingRegistrations();
         RequestHandler handler =
@@ -244,6 +246,8 @@ public final class AgentWiring implements RoleListener {
         LeaderAgent leader = new LeaderAgent(
                 new LeaderAgent.Parts(raft, signal, inbox, views, published, proposals, federation, tasks, handler));
         leader.enforce(new FederationState.Acls(leader.replication()::hasAclsIn, environment.wallClock()::time));
+        BudgetAdmission admission = tasks.admission();
+        environment.meter().addBudget(() -> admission.budget().usage(published.get()), admission::refusedCount);
         environment.meter().addBacklog("requests", leader::requestCount);
         environment.meter().addBacklog("proposals", proposals::backlogCount);
         environment.meter().addBacklog("plans", applier::waitingCount);

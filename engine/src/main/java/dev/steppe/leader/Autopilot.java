@@ -56,6 +56,7 @@ final class Autopilot {
         nextCheckMs = nowMs + PERIOD_MS;
         List<MemberState> members = group.members(0).members();
         dropFormerRows(Tables.SERVER_ADDRESSES, view, members);
+        dropFormerRows(Tables.STATE_BUDGETS, view, members);
         if (joiningCount == 0) {
             dropFormerRows(Tables.NON_VOTERS, view, members);
         }

@@ -173,6 +173,11 @@ final class EvaluationDispatcher {
         }
     }
 
+    /** The evaluations that awaited a planner, or were with one, after the last duty cycle. */
+    int unplannedCount() {
+        return readyCount.getPlain() + leaseCount.getPlain();
+    }
+
     private int grantLeases(AppendedView current) {
         int leasedCount = 0;
         boolean isPaused = current.uncommitted().config().pausesPlanning();

@@ -91,6 +91,7 @@ public final class FederationTasks {
     private final ArrayDeque<RolloutIntent> waitingIntents = new ArrayDeque<>();
     private @Nullable WatcherAgent watcher;
     private @Nullable RegionLinks links;
+    private @Nullable LeaderTasks leaderTasks;
     private long nextToken = 1;
     private int openReadCount;
     /** Copied on every write, as any thread may read it. */
@@ -358,7 +359,7 @@ public final class FederationTasks {
         } else if (effect instanceof Effect.ReadBarrier barrier) {
             read(barrier.token());
         } else if (effect instanceof Effect.Propose propose) {
-            proposals.propose(propose.command(), new OutcomeForwarder(propose.token()));
+            propose(propose.command(), new OutcomeForwarder(propose.token()));
         } else if (effect instanceof Effect.Registered registered) {
             storeRegistration(registered);
             respond(
@@ -383,6 +384,24 @@ public final class FederationTasks {
         } else if (effect instanceof Effect.Unknown unknown) {
             respond(unknown.clientToken(), submission -> new Unknown(submission.requestId(), unknown.message()));
         }
+    }
+
+    /** Subjects the commands of rollouts to the budget of the state. Call it before the agent runs. */
+    void admitBy(LeaderTasks tasks) {
+        leaderTasks = tasks;
+    }
+
+    private void propose(Command command, OutcomeForwarder handler) {
+        if (leaderTasks != null) {
+            StateView view = published.get();
+            Refusal refusal = leaderTasks.admission().refusal(command, view);
+            if (refusal != null) {
+                proposals.refuse(new CommandOutcome.Refused(view.index(), refusal), handler);
+                return;
+            }
+            leaderTasks.beforeCommand(command);
+        }
+        proposals.propose(command, handler);
     }
 
     private void respond(long clientToken, Function<Submission, Answer> response) {

@@ -24,6 +24,7 @@ import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,13 +46,22 @@ final class GarbageCollector {
     /** For so long an expired token is reported as expired rather than unknown. */
     private static final long EXPIRED_TOKEN_AGE_MS = 3_600_000;
 
+    /** An agent that restores a snapshot sends each chunk as soon as the one before is committed. */
+    private static final long UPLOAD_PAUSE_MAX_MS = 240_000;
+
     private static final Cutoffs NOTHING = new Cutoffs(0, 0, 0, 0, 0);
 
     private final Retention retention;
+    private final EarlyCollection early;
     private final Batch batch = new Batch();
     private @Nullable StateView view;
     private Stage stage = Stage.RESTING;
     private Cutoffs cutoffs = NOTHING;
+    /** Null unless the current pass is early. */
+    private EarlyCollection.@Nullable Pass earlyPass;
+    /** When the next pass by retention is due. */
+    private long regularMs = Long.MAX_VALUE;
+
     private boolean isForced;
     private boolean isPassForced;
     private long forcedIndex;
@@ -94,9 +104,15 @@ final class GarbageCollector {
         }
     }
 
-    /** A collector that does not lead yet. */
+    /** A collector of a state without a budget. */
     GarbageCollector(Retention retention) {
+        this(retention, () -> StateBudget.UNLIMITED);
+    }
+
+    /** A collector that does not lead yet. */
+    GarbageCollector(Retention retention, LongSupplier budgetBytes) {
         this.retention = retention;
+        early = new EarlyCollection(budgetBytes);
     }
 
     /** This server leads: the next pass is due when it would have been under the leader before. */
@@ -105,6 +121,8 @@ final class GarbageCollector {
         view = newView;
         boolean isPeriodic = retention.intervalMs() > 0;
         nextMs = isPeriodic ? Math.max(nowMs, lastMark(newView).logTimeMs() + retention.intervalMs()) : Long.MAX_VALUE;
+        regularMs = nextMs;
+        early.start(newView, nowMs);
     }
 
     /** This server no longer leads: forgets everything. */
@@ -131,6 +149,29 @@ final class GarbageCollector {
     void force(long nowMs) {
         isForced = view != null;
         nextMs = isForced ? Math.min(nextMs, nowMs) : nextMs;
+    }
+
+    /** A job is being purged. */
+    void onPurge(long nowMs) {
+        if (view != null) {
+            early.onPurge(view, nowMs);
+        }
+    }
+
+    /** Called in every duty cycle: begins an early pass if one is due. A retention without interval keeps all rows. */
+    void onCycle(long nowMs) {
+        StateView current = view;
+        if (current == null || retention.intervalMs() == 0) {
+            return;
+        }
+        early.onTime(current, nowMs);
+        EarlyCollection.Pass pass = stage == Stage.RESTING && nowMs < nextMs ? early.begin(current, nowMs) : null;
+        if (pass != null) {
+            begin(current, nowMs);
+            earlyPass = pass;
+            long index = pass.cutoffIndex();
+            cutoffs = new Cutoffs(index, index, pass.isOfPurgedJobs() ? 0 : index, index, 0);
+        }
     }
 
     /** A number that grows when a forced pass ends: at least the index of the view at its end. 0 before the first. */
@@ -173,6 +214,7 @@ final class GarbageCollector {
     private void begin(StateView current, long nowMs) {
         Retention rule = isForced ? retention.forced() : retention;
         cutoffs = rule.cutoffs(current.past(), current.index(), current.logTimeMs(), nowMs);
+        earlyPass = null;
         isPassForced = isForced;
         isForced = false;
         hasProposed = false;
@@ -197,13 +239,17 @@ final class GarbageCollector {
             nextOrdinal = stage == Stage.NODES ? current.nodeCount() - 1 : 0;
             return;
         }
-        if (!hasProposed && lastMark(current).index() < current.index()) {
-            propose(current, nowMs, proposals); // An empty command still records the time, by which rows age.
+        if (earlyPass != null) {
+            early.end(nowMs);
+        } else {
+            regularMs = retention.intervalMs() > 0 ? nowMs + retention.intervalMs() : Long.MAX_VALUE;
+            if (!hasProposed && lastMark(current).index() < current.index()) {
+                propose(current, nowMs, proposals); // An empty command still records the time, by which rows age.
+            }
         }
         stage = Stage.RESTING;
         forcedIndex = isPassForced ? Math.max(forcedIndex + 1, current.index()) : forcedIndex;
-        boolean isPeriodic = retention.intervalMs() > 0;
-        nextMs = isForced ? nowMs : isPeriodic ? nowMs + retention.intervalMs() : Long.MAX_VALUE;
+        nextMs = isForced ? nowMs : regularMs;
     }
 
     private static Stage after(Stage stage) {
@@ -242,6 +288,7 @@ final class GarbageCollector {
         List<Write> deletions = new ArrayList<>();
         for (KeyValue row : page) {
             if (Tables.isOrphan(current, row)
+                    || isAbandonedUpload(row, current, nowMs)
                     || AclTables.isExpired(row, expiredBeforeMs)
                     || Receipts.isExpired(row, wallMs)) {
                 // A row that is written meanwhile has an owner again; the next pass then finds the others.
@@ -277,7 +324,7 @@ final class GarbageCollector {
             }
             case ALLOCATIONS -> {
                 AllocationCursor stored = rows.allocationCursorAt(ordinal);
-                if (!rules.mayBeDue(stored)) {
+                if (!rules.mayBeDue(stored) || isSpared(stored.job(), current)) {
                     return;
                 }
                 Allocation row = stored.record();
@@ -290,13 +337,13 @@ final class GarbageCollector {
             }
             case EVALUATIONS -> {
                 Evaluation row = rows.evaluationAt(ordinal);
-                if (rules.isCollectable(row)) {
+                if (rules.isCollectable(row) && !isSpared(row.job(), current)) {
                     batch.evaluations.add(row.id());
                 }
             }
             case DEPLOYMENTS -> {
                 Deployment row = rows.deploymentAt(ordinal);
-                if (rules.isCollectable(row)) {
+                if (rules.isCollectable(row) && !isSpared(row.job(), current)) {
                     batch.deployments.add(row.id());
                 }
             }
@@ -307,6 +354,21 @@ final class GarbageCollector {
                 }
             }
         }
+    }
+
+    private boolean isSpared(JobKey job, StateView current) {
+        return earlyPass != null && earlyPass.isOfPurgedJobs() && current.job(job) != null;
+    }
+
+    /** Whether the row is a chunk of a snapshot whose upload has stood still for long. */
+    private static boolean isAbandonedUpload(KeyValue row, StateView current, long nowMs) {
+        if (!row.key().startsWith(Command.StageSnapshot.KEY_PREFIX)) {
+            return false;
+        }
+        long oldIndex = current.past().indexAt(nowMs - UPLOAD_PAUSE_MAX_MS, lastMark(current));
+        return row.modifyIndex() <= oldIndex
+                && current.keyValues(Command.StageSnapshot.KEY_PREFIX, row.key(), Integer.MAX_VALUE).stream()
+                        .allMatch(later -> later.modifyIndex() <= oldIndex);
     }
 
     private static Past.Mark lastMark(StateView view) {

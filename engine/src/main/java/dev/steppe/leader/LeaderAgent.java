@@ -30,6 +30,7 @@ import dev.steppe.runtime.WakeupSignal;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,10 @@ public final class LeaderAgent implements WakeableAgent {
     private final NodeWatches nodeWatches = new NodeWatches();
     private final GroupRequests group;
     private final Autopilot autopilot;
+    private final StateBudget budget;
+    private final DiskReclaimer disk;
+    private final BiConsumer<Ask, Consumer<Answer>> ownRequests =
+            (request, onResponse) -> onToLeader(new LeaderMessage.ToLeader(request, onResponse));
     private Authorizer authorizer = new Authorizer();
     private final ServiceRequests services;
     private VariableRequests variables;
@@ -118,6 +123,8 @@ public final class LeaderAgent implements WakeableAgent {
         levelUpgrade = new LevelUpgrade(raft, proposals);
         newRegion = new NewRegionSettings(proposals);
         leaderTasks = parts.leaderTasks();
+        budget = leaderTasks.admission().budget();
+        disk = new DiskReclaimer(raft::snapshotNow, leaderTasks::proposeEmptyEntry);
         handler = parts.handler();
         group = new GroupRequests(raft, inbox, published);
         // The other requests of this server have ids from 1.
@@ -176,6 +183,11 @@ public final class LeaderAgent implements WakeableAgent {
     /** Lets this server declare the region's namespaces when it leads. Call it before the agent runs. */
     public void declareNamespaces() {
         namespaces = new NamespaceDeclaration(proposals);
+    }
+
+    /** Sets how many bytes of heap this server gives to the state. Any thread, at any time. */
+    public void limitState(long budgetBytes) {
+        budget.limit(budgetBytes);
     }
 
     private LeaderRequests toLeader() {
@@ -419,6 +431,8 @@ public final class LeaderAgent implements WakeableAgent {
         workCount += onViews() + onRequests();
         federation.onTime(members.clockMs());
         workCount += registration.doWork(seen, members.clockMs()) + (relay == null ? 0 : relay.doWork());
+        workCount += budget.doWork(seen, members.clockMs(), ownRequests);
+        disk.onCycle(seen.sizeBytes(), seen.index(), members.clockMs());
         if (leading) {
             workCount += levelUpgrade.doWork(raft.entryTimeMs());
             workCount += epochs == null ? 0 : epochs.doWork(levelUpgrade.level(), raft.entryTimeMs());

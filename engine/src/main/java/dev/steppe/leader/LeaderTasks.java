@@ -2,6 +2,8 @@ package dev.steppe.leader;
 
 import dev.steppe.command.Command;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.retention.Retention;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.SortedMap;
@@ -21,6 +23,7 @@ final class LeaderTasks {
     private final @Nullable HeartbeatMonitor heartbeats;
     private final PeriodicJobs periodic;
     private final GarbageCollector garbageCollector;
+    private final BudgetAdmission admission;
     private final Consumer<Command> proposer = this::propose;
     private final Consumer<Command> deploymentProposer = this::proposeForDeployment;
     private final Consumer<Command> launcher = this::launch;
@@ -34,13 +37,15 @@ final class LeaderTasks {
             DeploymentWatcher deployments,
             @Nullable HeartbeatMonitor heartbeats,
             PeriodicJobs periodic,
-            GarbageCollector garbageCollector,
+            Retention retention,
+            StateBudget budget,
             EvaluationDispatcher dispatcher) {
         this.proposals = proposals;
         this.deployments = deployments;
         this.heartbeats = heartbeats;
         this.periodic = periodic;
-        this.garbageCollector = garbageCollector;
+        garbageCollector = new GarbageCollector(retention, budget::bytes);
+        admission = new BudgetAdmission(budget, dispatcher::unplannedCount);
         this.dispatcher = dispatcher;
     }
 
@@ -87,6 +92,29 @@ final class LeaderTasks {
         garbageCollector.published(newView);
         if (heartbeats != null) {
             heartbeats.published(newView, nowMs);
+        }
+    }
+
+    BudgetAdmission admission() {
+        return admission;
+    }
+
+    /** A command of a client or of another region is about to be proposed. */
+    void beforeCommand(Command command) {
+        if (command instanceof Command.WithKeyValues combined) {
+            beforeCommand(combined.command());
+        } else if (command instanceof Command.StopGlobally global) {
+            beforeCommand(global.stop());
+        } else if (command instanceof Command.PurgeJob
+                || (command instanceof Command.DeregisterJob stop && stop.purge())) {
+            garbageCollector.onPurge(nowMs);
+        }
+    }
+
+    /** Proposes an entry that changes no row, if this server leads. */
+    void proposeEmptyEntry() {
+        if (view != null) {
+            propose(new Command.CreateEvaluations(List.of()));
         }
     }
 
@@ -158,6 +186,7 @@ final class LeaderTasks {
             heartbeats.onCycle(nowMs);
         }
         periodic.doWork(launcher);
+        garbageCollector.onCycle(nowMs);
         if (nowMs >= garbageCollector.nextDeadlineMs()) {
             garbageCollector.onTime(nowMs, proposer);
         }
@@ -166,6 +195,11 @@ final class LeaderTasks {
 
     private void launch(Command command) {
         if (view != null && command instanceof Command.LaunchPeriodic launch) {
+            Refusal refusal = admission.refusal(launch, view);
+            if (refusal != null) {
+                PeriodicJobs.logRefusal(launch.parent(), refusal);
+                return;
+            }
             PeriodicJobs.logIfRefused(view, launch.parent());
         }
         proposals.proposeRepeatedly(command);

@@ -50,8 +50,12 @@ final class PeriodicJobs {
         JobVersion parent = Namespaces.areDeclared(view) ? view.job(key) : null;
         Refusal refusal = parent == null ? null : Admission.checkNamespace(view, parent.spec());
         if (refusal != null) {
-            LOG.log(System.Logger.Level.WARNING, "periodic job " + key + " is not launched: " + refusal.message());
+            logRefusal(key, refusal);
         }
+    }
+
+    static void logRefusal(JobKey key, Refusal refusal) {
+        LOG.log(System.Logger.Level.WARNING, "periodic job " + key + " is not launched: " + refusal.message());
     }
 
     /** Logs each skipped job once. */

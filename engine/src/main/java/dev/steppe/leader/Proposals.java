@@ -100,6 +100,12 @@ final class Proposals {
         propose(command, new Repetition(command));
     }
 
+    /** Passes a refusal to {@code handler} without an entry; by mailbox, like every outcome. */
+    void refuse(CommandOutcome.Refused outcome, OutcomeHandler handler) {
+        openCount++;
+        new OutcomeListener(handler).post(new ProposalOutcome.Applied(this, handler, outcome));
+    }
+
     /** Proposes the declined commands again, if it is time. Call it only while this server leads. */
     void repeat(long nowMs) {
         if (declined.isEmpty() || nowMs < repeatMs) {

@@ -221,12 +221,19 @@ final class RequestHandler {
         Refusal refusal = validator.refusal(command, view, pendingRegistrations);
         if (refusal != null) {
             onResponse.accept(new Refused(submit.requestId(), refusal));
-        } else if (ApplyRule.SUBMISSIONS_SHARE_ENTRIES.holdsAt(level)) {
+            return;
+        }
+        Growth growth = Growth.of(submit.job(), submit.source(), view);
+        Consumer<Answer> admitted = tasks.admission().admit(growth, view, submit.requestId(), onResponse);
+        if (admitted == null) {
+            return;
+        }
+        if (ApplyRule.SUBMISSIONS_SHARE_ENTRIES.holdsAt(level)) {
             boolean isCarried = ApplyRule.COMMANDS_COMMIT_TOGETHER.holdsAt(level) && fits(submit.source(), 1);
             Opaque source = isCarried ? submit.source() : Opaque.NONE;
-            submissions.submit(submit.requestId(), command, source, validator.checkedBytes(), onResponse);
+            submissions.submit(submit.requestId(), command, source, validator.checkedBytes(), admitted);
         } else {
-            propose(submit.requestId(), command, onResponse);
+            propose(submit.requestId(), command, admitted);
         }
     }
 
@@ -277,21 +284,32 @@ final class RequestHandler {
         }
         if (refusal != null) {
             onResponse.accept(new Refused(propose.requestId(), refusal));
-        } else if (command instanceof Command.RegisterNodes register) {
-            register(propose.requestId(), register, onResponse);
+            return;
+        }
+        Consumer<Answer> admitted =
+                tasks.admission().admit(Growth.of(command, view), view, propose.requestId(), onResponse);
+        if (admitted != null) {
+            enqueue(propose.requestId(), command, level, admitted);
+        }
+    }
+
+    /** Proposes the command that was validated last, alone or with others of its kind. */
+    private void enqueue(long requestId, Command command, int level, Consumer<Answer> onResponse) {
+        if (command instanceof Command.RegisterNodes register) {
+            register(requestId, register, onResponse);
         } else if (command instanceof Command.ReportAllocations report) {
-            reports.add(propose.requestId(), report, onResponse);
+            reports.add(requestId, report, onResponse);
         } else if (command instanceof Command.WriteKeyValues write && TaskStateQueue.accepts(write)) {
-            taskStates.add(propose.requestId(), write, onResponse);
+            taskStates.add(requestId, write, onResponse);
         } else if (ApplyRule.DISPATCHES_SHARE_ENTRIES.holdsAt(level)
                 && command instanceof Command.DispatchNamed named) {
             var dispatch = new Command.DispatchWithPriority(named.dispatch(), named.name(), 0);
-            submissions.dispatch(propose.requestId(), dispatch, validator.checkedBytes(), onResponse);
+            submissions.dispatch(requestId, dispatch, validator.checkedBytes(), onResponse);
         } else if (command instanceof Command.DispatchWithPriority dispatch
                 && !dispatch.name().isEmpty()) {
-            submissions.dispatch(propose.requestId(), dispatch, validator.checkedBytes(), onResponse);
+            submissions.dispatch(requestId, dispatch, validator.checkedBytes(), onResponse);
         } else {
-            propose(propose.requestId(), command, onResponse);
+            propose(requestId, command, onResponse);
         }
     }
 
@@ -351,6 +369,7 @@ final class RequestHandler {
     /** Proposes a command, after the jobs that came before it. */
     private void propose(long requestId, Command command, Consumer<Answer> onResponse) {
         submissions.flush();
+        tasks.beforeCommand(command);
         proposals.propose(command, new Proposals.OutcomeHandler() {
             @Override
             public void applied(CommandOutcome outcome) {

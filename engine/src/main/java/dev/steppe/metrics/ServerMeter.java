@@ -7,6 +7,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -26,6 +28,8 @@ public final class ServerMeter {
     private final AtomicLongArray planCounts = new AtomicLongArray(Outcome.values().length);
     private final AtomicLong placementCount = new AtomicLong();
     private final SortedMap<String, IntSupplier> backlogs = new TreeMap<>();
+    private Supplier<StateUsage> stateUsage = () -> new StateUsage(0, Long.MAX_VALUE, 0);
+    private LongSupplier budgetRefusalCount = () -> 0;
 
     /** What became of a plan; see {@link PlanAnswer}. */
     public enum Outcome {
@@ -51,6 +55,22 @@ public final class ServerMeter {
     /** Adds a queue whose {@code depth} any thread may read. Call it before the agents run. */
     public void addBacklog(String queue, IntSupplier depth) {
         backlogs.put(queue, depth);
+    }
+
+    /** Connects the budget of the state, which any thread may read. Call it before the server runs. */
+    public void addBudget(Supplier<StateUsage> usage, LongSupplier refusalCount) {
+        stateUsage = usage;
+        budgetRefusalCount = refusalCount;
+    }
+
+    /** How much of its budget the newest committed state takes. */
+    public StateUsage stateUsage() {
+        return stateUsage.get();
+    }
+
+    /** How many requests and launches this server has refused for lack of room in the state. */
+    public long budgetRefusalCount() {
+        return budgetRefusalCount.getAsLong();
     }
 
     /** Entries up to {@code lastIndex} are written. On the log agent. */

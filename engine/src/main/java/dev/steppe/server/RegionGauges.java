@@ -4,6 +4,7 @@ import dev.steppe.api.Gauge;
 import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.metrics.StateUsage;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.QueueStatus;
@@ -50,7 +51,7 @@ public final class RegionGauges {
         gauges.add(new Gauge(name, all, value));
     }
 
-    /** Adds the numbers of the log, the counts of plans and placements, and the depths of the server's queues. */
+    /** Adds the numbers of the log, of plans and placements, of the state's budget and of the server's queues. */
     public RegionGauges addServer(RaftStatus status, ServerMeter meter) {
         RaftGauges.read(
                 status,
@@ -62,6 +63,11 @@ public final class RegionGauges {
         }
         add("steppe_placements_total", Map.of(), (double) meter.placementCount());
         add("steppe_raft_written_bytes_total", Map.of(), (double) meter.writtenBytes());
+        StateUsage usage = meter.stateUsage();
+        add("steppe_state_bytes", Map.of(), (double) usage.sizeBytes());
+        add("steppe_state_budget_bytes", Map.of(), (double) usage.budgetBytes());
+        add("steppe_state_headroom_bytes", Map.of(), (double) usage.headroomBytes());
+        add("steppe_state_refusals_total", Map.of(), (double) meter.budgetRefusalCount());
         meter.backlogs().forEach((queue, depth) -> add("steppe_backlog", Map.of("queue", queue), depth.getAsInt()));
         return this;
     }

@@ -195,6 +195,17 @@ public final class RegionServer implements AutoCloseable {
         parts.leader().connectCatalog(reader);
     }
 
+    /**
+     * Sets how many bytes of heap this server gives to the state, instead of a third of the heap. The smallest budget
+     * among its servers holds for a region ({@code engine/docs/operate/memory.md}). Any thread, at any time.
+     */
+    public void limitState(long budgetBytes) {
+        if (budgetBytes <= 0) {
+            throw new IllegalArgumentException("the budget of the state must be above 0 bytes: " + budgetBytes);
+        }
+        parts.leader().limitState(budgetBytes);
+    }
+
     /** A consistent snapshot of the status of its Raft member. */
     public RaftStatus status() {
         return parts.raft().status();

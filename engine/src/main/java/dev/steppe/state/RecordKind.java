@@ -29,6 +29,7 @@ enum RecordKind {
     NODE(6),
     /** Key, number of versions, whether a version is staged, and the latest launch. */
     JOB(7),
+    /** From format 5 on, it begins with a reference to {@link ImageGroups}. */
     VERSION(8),
     /** From format 3 on with the staged versions that it covers. */
     STAGED(9),
@@ -47,10 +48,13 @@ enum RecordKind {
     END(13);
 
     /**
-     * Newest version of the format: defined by the list above and the values of every record. Only states with a
-     * timeline are written in it, so that old builds can read all others.
+     * Newest version of the format: defined by the list above and the values of every record. Only states from
+     * level 3 on are written in it, so that old builds can read all others.
      */
-    static final int FORMAT_VERSION = 4;
+    static final int FORMAT_VERSION = 5;
+
+    /** The format in which every version has its groups; for states with a timeline. */
+    static final int FORMAT_WITHOUT_SHARED_GROUPS = 4;
 
     /** The format before timelines; for states whose key-value table was written to, or with a covered version. */
     static final int FORMAT_WITHOUT_TIMELINE = 3;

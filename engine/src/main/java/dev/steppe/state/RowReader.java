@@ -32,6 +32,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class RowReader {
     private final ReferenceReader in = new ReferenceReader();
     private final LoadedTemplates templates = new LoadedTemplates();
+    private final ImageGroups.Reader groups = new ImageGroups.Reader();
 
     /** Starts reading at {@code offset}. */
     WireReader begin(DirectBuffer source, int offset, int lengthBytes) {
@@ -71,8 +72,9 @@ final class RowReader {
         return key;
     }
 
-    JobVersion version() throws MalformedBytes {
-        JobVersion row = JobCodecs.VERSION.take(in);
+    /** @param sharesGroups whether the format has {@link ImageGroups} */
+    JobVersion version(boolean sharesGroups) throws MalformedBytes {
+        JobVersion row = sharesGroups ? groups.take(in) : JobCodecs.VERSION.take(in);
         Job spec = templates.shared(row.spec());
         int latest = in.jobs.size() - 1;
         if (latest >= 0 && in.jobs.get(latest).equals(spec.key())) {

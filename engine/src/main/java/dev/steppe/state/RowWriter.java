@@ -26,6 +26,7 @@ import dev.steppe.model.time.LogShift;
 import dev.steppe.model.time.Timeline;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.table.NodeClass;
+import java.io.Writer;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,8 @@ final class RowWriter {
     private int lengthBytes;
     private boolean hasDrains;
     private boolean hasCovered;
+    /** Null in a format without shared groups. */
+    private ImageGroups.@Nullable Writer groups;
 
     /** @param content the state that is written */
     RowWriter(StateContent content) {
@@ -94,6 +97,7 @@ final class RowWriter {
     void head(StateView view, int version, int[] counts) {
         hasDrains = version > RecordKind.FORMAT_WITHOUT_DRAINS;
         hasCovered = version > RecordKind.FORMAT_WITHOUT_KEY_VALUES;
+        groups = version > RecordKind.FORMAT_WITHOUT_SHARED_GROUPS ? new ImageGroups.Writer() : null;
         begin();
         out.i32(version);
         out.i64(view.index()).i64(view.logTimeMs());
@@ -165,7 +169,13 @@ final class RowWriter {
     }
 
     void version(JobVersion row) {
-        write(RecordKind.VERSION, JobCodecs.VERSION, row);
+        begin();
+        if (groups == null) {
+            JobCodecs.VERSION.put(row, out);
+        } else {
+            groups.put(row, out);
+        }
+        end(RecordKind.VERSION);
     }
 
     void staged(StagedSpec newest) {

@@ -2,6 +2,7 @@ package dev.steppe.state;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.keyvalue.KeyValue;
@@ -129,8 +130,11 @@ public final class StateImage implements SnapshotImage {
 
     /** The oldest format that can hold the state. */
     private int version() {
-        if (view.timeline().current() != null || !view.shift().equals(LogShift.NONE)) {
+        if (view.follows(ApplyRule.IMAGES_ARE_COMPACT)) {
             return RecordKind.FORMAT_VERSION;
+        }
+        if (view.timeline().current() != null || !view.shift().equals(LogShift.NONE)) {
+            return RecordKind.FORMAT_WITHOUT_SHARED_GROUPS;
         }
         if (view.keyValuesIndex() != 0 || isAnyCovered()) {
             return RecordKind.FORMAT_WITHOUT_TIMELINE;

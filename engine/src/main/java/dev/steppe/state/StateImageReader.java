@@ -15,6 +15,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateImageReader {
     private static final int FIRST_BYTES = 1 << 17;
+    private static final int SIZE_EVERY_ROWS = 1 << 10;
 
     private final SnapshotSource source;
     private final RowReader rows = new RowReader();
@@ -39,6 +41,7 @@ public final class StateImageReader {
     private long logTimeMs;
     private boolean hasDrains;
     private boolean hasCovered;
+    private boolean sharesGroups;
     private @Nullable OpenJob openJob;
 
     /** A job some of whose versions are still to be read. */
@@ -56,9 +59,19 @@ public final class StateImageReader {
      * @throws OperatingFault if the source fails, is damaged, or has an unsupported format version
      */
     public StateLoader read() throws OperatingFault {
+        return Objects.requireNonNull(readAtMost(Long.MAX_VALUE));
+    }
+
+    /** The same, but returns null as soon as the {@linkplain StateView#sizeBytes size} exceeds {@code sizeMaxBytes}. */
+    public @Nullable StateLoader readAtMost(long sizeMaxBytes) throws OperatingFault {
         RecordKind last = RecordKind.HEAD;
         while (last != RecordKind.END) {
             last = readRecord(last);
+            // Not for each record: the size flushes the rows that a job collects.
+            if ((last != RecordKind.ALLOCATION || seen[last.code] % SIZE_EVERY_ROWS == 0)
+                    && loader.tx().sizeBytes() > sizeMaxBytes) {
+                return null;
+            }
         }
         if (fill(1) && buffer.getByte(readOffset++) != SectionedImage.HISTORY_FOLLOWS) {
             throw new MalformedBytes("bytes follow the end of the image");
@@ -166,6 +179,7 @@ public final class StateImageReader {
         }
         hasDrains = version > RecordKind.FORMAT_WITHOUT_DRAINS;
         hasCovered = version > RecordKind.FORMAT_WITHOUT_KEY_VALUES;
+        sharesGroups = version > RecordKind.FORMAT_WITHOUT_SHARED_GROUPS;
         promised[RecordKind.HEAD.code] = 1;
         for (RecordKind kind : RecordKind.values()) {
             if (kind.isPromised(version)) {
@@ -205,7 +219,7 @@ public final class StateImageReader {
 
     private void takeVersion() throws MalformedBytes {
         OpenJob job = openJob();
-        job.versions.add(rows.version());
+        job.versions.add(rows.version(sharesGroups));
         closeIfComplete(job, null);
     }
 

@@ -27,6 +27,7 @@ public final class StateView extends StateReads {
     private final long logTimeMs;
     private final long stateHash;
     private final long nodeHash;
+    private final long sizeBytes;
     private final Journal journal;
     private final PageCopies copies;
     private final NodeRows nodeRows;
@@ -50,6 +51,7 @@ public final class StateView extends StateReads {
         copies = tx.copies();
         stateHash = tx.stateHash();
         nodeHash = tx.nodeHash();
+        sizeBytes = tx.sizeBytes();
         nodeRows = tx.nodeRows();
         jobOrdinals = tx.jobs.index();
         jobRows = tx.jobRows();
@@ -103,6 +105,14 @@ public final class StateView extends StateReads {
      */
     public long nodeHash() {
         return nodeHash;
+    }
+
+    /**
+     * An estimate of the heap that a server needs for this state, including the allocations that jobs request and do
+     * not have yet. Not part of the state: servers differ a little in what their rows share. O(1).
+     */
+    public long sizeBytes() {
+        return sizeBytes;
     }
 
     /** Rows changed since the previous view. */

@@ -18,10 +18,14 @@ import dev.steppe.state.ImageBytes;
 import dev.steppe.state.StateImage;
 import dev.steppe.state.StateSamples;
 import dev.steppe.state.StateView;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.zip.DeflaterInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -118,6 +122,32 @@ final class SnapshotCommandsTest {
         apply(EPOCH);
         apply(submit(later));
         assertNotNull(view().job(later.key()));
+    }
+
+    private byte[] compressed() throws IOException {
+        try (InputStream zlib = new DeflaterInputStream(new ByteArrayInputStream(image))) {
+            return zlib.readAllBytes();
+        }
+    }
+
+    @Test
+    void restoresACompressedImageOnlyIfItIsWhole() throws IOException {
+        byte[] damaged = compressed();
+        damaged[damaged.length - 1]++;
+        byte[] cut = Arrays.copyOf(damaged, damaged.length - 1);
+        assertEquals(RefusalCode.SNAPSHOT_UNREADABLE, codeOf(apply(stage(1, damaged, CHUNK_BYTES))));
+        assertEquals(RefusalCode.SNAPSHOT_UNREADABLE, codeOf(apply(stage(2, cut, CHUNK_BYTES))));
+
+        apply(stage(3, compressed(), 1));
+        assertEquals(origin.state().allocationsOfJob(saved.key()), view().allocationsOfJob(saved.key()));
+    }
+
+    @Test
+    void refusesACompressedImageAtLevel2() throws IOException {
+        fsm = EngineFsm.ofLog(views::add, HistorySink.NONE);
+        apply(new Command.RaiseLevel(2));
+
+        assertEquals(RefusalCode.SNAPSHOT_UNREADABLE, codeOf(apply(stage(1, compressed(), CHUNK_BYTES))));
     }
 
     @Test

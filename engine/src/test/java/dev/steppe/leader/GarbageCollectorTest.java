@@ -110,6 +110,20 @@ final class GarbageCollectorTest {
     }
 
     @Test
+    void deletesTheChunksOfARestoreOnlyOnceItHasStoodStill() {
+        collector.start(view, nowMs);
+        for (int number = 0; number < 30; number++) {
+            apply(new Command.StageSnapshot(1, number, Opaque.of("chunk")));
+            collector.published(view);
+            passUntil(nowMs + 60_000);
+        }
+        assertEquals(30, view.keyValues(Command.StageSnapshot.KEY_PREFIX, "", 100).size());
+
+        passUntil(nowMs + HOUR_MS / 4);
+        assertEquals(List.of(), view.keyValues(Command.StageSnapshot.KEY_PREFIX, "", 100));
+    }
+
+    @Test
     void givesNoIdTwiceAfterTheLastRowIsGone() {
         runAndStop();
         collector.start(view, nowMs);

@@ -116,7 +116,8 @@ final class PlanningTermTest {
                 new DeploymentWatcher(true),
                 null,
                 new PeriodicJobs(() -> 0),
-                new GarbageCollector(Retention.forever()),
+                Retention.forever(),
+                new StateBudget(raft),
                 new EvaluationDispatcher(proposals, appendedViews, planners, environment.meter()));
         leader = leader();
         planner = addPlanner();

@@ -56,6 +56,9 @@ final class StateImageTest {
     /** By level of the state; the first file has the format from before levels existed. */
     private static final List<String> GOLDEN = List.of("state-image-0.hex", "state-image-1.hex");
 
+    /** The format from level 3 on. */
+    private static final String GOLDEN_SHARED_GROUPS = "state-image-shared-groups.hex";
+
     /** The format of a state with a node that was drained. */
     private static final String GOLDEN_DRAINED = "state-image-drained.hex";
 
@@ -228,7 +231,7 @@ final class StateImageTest {
         byte[] bytes = ImageBytes.of(new StateImage(everything()));
         bytes[RecordKind.HEAD_BYTES] = RecordKind.FORMAT_VERSION + 1;
         MalformedBytes refusal = assertThrows(MalformedBytes.class, () -> restore(new StateStore(), bytes, 50));
-        assertTrue(String.valueOf(refusal.getMessage()).contains("format 5"), refusal::toString);
+        assertTrue(String.valueOf(refusal.getMessage()).contains("has format 6"), refusal::toString);
     }
 
     @Test
@@ -268,6 +271,7 @@ final class StateImageTest {
         assertEquals(golden(GOLDEN_KEY_VALUES), dump(keyValues()));
         assertEquals(golden(GOLDEN_COVERED), dump(covered()));
         assertEquals(golden(GOLDEN_TIMELINE), dump(timed()));
+        assertEquals(golden(GOLDEN_SHARED_GROUPS), dump(everything(3)));
     }
 
     private static String dump(StateView view) throws OperatingFault {
@@ -287,6 +291,7 @@ final class StateImageTest {
             assertEquals(level, store.view().level());
             assertEquals(everything(level).stateHash(), store.tx().stateHash());
         }
+        assertEquals(dump(everything(3)), dump(restored(GOLDEN_SHARED_GROUPS).view()));
         StateStore store = restored(GOLDEN_DRAINED);
         assertEquals(drained().node("n0"), store.view().node("n0"));
         assertEquals(drained().stateHash(), store.tx().stateHash());

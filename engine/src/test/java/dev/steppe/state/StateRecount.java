@@ -22,6 +22,8 @@ import dev.steppe.state.table.JobSlot;
 import dev.steppe.state.table.KeyValueRows;
 import dev.steppe.state.table.NodeColumns;
 import dev.steppe.state.table.RowHash;
+import dev.steppe.state.table.RowSize;
+import dev.steppe.state.table.SizeRecount;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -70,12 +72,22 @@ public final class StateRecount {
                 settingsHash(state) + keyValues(state).hash());
     }
 
+    private static long sizeOf(StateReads state) {
+        return SizeRecount.of(state, state.jobRows(), state.allocations(), state.evaluations())
+                + sum(state.deployments(), ordinal -> RowSize.of(state.deployments().at(ordinal)))
+                + state.keyValues("", "", Integer.MAX_VALUE).stream()
+                        .mapToLong(row -> RowSize.of(row.key(), row.value()))
+                        .sum()
+                + RowSize.ofSettings(state.settings().pools().size() + state.volumes().size());
+    }
+
     /**
-     * Recomputes usage, live allocations, those that are shutting down, and the index by job, and compares.
+     * Recomputes size, usage, live allocations, those that are shutting down, and the index by job, and compares.
      *
      * @param shrunken ids of nodes whose capacity was reduced and which may be overcommitted
      */
     public static void check(StateReads state, Set<String> shrunken) {
+        assertEquals(sizeOf(state), state instanceof StateView view ? view.sizeBytes() : ((StateTx) state).sizeBytes());
         Map<String, long[]> used = new HashMap<>();
         Map<JobKey, List<AllocationId>> byJob = new HashMap<>();
         Map<String, List<AllocationId>> shuttingDown = new HashMap<>();

@@ -249,7 +249,13 @@ public enum ApplyRule {
      * Only planners run the feasibility checks of embedders, and an update in place may name the registration of the
      * node that passed them. Before, apply ran them too, so that a replay depended on the class path.
      */
-    RUNS_NO_PLUGINS(3);
+    RUNS_NO_PLUGINS(3),
+
+    /**
+     * The image of a state has equal groups once, and an operator's snapshot may pass through the log compressed.
+     * Before, the image repeats the groups for every job, and a compressed image is refused as unreadable.
+     */
+    IMAGES_ARE_COMPACT(3);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 3;

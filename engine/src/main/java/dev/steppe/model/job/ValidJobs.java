@@ -1,8 +1,6 @@
 package dev.steppe.model.job;
 
 import dev.steppe.base.Internal;
-import java.util.IdentityHashMap;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,22 +9,16 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class ValidJobs {
-    private static final int JOBS_MAX = 1 << 10;
-
-    /** By their groups, as objects. Look-up only, never iterated. */
-    private final IdentityHashMap<List<TaskGroup>, Job> jobs = new IdentityHashMap<>();
+    /** By their first group: a valid job has one. */
+    private final TemplateCache<Job> jobs = new TemplateCache<>();
 
     /** A valid job of the same template; null if none is known. */
     @Nullable
     Job siblingOf(Job job) {
-        Job known = jobs.get(job.groups());
-        return known != null && known.hasTemplateOf(job) ? known : null;
+        return job.groups().isEmpty() ? null : jobs.get(job, job.groups().get(0));
     }
 
     void add(Job job) {
-        if (jobs.size() == JOBS_MAX) {
-            jobs.clear();
-        }
-        jobs.put(job.groups(), job);
+        jobs.put(job, job.groups().get(0), job);
     }
 }

@@ -297,7 +297,15 @@ public enum RefusalCode {
             "{kind} \"{name}\" is written in the authoritative region: send the request to {region}"),
 
     // Key-values
-    KEY_INVALID(Category.INVALID_REQUEST, "{violation}");
+    KEY_INVALID(Category.INVALID_REQUEST, "{violation}"),
+
+    // Memory
+    STATE_FULL(
+            3,
+            Category.WRONG_STATE,
+            "the state of this region takes {size} MiB of its budget of {budget} MiB, which leaves no room for this"
+                    + " request: stop or purge jobs, delete variables, or give the servers a larger heap (-Xmx),"
+                    + " beginning with server {member}");
 
     /** What a caller can do about a refusal whose code it does not know. */
     public enum Category {

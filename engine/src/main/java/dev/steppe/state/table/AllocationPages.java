@@ -26,6 +26,7 @@ public final class AllocationPages {
     private final Cells scratch = new Cells();
     private boolean hashesShapes;
     private long hashSum;
+    private long shapesBytes;
     private long originChangeCount;
     private long lastTerm;
     private long lastSequence;
@@ -43,6 +44,11 @@ public final class AllocationPages {
     /** Sum of the hashes of all rows, modulo 2^64. */
     public long hashSum() {
         return hashSum;
+    }
+
+    /** Estimated heap of the shapes of all rows; see {@link RowSize}. */
+    public long shapesBytes() {
+        return shapesBytes;
     }
 
     /** Cost of copies so far. */
@@ -94,6 +100,7 @@ public final class AllocationPages {
     private int append(AllocationDraft row, AllocationShape shape) {
         int ordinal = table.append(row.term, row.sequence, shape, row.cells, !row.isTerminal());
         hashSum += hashOfWritten(ordinal, row, shape);
+        retain(shape);
         lastTerm = row.term;
         lastSequence = row.sequence;
         return ordinal;
@@ -103,7 +110,10 @@ public final class AllocationPages {
     public void replace(int ordinal, AllocationDraft row) {
         hashSum -= hashAt(ordinal);
         AllocationShape shape = shapeOf(row, ordinal);
-        originChangeCount += table.rows().at(ordinal).origin.equals(shape.origin) ? 0 : 1;
+        AllocationShape before = table.rows().at(ordinal);
+        originChangeCount += before.origin.equals(shape.origin) ? 0 : 1;
+        retain(shape);
+        release(before);
         table.replace(ordinal, shape, row.cells, !row.isTerminal());
         hashSum += hashOfWritten(ordinal, row, shape);
     }
@@ -111,7 +121,20 @@ public final class AllocationPages {
     /** Removes the row at {@code ordinal}, which must exist. */
     public void remove(int ordinal) {
         hashSum -= hashAt(ordinal);
+        release(table.rows().at(ordinal));
         table.remove(ordinal);
+    }
+
+    private void retain(AllocationShape shape) {
+        if (shape.rowCount++ == 0) {
+            shapesBytes += RowSize.of(shape);
+        }
+    }
+
+    private void release(AllocationShape shape) {
+        if (--shape.rowCount == 0) {
+            shapesBytes -= RowSize.of(shape);
+        }
     }
 
     /** Ends the batch and returns the ordinals of the written rows that still exist, ascending, each once. */

@@ -42,6 +42,8 @@ public final class AllocationShape {
 
     /** Of all other fields. */
     final long hash;
+    /** How many current rows have this shape. Only the transaction uses it. */
+    int rowCount;
 
     AllocationShape(AllocationDraft row) {
         job = row.job;

@@ -18,6 +18,7 @@ public final class EvaluationPages {
     private final Cells cells = new Cells();
     private boolean hashesColumns;
     private long hashSum;
+    private long sizeBytes;
 
     /** The current rows. Immutable once their batch has ended. */
     public Rows<Object> rows() {
@@ -27,6 +28,11 @@ public final class EvaluationPages {
     /** Sum of the hashes of all rows, modulo 2^64. */
     public long hashSum() {
         return hashSum;
+    }
+
+    /** Estimated heap of all rows; see {@link RowSize}. */
+    public long sizeBytes() {
+        return sizeBytes;
     }
 
     /** Cost of copies so far. */
@@ -57,12 +63,14 @@ public final class EvaluationPages {
     public int append(Evaluation row, JobKey job) {
         Object object = EvaluationRow.split(row, job, cells);
         hashSum += hashOf(row, object);
+        sizeBytes += RowSize.ofEvaluation(object);
         return table.append(0, row.id(), object, cells, !row.status().isTerminal());
     }
 
     /** The same for a pending evaluation of {@code job}, created by the entry in its id, that waits for nothing. */
     public int appendPending(long id, Job job, Evaluation.Trigger trigger) {
         EvaluationRow.splitPending(job, trigger, cells);
+        sizeBytes += RowSize.ofEvaluation(job.key());
         int ordinal = table.append(0, id, job.key(), cells, true);
         hashSum += hashesColumns ? EvaluationRow.hashOf(id, job.key(), cells) : hashAt(ordinal);
         return ordinal;
@@ -73,6 +81,7 @@ public final class EvaluationPages {
         hashSum -= hashAt(ordinal);
         Object object = EvaluationRow.split(row, reader.job().equals(row.job()) ? reader.job() : row.job(), cells);
         hashSum += hashOf(row, object);
+        sizeBytes += RowSize.ofEvaluation(object) - reader.sizeBytes();
         table.replace(ordinal, object, cells, !row.status().isTerminal());
     }
 
@@ -87,6 +96,7 @@ public final class EvaluationPages {
         hashSum -= hashOfCurrent();
         long id = reader.id();
         JobKey job = reader.job();
+        sizeBytes += RowSize.ofEvaluation(job) - reader.sizeBytes();
         reader.complete(snapshotIndex, index, cells);
         table.replace(ordinal, job, cells, false);
         hashSum += hashesColumns ? EvaluationRow.hashOf(id, job, cells) : hashAt(ordinal);
@@ -95,6 +105,7 @@ public final class EvaluationPages {
     /** Removes the row at {@code ordinal}, which must exist. */
     public void remove(int ordinal) {
         hashSum -= hashAt(ordinal);
+        sizeBytes -= reader.sizeBytes();
         table.remove(ordinal);
     }
 

@@ -94,6 +94,10 @@ public class EvaluationRow extends RowCursor<Object> {
         return object();
     }
 
+    long sizeBytes() {
+        return RowSize.ofEvaluation(object());
+    }
+
     public final long id() {
         return low();
     }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class JobPages {
     private final RowTable<Object> table = new RowTable<>();
     private final JobLookups lookups = new JobLookups();
+    private final JobSizes sizes = new JobSizes();
     private JobIndex index = new JobIndex();
     private boolean hashesColumns;
     private long hashSum;
@@ -84,6 +85,18 @@ public final class JobPages {
     public long hashSum() {
         flush();
         return hashSum;
+    }
+
+    /** Estimated heap of all rows. */
+    public long sizeBytes() {
+        flush();
+        return sizes.sizeBytes();
+    }
+
+    /** How many allocations the current versions request. */
+    public long requestedCount() {
+        flush();
+        return sizes.requestedCount();
     }
 
     /** Cost of copies so far. */
@@ -157,6 +170,7 @@ public final class JobPages {
     public void removeIfEmpty(JobKey key) {
         JobRow row = find(key);
         if (row != null && row.spec() == null && row.slot().isEmpty()) {
+            sizes.replace(table.rows().at(ordinal), null);
             table.remove(ordinal);
             ordinal = Rows.ABSENT;
         }
@@ -330,9 +344,11 @@ public final class JobPages {
     private void write(Object object) {
         draft = null;
         if (ordinal == Rows.ABSENT) {
+            sizes.replace(null, object);
             ordinal = table.append(0, table.rows().ordinalCount(), object, cells, false);
             index = index.add(JobRow.keyOf(object), ordinal, table.rows());
         } else {
+            sizes.replace(table.rows().at(ordinal), object);
             table.replace(ordinal, object, cells, false);
         }
         isReaderStale = true;

@@ -31,6 +31,7 @@ public final class NodeTable {
     private NodeChanges changes = NodeChanges.UNKNOWN;
     private long rowWriteCount;
     private long hashSum;
+    private long sizeBytes;
     private int limitingCount;
     /** The node whose class was computed last: nodes of one class are often registered in sequence. */
     private @Nullable Node latestNode;
@@ -57,6 +58,11 @@ public final class NodeTable {
 
     private static int limitingCountOf(NodeRow row) {
         return row.node().equipment().allocationsMax() == 0 ? 0 : 1;
+    }
+
+    /** Estimated heap of all rows; see {@link RowSize}. */
+    public long sizeBytes() {
+        return sizeBytes;
     }
 
     /** Cost of copies so far. */
@@ -121,6 +127,7 @@ public final class NodeTable {
         int place = Page.placeOf(ordinal);
         hashSum += hash - page.hash(place);
         limitingCount += limitingCountOf(row) - (isNew ? 0 : limitingCountOf(page.row(place)));
+        sizeBytes += RowSize.of(row.node()) - (isNew ? 0 : RowSize.of(page.row(place).node()));
         page.put(place, row, nodeClass, hash);
         rowWriteCount++;
         rows = rows.with(pages.tree(), isNew ? rows.ordinals().with(row.node().id(), ordinal) : rows.ordinals());
@@ -149,6 +156,7 @@ public final class NodeTable {
             throw Invariant.broken("a node was removed under its allocations: ordinal", ordinal);
         }
         hashSum -= page.hash(place);
+        sizeBytes -= RowSize.of(page.row(place).node());
         limitingCount -= limitingCountOf(page.row(place));
         NameIndex<String> ordinals =
                 rows.ordinals().without(page.row(place).node().id());

@@ -205,7 +205,7 @@ final class LogAgent implements WakeableAgent {
                 case NodeMailboxes.SESSION_CLOSE ->
                     appendEntry(NodeMailboxes.KIND_SESSION_CLOSE, buffer, offset, length);
                 case NodeMailboxes.MEMBERSHIP -> appendEntry(NodeMailboxes.KIND_MEMBERSHIP, buffer, offset, length);
-                case NodeMailboxes.DROP_PREFIX -> dropPrefix(NodeMailboxes.longAt(buffer, offset, 0), false);
+                case NodeMailboxes.DROP_PREFIX -> dropPrefix(NodeMailboxes.longAt(buffer, offset, 0));
                 case NodeMailboxes.RESET ->
                     reset(new LogPosition(
                             NodeMailboxes.longAt(buffer, offset, 0),
@@ -284,13 +284,13 @@ final class LogAgent implements WakeableAgent {
             return 0;
         }
         urgentPrefixIndex = index;
-        dropPrefix(index, true);
+        dropPrefix(index);
         return 1;
     }
 
-    private void dropPrefix(long index, boolean isUrgent) throws OperatingFault {
+    private void dropPrefix(long index) throws OperatingFault {
         log.truncatePrefix(index);
-        supply.prefixWent(isUrgent);
+        supply.prefixWent();
         // An unreported new base keeps its flag: the core waits for it.
         isBaseNew &= baseDue != null;
         baseDue = log.base();

@@ -86,10 +86,10 @@ final class SegmentSupply {
         isReportDue |= unreportedBytes >= log.segmentBytes() / CHECKS_PER_SEGMENT;
     }
 
-    /** The beginning of the log was deleted: its blocks are free for the next segment. */
-    void prefixWent(boolean isUrgent) {
+    /** The beginning of the log was deleted: its blocks are free for the next segment, and surplus files go. */
+    void prefixWent() {
         retryNs = clock.nanoTime();
-        isSurplusDue |= isUrgent;
+        isSurplusDue = true;
     }
 
     int work() {

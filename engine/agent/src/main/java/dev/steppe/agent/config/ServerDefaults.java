@@ -10,11 +10,14 @@ import dev.steppe.server.ServerConfig;
  * server that operators run. {@code bin/steppe} gives the three commands the same JVM flags.
  */
 public final class ServerDefaults {
+    /** A slow follower also has the log between the two kept snapshots, so little is kept before the older one. */
+    private static final RaftConfig.Snapshots SNAPSHOTS = new RaftConfig.Snapshots(256L << 20, 1L << 20, 1L << 30);
+
     /** A follower learns from a heartbeat that an entry is committed, and answers its own requests only then. */
     public static final RaftConfig.Timing TIMING = new RaftConfig.Timing(20, 1_000, 2_000);
 
     /** A leader's lease lasts three quarters of the shortest election timeout, far less than real clocks allow. */
-    public static final RaftConfig.Options OPTIONS = RaftConfig.Options.DEFAULT.withLease(250_000);
+    public static final RaftConfig.Options OPTIONS = RaftConfig.Options.DEFAULT.with(SNAPSHOTS).withLease(250_000);
 
     /** Segments of 16 MiB: two are always in memory, and are written before the first start of a server. */
     public static final RaftConfig.Limits LIMITS = new RaftConfig.Limits(16 << 20, 1 << 20, 4 << 20, 8 << 20);

@@ -18,6 +18,7 @@ public final class HttpStatus {
     public static final int NOT_IMPLEMENTED = 501;
     public static final int BAD_GATEWAY = 502;
     public static final int UNAVAILABLE = 503;
+    public static final int INSUFFICIENT_STORAGE = 507;
     public static final int GATEWAY_TIMEOUT = 504;
 
     private HttpStatus() {}

@@ -1,6 +1,7 @@
 package dev.steppe.agent.process;
 
 import dev.steppe.agent.object.AgentSelf;
+import dev.steppe.agent.snapshot.RestoreRoom;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.RegionAccess.Places;
@@ -71,6 +72,7 @@ public final class ServerAccess implements RegionAccess {
         this.views = views;
         this.clients = clients;
         this.places = places;
+        server.limitState(Runtime.getRuntime().maxMemory() / RestoreRoom.HEAP_IN_BUDGETS);
         variables = new VariableCipher(variableKeys);
         authority = new Authority(region, server.authoritativeRegion());
     }

@@ -14,21 +14,26 @@ import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Rule;
+import dev.steppe.agent.snapshot.RestoreRoom;
 import dev.steppe.agent.snapshot.SnapshotUpload;
 import dev.steppe.agent.snapshot.SnapshotWriter;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.StatePoller;
 import dev.steppe.agent.variable.VariablePath;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.metrics.StateUsage;
 import dev.steppe.model.acl.Capability;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.NamedThreads;
 import dev.steppe.state.StateView;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -38,8 +43,8 @@ import java.util.function.LongSupplier;
 /** Saves and restores the state of a region. Each request takes a thread of its own, so few run at a time. */
 final class SnapshotRoutes {
     private static final int SAVES_MAX = 4;
-    /** A restore has the present state, the image and its rows in memory, and rows take several times their image. */
-    private static final long STATE_MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
+    /** Bounds the temporary file. An image repeats texts that its rows share on the heap. */
+    private static final long STATE_MAX_BYTES = 4 * Runtime.getRuntime().maxMemory();
     /** What gzip and tar add to a state that cannot be compressed is far less. */
     private static final long ARCHIVE_MAX_BYTES = STATE_MAX_BYTES + STATE_MAX_BYTES / 8;
     /** A region that is lost went on after the save, unknown how far; it cannot have kept up a higher rate. */
@@ -160,9 +165,12 @@ final class SnapshotRoutes {
                 throw new OperatingFault("the snapshot is of region " + upload.region() + ", and this is region "
                         + region.name() + ": send it to a server of its own region");
             }
-            Preview preview = preview(region, upload.load());
+            boolean isCompressed = region.access().view().follows(ApplyRule.IMAGES_ARE_COMPACT);
+            long imageBytes = upload.image(isCompressed).transferTo(OutputStream.nullOutputStream());
+            Preview preview = preview(region, upload, imageBytes);
             long ageMs = Math.max(0, Math.min(AGE_MAX_MS, wallClock.getAsLong() - upload.savedAtMs()));
-            long index = new SnapshotSubmission(region).restore(upload, preview.index() + ageMs * LOST_ENTRIES_PER_MS);
+            long index = new SnapshotSubmission(region)
+                    .restore(upload.image(isCompressed), preview.index() + ageMs * LOST_ENTRIES_PER_MS);
             log(System.Logger.Level.INFO, "region " + region.name() + " was restored to entry " + preview.index());
             preview.warnings().forEach(warning -> log(System.Logger.Level.WARNING, warning));
             return () -> exchange.respond(
@@ -175,7 +183,14 @@ final class SnapshotRoutes {
     /** What is needed of a loaded state, which is not kept while the servers load their own. */
     private record Preview(long index, List<String> warnings) {}
 
-    private static Preview preview(Region region, StateView state) {
+    private static Preview preview(Region region, SnapshotUpload upload, long imageBytes)
+            throws OperatingFault, IOException {
+        StateUsage usage = Objects.requireNonNull(region.access().meter()).stateUsage();
+        RestoreRoom room = RestoreRoom.beside(region.access().view(), usage, imageBytes);
+        StateView state = upload.load(room.restoredMaxBytes());
+        if (state == null) {
+            throw room.tooSmall();
+        }
         try {
             region.access().variables().checkKeys(state.keyValues(VariablePath.TABLE, "", Integer.MAX_VALUE));
             return new Preview(state.index(), List.of());

@@ -1,6 +1,5 @@
 package dev.steppe.agent.routes;
 
-import dev.steppe.agent.snapshot.SnapshotUpload;
 import dev.steppe.agent.state.Region;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
@@ -10,6 +9,7 @@ import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.state.StateView;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
@@ -21,7 +21,8 @@ import java.util.function.LongFunction;
  * of a restore may be repeated. Used once, by a thread that may block.
  */
 final class SnapshotSubmission {
-    private static final int CHUNK_BYTES = 256 << 10;
+    /** Four chunks with their headers fill the smallest region of the G1 collector. */
+    private static final int CHUNK_BYTES = 255 << 10;
     /** For each request; an attempt waits for a leader by itself. */
     private static final int ATTEMPTS_MAX = 6;
     /** The region answers long before, unless this agent is closed meanwhile. */
@@ -36,13 +37,13 @@ final class SnapshotSubmission {
     }
 
     /** Returns the index, above {@code minIndex}, at which the region continues. */
-    long restore(SnapshotUpload upload, long minIndex) throws IOException {
+    long restore(InputStream image, long minIndex) throws IOException {
         int chunkCount = 0;
-        byte[] chunk = upload.read(0, CHUNK_BYTES);
+        byte[] chunk = image.readNBytes(CHUNK_BYTES);
         while (chunk.length > 0) {
             commit(new Command.StageSnapshot(uploadId, chunkCount, Opaque.of(chunk)));
             chunkCount++;
-            chunk = upload.read((long) chunkCount * CHUNK_BYTES, CHUNK_BYTES);
+            chunk = image.readNBytes(CHUNK_BYTES);
         }
         long restoreIndexBefore = region.feed().state().view().shift().restoreIndex();
         int repeatCountBefore = repeatCount;

@@ -23,7 +23,10 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.zip.Deflater;
+import java.util.zip.DeflaterInputStream;
 import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A received {@linkplain SnapshotFormat snapshot} whose checksums are right. Its state waits in a temporary file until
@@ -35,6 +38,7 @@ public final class SnapshotUpload implements AutoCloseable {
     private static final int SMALL_MAX_BYTES = 64 << 10;
 
     private final FileChannel state;
+    private final Deflater deflater = new Deflater(Deflater.BEST_SPEED);
     private String region = "";
     private long savedAtMs;
     private long imageOffset;
@@ -157,13 +161,18 @@ public final class SnapshotUpload implements AutoCloseable {
         return savedAtMs;
     }
 
-    /** At most {@code maxBytes} of the engine's image from {@code offset} on; none at its end. */
-    public byte[] read(long offset, int maxBytes) throws IOException {
-        return Channels.newInputStream(state.position(imageOffset + offset)).readNBytes(maxBytes);
+    /** The engine's image from its beginning, as a zlib stream or plain. Valid until the next call; not to be closed. */
+    public InputStream image(boolean isCompressed) throws IOException {
+        InputStream plain = Channels.newInputStream(state.position(imageOffset));
+        deflater.reset();
+        return isCompressed ? new DeflaterInputStream(plain, deflater, BUFFER_BYTES) : plain;
     }
 
-    /** Builds the state as the servers would; refuses an image that they would refuse. */
-    public StateView load() throws OperatingFault, IOException {
+    /**
+     * Builds the state as the servers would; refuses an image that they would refuse. Returns null as soon as the state
+     * exceeds {@code sizeMaxBytes}.
+     */
+    public @Nullable StateView load(long sizeMaxBytes) throws OperatingFault, IOException {
         state.position(imageOffset);
         ByteBuffer piece = ByteBuffer.allocate(BUFFER_BYTES);
         StateImageReader reader = new StateImageReader((buffer, offset, lengthMax) -> {
@@ -176,7 +185,10 @@ public final class SnapshotUpload implements AutoCloseable {
             }
         });
         try {
-            StateLoader loader = reader.read();
+            StateLoader loader = reader.readAtMost(sizeMaxBytes);
+            if (loader == null) {
+                return null;
+            }
             StateStore store = new StateStore();
             store.become(loader, reader.index(), reader.logTimeMs());
             return store.view();
@@ -187,6 +199,7 @@ public final class SnapshotUpload implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        deflater.end();
         state.close();
     }
 }

@@ -3,6 +3,7 @@ package dev.steppe.agent.state;
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 import static dev.steppe.agent.http.HttpStatus.ERROR;
 import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
+import static dev.steppe.agent.http.HttpStatus.INSUFFICIENT_STORAGE;
 import static dev.steppe.agent.http.HttpStatus.NOT_FOUND;
 
 import dev.steppe.agent.http.RequestRefused;
@@ -172,6 +173,8 @@ public final class RefusalResponses {
             case VARIABLE_NAMESPACE_MISSING, VOLUME_NAMESPACE_MISSING ->
                 new RequestRefused(BAD_REQUEST, refusal.message(ids));
 
+            // Memory
+            case STATE_FULL -> new RequestRefused(INSUFFICIENT_STORAGE, refusal.message(ids));
             // ACLs
             case ACL_INVALID -> new RequestRefused(BAD_REQUEST, refusal.message(ids));
 

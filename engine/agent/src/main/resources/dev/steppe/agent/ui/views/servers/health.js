@@ -1,11 +1,13 @@
 // Judges the log by its leader's metrics.
 import { Notice, Status } from '../../frame/components.js';
-import { duration, latency } from '../../frame/format.js';
+import { bytes, duration, latency } from '../../frame/format.js';
 import { html } from '../../frame/preact.js';
 
 /** The default of the autopilot's LastContactThreshold. */
 const SILENCE_MAX_S = 2;
 const APPLY_LAG_MAX_S = 1;
+/** Early collection leaves more of the budget free, as long as there are ended rows to collect. */
+const HEADROOM_SHARE_MIN = 0.1;
 /** A broadcast should take at most this part of the election timeout. */
 export const BROADCAST_SHARE_MAX = 0.1;
 
@@ -52,6 +54,10 @@ function problemsOf(scrape) {
   }
   const applyLagS = scrape.value('steppe_raft_apply_lag_seconds');
   if (applyLagS > APPLY_LAG_MAX_S) warn(`The leader applies entries ${latency(applyLagS)} after their commit.`);
+  const headroom = scrape.value('steppe_state_headroom_bytes');
+  if (headroom < HEADROOM_SHARE_MIN * scrape.value('steppe_state_budget_bytes')) {
+    warn(`The state has room for ${bytes(headroom)} of new work. Purge jobs, or give the servers a larger heap.`);
+  }
   return problems;
 }
 

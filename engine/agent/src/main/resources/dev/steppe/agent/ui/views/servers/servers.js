@@ -1,6 +1,6 @@
 // Whether the region's log is healthy, and where placement spends its time.
 import { Card, Loaded, Page, Stat } from '../../frame/components.js';
-import { count, latency } from '../../frame/format.js';
+import { bytes, count, latency } from '../../frame/format.js';
 import { html } from '../../frame/preact.js';
 import { Backlog, Broadcast, Stages } from './charts.js';
 import { LogProblems, LogStatus, quorumOf } from './health.js';
@@ -27,6 +27,14 @@ export function Voters({ scrape }) {
   return html`<${Stat} label="Voters" value="${heardCount} of ${voterCount}" note=${note} />`;
 }
 
+/** A leader of an earlier release has no budget. */
+function Headroom({ scrape }) {
+  const state = (name) => scrape.value(`steppe_state_${name}`);
+  if (state('bytes') === undefined) return null;
+  const note = `state: ${bytes(state('bytes'))} of ${bytes(state('budget_bytes'))}`;
+  return html`<${Stat} label="Headroom" value=${bytes(state('headroom_bytes'))} note=${note} />`;
+}
+
 function Figures({ scrapes }) {
   const [scrape, previous] = [scrapes.at(-1), scrapes.at(-2)];
   const log = (name) => scrape.value(`steppe_raft_${name}`);
@@ -43,5 +51,6 @@ function Figures({ scrapes }) {
       <${Stat} label="Not yet applied" value=${count(log('apply_lag_entries'))} note="entries${oldest}" />
       <${Stat} label="Commits" value=${rate('steppe_raft_commit_index')} note="a second" />
       <${Stat} label="Placements" value=${rate('steppe_placements_total')} note="a second" />
+      <${Headroom} scrape=${scrape} />
     </div>`;
 }

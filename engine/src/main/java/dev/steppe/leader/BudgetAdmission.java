@@ -1,0 +1,88 @@
+package dev.steppe.leader;
+
+import dev.steppe.command.Command;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.metrics.StateUsage;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.StateView;
+import dev.steppe.state.table.RowSize;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits commands while the state has room for them ({@code engine/docs/operate/memory.md}). Besides the committed
+ * rows, it counts what admitted work is about to add: the commands in flight, and for each evaluation that awaits a
+ * planner the row that it leaves if no node is found. Owned by the leader agent.
+ */
+final class BudgetAdmission {
+    private final StateBudget budget;
+    private final IntSupplier unplannedCount;
+    private long inFlightBytes;
+    private volatile long refusedCount;
+
+    BudgetAdmission(StateBudget budget, IntSupplier unplannedCount) {
+        this.budget = budget;
+        this.unplannedCount = unplannedCount;
+    }
+
+    StateBudget budget() {
+        return budget;
+    }
+
+    /** How many commands were refused. Any thread. */
+    long refusedCount() {
+        return refusedCount;
+    }
+
+    /**
+     * Reserves room for a request, and returns the handler of its response, which frees the room. If there is no room,
+     * responds at once and returns null.
+     */
+    @Nullable
+    Consumer<Answer> admit(Growth growth, StateView view, long requestId, Consumer<Answer> onResponse) {
+        if (growth.bytes() == 0) {
+            return onResponse;
+        }
+        long roomBytes = roomBytes(growth, view);
+        long unplannedBytes = unplannedCount.getAsInt()
+                * (RowSize.QUEUED_BYTES + (long) RowSize.CLASS_VERDICT_BYTES * view.content().nodeClassCount());
+        if (inFlightBytes + (growth.isNewWork() ? unplannedBytes : 0) > roomBytes) {
+            // With this much room, only the backlog is in the way.
+            boolean isTransient = roomBytes > budget.bytes() / 8 && !view.config().pausesPlanning();
+            onResponse.accept(
+                    isTransient
+                            ? new GatewayMessage.Busy(requestId)
+                            : new GatewayMessage.Refused(requestId, refuse(view)));
+            return null;
+        }
+        long reservedBytes = growth.bytes();
+        inFlightBytes += reservedBytes;
+        return response -> {
+            inFlightBytes -= reservedBytes;
+            onResponse.accept(response);
+        };
+    }
+
+    /** Why the state has no room for a command that cannot be delayed; null if it has. Reserves nothing. */
+    @Nullable
+    Refusal refusal(Command command, StateView view) {
+        Growth growth = Growth.of(command, view);
+        return growth.bytes() > 0 && roomBytes(growth, view) < 0 ? refuse(view) : null;
+    }
+
+    /** The room that would be left after {@code growth}; may be negative. */
+    private long roomBytes(Growth growth, StateView view) {
+        long limitBytes = growth.isNewWork() ? StateUsage.admissionMarkOf(budget.bytes()) : budget.bytes();
+        return limitBytes - view.sizeBytes() - growth.bytes();
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // The owner is the only writer.
+    private Refusal refuse(StateView view) {
+        refusedCount++;
+        StateUsage usage = budget.usage(view);
+        return Refusal.of(RefusalCode.STATE_FULL, usage.sizeBytes() >> 20, usage.budgetBytes() >> 20, usage.memberId());
+    }
+}

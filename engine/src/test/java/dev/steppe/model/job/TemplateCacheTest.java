@@ -1,0 +1,32 @@
+package dev.steppe.model.job;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class TemplateCacheTest {
+    private final TemplateCache<String> cache = new TemplateCache<>();
+
+    private long keptOf(int jobCount, int scriptBytes) {
+        Task task = Task.of("t", "exec", 1, 1).toBuilder()
+                .opaque(Opaque.of(new byte[scriptBytes]))
+                .build();
+        List<Job> jobs = IntStream.range(0, jobCount)
+                .mapToObj(number -> Job.of("job-" + number, TaskGroup.of("g", 1, task)))
+                .toList();
+        jobs.forEach(job -> cache.put(job, job.groups().get(0), "derived"));
+        return jobs.stream().filter(job -> cache.get(job, job.groups().get(0)) != null).count();
+    }
+
+    @Test
+    void keepsManySmallJobs() {
+        assertEquals(1_000, keptOf(1_000, 200));
+    }
+
+    @Test
+    void keepsFewLargeJobsOnTheHeap() {
+        assertEquals(4, keptOf(1_000, 500_000));
+    }
+}

@@ -1,0 +1,283 @@
+package dev.steppe.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.api.AllocationReport;
+import dev.steppe.api.Engine;
+import dev.steppe.api.EngineAnswer;
+import dev.steppe.api.EngineConfig;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.keyvalue.NamespacedName;
+import dev.steppe.keyvalue.Tables;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Lineage;
+import dev.steppe.model.job.Multiregion;
+import dev.steppe.model.job.OnFailure;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.raft.api.RaftConfig;
+import dev.steppe.runtime.ThreadLayout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A whole server whose state fills its budget. The test drives the clock. */
+final class StateBudgetTest {
+    private static final long BUDGET_BYTES = 1 << 20;
+    private static final int SCRIPT_BYTES = 20_000;
+
+    @TempDir
+    private Path directory;
+
+    private long nowNs = 1_000_000_000L;
+    private RegionServer server;
+    private Engine engine;
+
+    @BeforeEach
+    void open() throws OperatingFault {
+        ServerWorld real = ServerWorld.real();
+        ServerWorld world = new ServerWorld(
+                () -> nowNs += 1_000, () -> nowNs / 1_000_000, real.entropy(), real.haltSwitch(), null, real.views());
+        server = ServerFixture.server(directory, ThreadLayout.INVOKED, world);
+        server.limitState(BUDGET_BYTES);
+        engine = new EmbeddedEngine(
+                server, new OpenRequests(EngineConfig.in(directory)), world.wallClock(), new ChangeFeed("local", true));
+        accepted(engine.register(node("n1")));
+    }
+
+    @AfterEach
+    void close() {
+        engine.close();
+    }
+
+    @Test
+    void refusesNewWorkWithReasonAndRemedyUntilAJobIsPurged() {
+        List<JobKey> jobs = fill(SCRIPT_BYTES);
+        assertTrue(jobs.size() > 35 && jobs.size() < 45, "jobs: " + jobs.size());
+        Job next = batch("next", SCRIPT_BYTES);
+        String message = refused(engine.submit(next));
+        assertTrue(message.contains("budget of 1 MiB") && message.contains("purge") && message.contains("-Xmx"));
+        assertEquals(2, gauge("steppe_state_refusals_total"));
+        assertTrue(gauge("steppe_state_headroom_bytes") < 2 * SCRIPT_BYTES);
+
+        accepted(engine.stop(jobs.get(0), true));
+        accepted(engine.stop(jobs.get(1), true));
+        accepted(engine.submit(next));
+    }
+
+    @Test
+    void refusesEveryWayOfAddingWork() {
+        Lineage.Parameterized rule = new Lineage.Parameterized(Lineage.PayloadRule.OPTIONAL, List.of(), List.of());
+        Lineage.Periodic everyMinute = new Lineage.Periodic(true, List.of("* * * * *"), false, "UTC");
+        accepted(engine.submit(batch("parent", 0).withLineage(new Lineage(null, rule, "", false))));
+        accepted(engine.submit(batch("cron", 0).withLineage(new Lineage(everyMinute, null, "", false))));
+        accepted(engine.submit(service(2, "v1")));
+        server.limitState(server.view().sizeBytes());
+
+        refused(engine.dispatch(JobKey.of("parent"), new TreeMap<>(), new byte[0]));
+        refused(engine.scale(JobKey.of("web"), "g", 3));
+        refused(engine.submit(service(3, "v1")));
+        assertFalse(isWritten(Tables.VARIABLES.put(new NamespacedName("default", "new"), Opaque.of("x"), 0)));
+        pass(61_000);
+        assertEquals(List.of(), server.view().childrenOf(JobKey.of("cron")));
+
+        server.limitState(BUDGET_BYTES);
+        pass(60_000);
+        assertEquals(1, server.view().childrenOf(JobKey.of("cron")).size());
+    }
+
+    @Test
+    void refusesARolloutThatHasNoRoomInARegion() {
+        fill(SCRIPT_BYTES);
+        Job job = service(1, "x".repeat(2 * SCRIPT_BYTES))
+                .withMultiregion(new Multiregion(
+                        1, OnFailure.DEFAULT, List.of(new Multiregion.RegionSpec("local", 1, List.of(), new TreeMap<>()))));
+
+        refused(engine.submit(job));
+        assertNull(server.view().staged(job.key()));
+    }
+
+    @Test
+    void updatesRunningWorkWhileNewWorkIsRefused() {
+        accepted(engine.submit(service(2, "v1")));
+        fill(SCRIPT_BYTES);
+        fill(0);
+
+        accepted(engine.submit(service(2, "v2")));
+        assertEquals(1, running(JobKey.of("web")).get(0).origin().jobVersion());
+    }
+
+    @Test
+    void reportsReplacesAndStopsFarBeyondTheBudget() {
+        JobKey web = JobKey.of("web");
+        accepted(engine.submit(service(2, "v1")));
+        accepted(engine.submit(service(2, "v2")));
+        server.limitState(1);
+
+        report(web, ClientStatus.RUNNING);
+        assertTrue(isWritten(Tables.TASK_STATES.put(running(web).get(0).id(), "{}", Command.ANY_INDEX)));
+        accepted(engine.register(node("n2")));
+        accepted(engine.down("n1"));
+        assertEquals(List.of("n2", "n2"), running(web).stream().map(Allocation::nodeId).toList());
+        accepted(engine.submit(service(2, "v2")));
+        accepted(engine.revert(web, 0));
+        accepted(engine.scale(web, "g", 1));
+        accepted(engine.stop(web));
+        accepted(engine.stop(web, true));
+    }
+
+    @Test
+    void countsSubmissionsThatAreStillOnTheirWay() {
+        List<CompletableFuture<GatewayMessage.Answer>> responses = IntStream.range(0, 200)
+                .mapToObj(number -> server.request(
+                        id -> new GatewayMessage.Submit(id, batch("job-" + number, SCRIPT_BYTES), Command.ANY_INDEX, 0)))
+                .toList();
+        responses.forEach(this::drive);
+
+        assertTrue(server.view().jobCount() > 35);
+        assertTrue(server.view().sizeBytes() < BUDGET_BYTES);
+    }
+
+    @Test
+    void countsAllocationsThatAreNotPlacedYet() {
+        accepted(engine.submit(service(15_000, "v1").withPlace(List.of("nowhere"), new TreeMap<>())));
+
+        refused(engine.submit(service(15_000, "v1").named(JobKey.of("second"), "second")));
+    }
+
+    @Test
+    void collectsTheOldestEndedJobsInsteadOfRefusing() {
+        accepted(engine.submit(service(1, "v1")));
+        for (int number = 0; number < 150; number++) {
+            Job job = batch("job-" + number, SCRIPT_BYTES);
+            accepted(engine.submit(job));
+            report(job.key(), ClientStatus.COMPLETE);
+            pass(1_000);
+            assertNotNull(server.view().job(JobKey.of("job-" + Math.max(0, number - 15))), "after " + number);
+        }
+
+        assertNull(server.view().job(JobKey.of("job-100")));
+        assertEquals(1, running(JobKey.of("web")).size());
+    }
+
+    @Test
+    void freesHeapAndDiskAfterAPurgeAndKeepsOtherHistory() throws IOException {
+        server.limitState(32 << 20);
+        List<JobKey> jobs = fill(200_000);
+        server.limitState(64 << 20);
+        JobKey kept = jobs.remove(0);
+        report(kept, ClientStatus.COMPLETE);
+        accepted(engine.stop(kept));
+        for (JobKey job : jobs) {
+            report(job, ClientStatus.COMPLETE);
+            accepted(engine.stop(job, true));
+        }
+        pass(60_000);
+
+        assertEquals(1, server.view().jobCount());
+        assertEquals(1, server.view().content().allocationCount());
+        // Two segments of the log, one prepared, two for reuse, and two small snapshots.
+        long diskMaxBytes = 5L * RaftConfig.Limits.SMALL.segmentBytes() + (1 << 20);
+        try (Stream<Path> files = Files.walk(directory)) {
+            long diskBytes = files.mapToLong(file -> file.toFile().length()).sum();
+            assertTrue(diskBytes < diskMaxBytes, "bytes on disk: " + diskBytes);
+        }
+    }
+
+    private static Node node(String id) {
+        return Node.of(id, "dc1", new Resources(100_000, 100_000, 10_000_000));
+    }
+
+    private static TaskGroup group(int count, String script) {
+        Task task = Task.of("t", "exec", 10, 16).toBuilder().opaque(Opaque.of(script)).build();
+        return TaskGroup.of("g", count, task).withUpdate(Update.NONE);
+    }
+
+    private static Job batch(String id, int scriptBytes) {
+        return Job.batch(id, group(1, id + "x".repeat(scriptBytes)));
+    }
+
+    private static Job service(int count, String script) {
+        return Job.of("web", group(count, script));
+    }
+
+    /** Submits jobs until one is refused; returns the others. */
+    private List<JobKey> fill(int scriptBytes) {
+        List<JobKey> jobs = new ArrayList<>();
+        while (true) {
+            Job job = batch(scriptBytes + "-" + jobs.size(), scriptBytes);
+            if (drive(engine.submit(job)) instanceof EngineAnswer.Refused) {
+                return jobs;
+            }
+            jobs.add(job.key());
+            assertEquals(1, running(job.key()).size());
+            assertTrue(jobs.size() < 1_000, "nothing is refused");
+        }
+    }
+
+    private void accepted(CompletableFuture<EngineAnswer> response) {
+        assertInstanceOf(EngineAnswer.Accepted.class, drive(response), () -> String.valueOf(response.join()));
+    }
+
+    private String refused(CompletableFuture<EngineAnswer> response) {
+        String message = assertInstanceOf(EngineAnswer.Refused.class, drive(response)).sentence();
+        assertTrue(message.contains("leaves no room"), message);
+        return message;
+    }
+
+    private boolean isWritten(Write write) {
+        Command command = new Command.WriteKeyValues(List.of(write));
+        return drive(server.request(id -> new GatewayMessage.Propose(id, command))) instanceof GatewayMessage.Accepted;
+    }
+
+    private double gauge(String name) {
+        return engine.metrics().stream().filter(gauge -> gauge.name().equals(name)).findFirst().orElseThrow().value();
+    }
+
+    private List<Allocation> running(JobKey job) {
+        return drive(engine.settled(job)).running();
+    }
+
+    private void report(JobKey job, ClientStatus status) {
+        for (Allocation row : running(job)) {
+            accepted(engine.report(row.nodeId(), List.of(new AllocationReport(row.id(), status, Health.UNKNOWN))));
+        }
+    }
+
+    private <T> T drive(CompletableFuture<T> future) {
+        return ServerFixture.drive(engine, future);
+    }
+
+    private void pass(long ms) {
+        for (long passedMs = 0; passedMs < ms; passedMs += 5) {
+            nowNs += 5_000_000;
+            engine.doWork();
+        }
+    }
+}
