@@ -64,7 +64,10 @@ final class StateBudgetTest {
         ServerWorld real = ServerWorld.real();
         ServerWorld world = new ServerWorld(
                 () -> nowNs += 1_000, () -> nowNs / 1_000_000, real.entropy(), real.haltSwitch(), null, real.views());
-        server = ServerFixture.server(directory, ThreadLayout.INVOKED, world);
+        ServerConfig plain = ServerFixture.config(directory, ThreadLayout.INVOKED, 1, 0);
+        RaftConfig raft = plain.raft().with(RaftConfig.Options.DEFAULT.with(new RaftConfig.Snapshots(0, 0, 0)));
+        server = RegionServer.open(
+                new ServerConfig(raft, directory, plain.lanes(), plain.work(), plain.watcher()), world);
         server.limitState(BUDGET_BYTES);
         engine = new EmbeddedEngine(
                 server, new OpenRequests(EngineConfig.in(directory)), world.wallClock(), new ChangeFeed("local", true));
@@ -115,7 +118,7 @@ final class StateBudgetTest {
     @Test
     void refusesARolloutThatHasNoRoomInARegion() {
         fill(SCRIPT_BYTES);
-        Job job = service(1, "x".repeat(2 * SCRIPT_BYTES))
+        Job job = Job.of("web", group(1, "x".repeat(2 * SCRIPT_BYTES)).withUpdate(Update.DEFAULT))
                 .withMultiregion(new Multiregion(
                         1, OnFailure.DEFAULT, List.of(new Multiregion.RegionSpec("local", 1, List.of(), new TreeMap<>()))));
 
