@@ -70,6 +70,9 @@ final class RequestTable {
                     .grantedBy((steer, rights, view) -> rights.allows(
                             TokenRules.capabilityOf(steer.verb()), steer.job().namespace())),
             row(GatewayMessage.Relayed.class, Role.OPERATOR),
+            row(GatewayMessage.WithEffect.class, Role.OPERATOR),
+            // A server opens this envelope first, and authorizes the request in it.
+            row(GatewayMessage.ViaFollower.class, Role.OPERATOR),
             row(GatewayMessage.Read.class, Role.OPERATOR),
             row(GatewayMessage.Collect.class, Role.OPERATOR),
             row(GatewayMessage.DeleteEvaluations.class, Role.OPERATOR),

@@ -46,6 +46,7 @@ import dev.steppe.command.Command.SubmitJob;
 import dev.steppe.command.Command.SubmitJobs;
 import dev.steppe.command.Command.TagVersion;
 import dev.steppe.command.Command.WriteKeyValues;
+import dev.steppe.model.job.Preservation;
 import dev.steppe.model.placement.AllocationId;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -387,6 +388,46 @@ public final class CommandFormats {
                 BasicCodecs.OPAQUE.put(command.event(), out);
             },
             in -> new Command.ScaleWithEvent(SCALING.take(in), BasicCodecs.OPAQUE.take(in)));
+
+    public static final CommandFormat<Command.SubmitPreserving> SUBMIT_PRESERVING = rare(
+            56,
+            Command.SubmitPreserving.class,
+            (command, out) -> {
+                SUBMISSION.put(command.submission(), out);
+                out.flag(command.preservation().counts())
+                        .flag(command.preservation().resources());
+                out.var(command.evalPriority());
+            },
+            in -> new Command.SubmitPreserving(
+                    SUBMISSION.take(in), new Preservation(in.flag(), in.flag()), in.number()));
+
+    public static final CommandFormat<Command.RecordScalingEvent> RECORD_SCALING_EVENT = rare(
+            57,
+            Command.RecordScalingEvent.class,
+            (command, out) -> {
+                BasicCodecs.JOB_KEY.put(command.job(), out);
+                out.text(command.group());
+                BasicCodecs.OPAQUE.put(command.event(), out);
+            },
+            in -> new Command.RecordScalingEvent(BasicCodecs.JOB_KEY.take(in), in.text(), BasicCodecs.OPAQUE.take(in)));
+
+    public static final CommandFormat<Command.ChangeVariable> CHANGE_VARIABLE = rare(
+            58,
+            Command.ChangeVariable.class,
+            (command, out) -> {
+                out.text(command.key());
+                EnumCodec.VARIABLE_OPERATION.put(command.operation(), out);
+                BasicCodecs.OPAQUE.put(command.value(), out);
+                out.var(command.ifIndex()).text(command.holderId());
+                BasicCodecs.OPAQUE.put(command.newLock(), out);
+            },
+            in -> new Command.ChangeVariable(
+                    in.text(),
+                    EnumCodec.VARIABLE_OPERATION.take(in),
+                    BasicCodecs.OPAQUE.take(in),
+                    in.var(),
+                    in.text(),
+                    BasicCodecs.OPAQUE.take(in)));
 
     public static final CommandFormat<Command.DeclareNamespaces> DECLARE_NAMESPACES =
             rare(38, Command.DeclareNamespaces.class, (command, out) -> {}, in -> new Command.DeclareNamespaces());

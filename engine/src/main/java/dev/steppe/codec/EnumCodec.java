@@ -1,6 +1,7 @@
 package dev.steppe.codec;
 
 import dev.steppe.base.Invariant;
+import dev.steppe.command.Command.ChangeVariable;
 import dev.steppe.command.Command.WriteKeyValues;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.SchedulerConfig;
@@ -194,6 +195,13 @@ public final class EnumCodec<E extends Enum<E>> implements ValueCodec<E> {
     static final EnumCodec<WriteKeyValues.Kind> WRITE_KIND =
             new EnumCodec<>(List.of(WriteKeyValues.Kind.PUT, WriteKeyValues.Kind.DELETE, WriteKeyValues.Kind.CHECK));
 
+    static final EnumCodec<ChangeVariable.Operation> VARIABLE_OPERATION = new EnumCodec<>(List.of(
+            ChangeVariable.Operation.PUT,
+            ChangeVariable.Operation.DELETE,
+            ChangeVariable.Operation.ACQUIRE,
+            ChangeVariable.Operation.ACQUIRE_AND_PUT,
+            ChangeVariable.Operation.RENEW,
+            ChangeVariable.Operation.RELEASE));
     static final EnumCodec<Volume.Kind> VOLUME_KIND = new EnumCodec<>(List.of(Volume.Kind.HOST, Volume.Kind.CSI));
 
     private final List<E> byCode;

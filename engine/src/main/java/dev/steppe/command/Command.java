@@ -1,11 +1,13 @@
 package dev.steppe.command;
 
+import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Preservation;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Node;
@@ -33,6 +35,9 @@ import java.util.SortedMap;
 public sealed interface Command {
     /** A check index that matches any state. */
     long ANY_INDEX = -1;
+
+    /** The condition of a key-value write that holds if the key exists. Below level 3 it never holds. */
+    long IF_EXISTS = -2;
 
     /** A command that any client may propose: those of job owners and of the clients of nodes. */
     sealed interface OfClient extends Command {}
@@ -597,6 +602,50 @@ public sealed interface Command {
         }
     }
 
+    /**
+     * {@link SubmitWithSource} of a job that keeps parts of the version that it replaces.
+     *
+     * @param evalPriority of the evaluation; 0 = the job's
+     */
+    @Internal
+    record SubmitPreserving(SubmitWithSource submission, Preservation preservation, int evalPriority)
+            implements OfOperator {}
+
+    /** Adds an encoded event to the scaling history of a group, and scales nothing. */
+    @Internal
+    record RecordScalingEvent(JobKey job, String group, Opaque event) implements OfOperator {}
+
+    /**
+     * Changes a variable or its lock, unless its index or the lock of another holder conflicts. The {@link EntryEffect}
+     * has both rows, and reports a conflict.
+     *
+     * @param key the stored key of the variable
+     * @param value encrypted; empty if the operation stores none
+     * @param ifIndex {@link #ANY_INDEX}, 0 = the variable must not exist, else its modify index must be this
+     * @param holderId the lock that the sender claims to hold; empty = none
+     * @param newLock the encoded lock that an acquisition creates; otherwise empty
+     */
+    @Internal
+    record ChangeVariable(String key, Operation operation, Opaque value, long ifIndex, String holderId, Opaque newLock)
+            implements OfOperator {
+        /** What happens to the variable and its lock. */
+        @Internal
+        public enum Operation {
+            /** Stores the value. */
+            PUT,
+            /** Removes variable and lock. */
+            DELETE,
+            /** Acquires or renews the lock, and stores the value only if the variable is missing. */
+            ACQUIRE,
+            /** Acquires or renews the lock, and stores the value. */
+            ACQUIRE_AND_PUT,
+            /** Renews the sender's lock. */
+            RENEW,
+            /** Removes the sender's lock. */
+            RELEASE
+        }
+    }
+
     /** Like {@link SubmitWithSource}, for the version of a job of several regions. */
     record StageWithSource(StageJob stage, Opaque source) implements Combinable {
         /** Refuses null. */
@@ -667,7 +716,8 @@ public sealed interface Command {
          *
          * @param key see {@link KeyValue#refusal}
          * @param value empty unless the kind is PUT
-         * @param ifIndex {@link #ANY_INDEX}, 0 = the key must not exist, else its modify index must be this
+         * @param ifIndex {@link #ANY_INDEX}, {@link #IF_EXISTS}, 0 = the key must not exist, else its modify index must
+         *     be this
          */
         public record Write(String key, Kind kind, Opaque value, long ifIndex) {
             /** Refuses null. */

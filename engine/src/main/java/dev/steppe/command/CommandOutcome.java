@@ -10,7 +10,12 @@ import org.jspecify.annotations.Nullable;
 /** The result of applying a command, returned to its proposer. A refusal is a result, never an exception. */
 public sealed interface CommandOutcome {
     /** Applied; there may have been nothing to do. */
-    record Done(long index) implements CommandOutcome {}
+    record Done(long index, EntryEffect effect) implements CommandOutcome {
+        /** Without details. */
+        public Done(long index) {
+            this(index, EntryEffect.NONE);
+        }
+    }
 
     /**
      * The reports of {@link Command.ReportNodes} were applied.
@@ -50,7 +55,13 @@ public sealed interface CommandOutcome {
      * @param deployment the deployment afterwards; null if this region has no deployment of the rollout
      */
     record RolloutMoved(
-            long index, VerbOutcome outcome, @Nullable Deployment deployment) implements CommandOutcome {}
+            long index, VerbOutcome outcome, @Nullable Deployment deployment, EntryEffect effect)
+            implements CommandOutcome {
+        /** Without details. */
+        public RolloutMoved(long index, VerbOutcome outcome, @Nullable Deployment deployment) {
+            this(index, outcome, deployment, EntryEffect.NONE);
+        }
+    }
 
     /** The outcomes of plans, in their order in the command. */
     record PlansJudged(long index, List<PlanOutcome> plans) implements CommandOutcome {

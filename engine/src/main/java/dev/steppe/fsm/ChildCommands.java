@@ -77,7 +77,9 @@ final class ChildCommands {
                     JobRules.NAME_MAX_CHARS,
                     command.name().length());
         }
-        return entry.state().job(child) == null ? dispatch(entry, command.dispatch(), child, priority) : entry.done();
+        return entry.state().job(child) == null
+                ? dispatch(entry, command.dispatch(), child, priority)
+                : entry.doneForJob(child);
     }
 
     /** Creates the child {@code key} of a parameterized job. */
@@ -133,7 +135,7 @@ final class ChildCommands {
         }
         JobKey key = keyOf(parent, PERIODIC + command.launchTimeMs() / 1_000);
         if (entry.state().job(key) != null) {
-            return entry.done();
+            return entry.doneForJob(key);
         }
         Refusal unadmitted = Admission.check(entry.state(), parent.spec(), Admission.Request.LAUNCH);
         if (unadmitted != null) {

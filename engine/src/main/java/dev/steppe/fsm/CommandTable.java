@@ -55,6 +55,14 @@ public final class CommandTable {
             row(CommandFormats.SCALE_WITH_EVENT, Role.OPERATOR)
                     .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
                     .appliedWith(JobRecords::scale),
+            row(CommandFormats.SUBMIT_PRESERVING, Role.OPERATOR)
+                    .since(ApplyRule.DECIDES_DEPENDENT_WRITES, "do that")
+                    .validatedBy((command, context) ->
+                            CommandRules.submission(command.submission().submission(), context))
+                    .appliedWith(JobRecords::submitPreserving),
+            row(CommandFormats.RECORD_SCALING_EVENT, Role.OPERATOR)
+                    .since(ApplyRule.DECIDES_DEPENDENT_WRITES, "do that")
+                    .appliedBy(JobRecords::recordEvent),
             row(CommandFormats.REVERT_JOB, Role.JOB_OWNER)
                     .grantedBy(TokenRules::revert)
                     .appliedWith((handlers, entry, command) -> handlers.versions.revert(entry, command)),
@@ -182,6 +190,9 @@ public final class CommandTable {
                     .since(ApplyRule.COMMANDS_COMMIT_TOGETHER, "do that")
                     .validatedBy(CommandRules::withKeyValues)
                     .appliedWith(KeyValueCommands::writeWith),
+            row(CommandFormats.CHANGE_VARIABLE, Role.OPERATOR)
+                    .since(ApplyRule.DECIDES_DEPENDENT_WRITES, "do that")
+                    .appliedBy(KeyValueCommands::changeVariable),
             row(CommandFormats.DECLARE_NAMESPACES, Role.LEADER)
                     .since(ApplyRule.JOBS_PASS_ADMISSION, "declare namespaces")
                     .appliedBy(Namespaces::declare),

@@ -35,7 +35,7 @@ final class DeploymentCommands {
             return refusal == null ? entry.done() : refusal;
         }
         DeploymentTransitions.fail(entry, deployment, command.reason(), command.detail());
-        return entry.done();
+        return entry.doneForDeployment(deployment);
     }
 
     /**
@@ -61,7 +61,7 @@ final class DeploymentCommands {
         }
         entry.state().putDeployment(deployment.withGroups(groups, entry.index()));
         createEvaluation(entry, deployment);
-        return entry.done();
+        return entry.doneForDeployment(deployment);
     }
 
     private static boolean isNamed(List<String> names, GroupState group) {
@@ -143,12 +143,12 @@ final class DeploymentCommands {
         }
         if (isWaiting(deployment) && entry.state().follows(ApplyRule.WAITING_REGIONS_MAY_PAUSE)) {
             hold(entry, deployment, command.paused());
-            return entry.done();
+            return entry.doneForDeployment(deployment);
         }
         DeploymentStatus from = command.paused() ? DeploymentStatus.RUNNING : DeploymentStatus.PAUSED;
         DeploymentStatus to = command.paused() ? DeploymentStatus.PAUSED : DeploymentStatus.RUNNING;
         if (deployment.status() == to) {
-            return entry.done();
+            return entry.doneForDeployment(deployment);
         }
         if (deployment.status() != from) {
             return entry.refused(
@@ -166,7 +166,7 @@ final class DeploymentCommands {
         if (!command.paused()) {
             createEvaluation(entry, deployment);
         }
-        return entry.done();
+        return entry.doneForDeployment(deployment);
     }
 
     private static boolean isWaiting(Deployment deployment) {

@@ -2,10 +2,12 @@ package dev.steppe.fsm;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.EntryEffect;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
@@ -17,6 +19,7 @@ import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.StateTx;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -222,9 +225,44 @@ final class EntryTx {
         return new CommandOutcome.Refused(index, refusal);
     }
 
-    /** A successful outcome without details. */
+    /** A successful outcome that names the evaluations of the entry. */
     CommandOutcome done() {
-        return new CommandOutcome.Done(index);
+        return new CommandOutcome.Done(
+                index, evaluationCount == 0 ? EntryEffect.NONE : effect(EntryEffect.Subject.NONE));
+    }
+
+    /** The same with the indexes of a job whose specification the entry has not changed. */
+    CommandOutcome doneForJob(JobKey job) {
+        return new CommandOutcome.Done(index, effect(EntryEffect.Subject.ofJob(state.job(job))));
+    }
+
+    /** The same with the indexes that the deployment has now. */
+    CommandOutcome doneForDeployment(Deployment before) {
+        return new CommandOutcome.Done(index, effectOn(state.deployment(before.id())));
+    }
+
+    /** An outcome with the rows that these keys have now. */
+    CommandOutcome doneForKeys(List<String> keys, boolean isConflict) {
+        List<KeyValue> rows =
+                keys.stream().map(state::keyValue).filter(Objects::nonNull).toList();
+        return new CommandOutcome.Done(
+                index, new EntryEffect(firstEvalId(), evaluationCount, EntryEffect.Subject.NONE, rows, isConflict));
+    }
+
+    /** The effect of an entry that has left the deployment so. */
+    EntryEffect effectOn(@Nullable Deployment after) {
+        return effect(
+                after == null
+                        ? EntryEffect.Subject.NONE
+                        : EntryEffect.Subject.ofDeployment(after, state.job(after.job()), index));
+    }
+
+    private EntryEffect effect(EntryEffect.Subject subject) {
+        return new EntryEffect(firstEvalId(), evaluationCount, subject, List.of(), false);
+    }
+
+    private long firstEvalId() {
+        return evaluationCount == 0 ? 0 : Evaluation.idAt(index, 0);
     }
 
     private long nextId(int place) {

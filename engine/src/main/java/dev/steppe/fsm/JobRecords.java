@@ -6,14 +6,17 @@ import dev.steppe.keyvalue.JobSource;
 import dev.steppe.keyvalue.ScalingEvent;
 import dev.steppe.keyvalue.ScalingHistory;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateTx;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the key-value rows that belong to a job, its sources and scaling events, in the entry that changes the job.
@@ -58,6 +61,22 @@ final class JobRecords {
         return outcome;
     }
 
+    static CommandOutcome submitPreserving(CommandHandlers handlers, EntryTx entry, Command.SubmitPreserving command) {
+        if (!entry.state().follows(ApplyRule.DECIDES_DEPENDENT_WRITES)) {
+            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
+        }
+        Command.SubmitJob given = command.submission().submission();
+        JobVersion current = entry.state().job(given.job().key());
+        Job job = current == null ? given.job() : command.preservation().apply(current.spec(), given.job());
+        Command.SubmitWithSource submission = new Command.SubmitWithSource(
+                new Command.SubmitJob(job, given.checkIndex(), given.submitTimeMs()),
+                command.submission().source());
+        return command.evalPriority() == 0
+                ? submit(handlers, entry, submission)
+                : submitWithPriority(
+                        handlers, entry, new Command.SubmitWithPriority(submission, command.evalPriority()));
+    }
+
     static CommandOutcome stage(CommandHandlers handlers, EntryTx entry, Command.StageWithSource command) {
         if (!commitsTogether(entry)) {
             return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
@@ -74,10 +93,8 @@ final class JobRecords {
         if (!commitsTogether(entry)) {
             return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
         }
-        ScalingEvent event;
-        try {
-            event = ScalingEvent.CODEC.decode(command.event());
-        } catch (IllegalArgumentException malformed) {
+        ScalingEvent event = readable(command.event());
+        if (event == null) {
             return entry.refused(RefusalCode.SCALING_EVENT_UNREADABLE);
         }
         Command.ScaleGroup scaling = command.scaling();
@@ -87,14 +104,47 @@ final class JobRecords {
             int countBefore = before.spec().group(scaling.group()).orElseThrow().count();
             ScalingEvent applied =
                     event.applied(countBefore, new ScalingEvent.Effect(entry.index(), registered.evalId(), ""));
-            ScalingHistory history =
-                    ScalingHistory.of(entry.state(), scaling.job()).with(scaling.group(), applied);
-            put(
-                    entry,
-                    ScalingHistory.TABLE.storedKey(scaling.job()),
-                    ScalingHistory.TABLE.values().encode(history));
+            addEvent(entry, scaling.job(), scaling.group(), applied);
         }
         return outcome;
+    }
+
+    /** Completes the event with the group's count and the entry. */
+    static CommandOutcome recordEvent(EntryTx entry, Command.RecordScalingEvent command) {
+        if (!entry.state().follows(ApplyRule.DECIDES_DEPENDENT_WRITES)) {
+            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
+        }
+        ScalingEvent event = readable(command.event());
+        if (event == null) {
+            return entry.refused(RefusalCode.SCALING_EVENT_UNREADABLE);
+        }
+        JobVersion job = entry.state().job(command.job());
+        if (job == null) {
+            return JobCommands.missing(entry, command.job());
+        }
+        TaskGroup group = job.spec().group(command.group()).orElse(null);
+        if (group == null) {
+            return entry.refused(RefusalCode.GROUP_NOT_FOUND, command.job(), command.group());
+        }
+        ScalingEvent applied = event.applied(group.count(), new ScalingEvent.Effect(entry.index(), 0, ""));
+        addEvent(entry, command.job(), command.group(), applied);
+        return entry.doneForJob(command.job());
+    }
+
+    private static @Nullable ScalingEvent readable(Opaque event) {
+        try {
+            return ScalingEvent.CODEC.decode(event);
+        } catch (IllegalArgumentException malformed) {
+            return null;
+        }
+    }
+
+    private static void addEvent(EntryTx entry, JobKey job, String group, ScalingEvent event) {
+        ScalingHistory history = ScalingHistory.of(entry.state(), job).with(group, event);
+        put(
+                entry,
+                ScalingHistory.TABLE.storedKey(job),
+                ScalingHistory.TABLE.values().encode(history));
     }
 
     /**

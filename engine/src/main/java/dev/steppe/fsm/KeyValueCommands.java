@@ -4,10 +4,16 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Kind;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.keyvalue.NamespacedName;
+import dev.steppe.keyvalue.Tables;
+import dev.steppe.keyvalue.UnreadableRow;
+import dev.steppe.keyvalue.VariableLock;
+import dev.steppe.keyvalue.VariableRules;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Writes to the key-value table. */
@@ -39,7 +45,30 @@ final class KeyValueCommands {
         if (!(outcome instanceof CommandOutcome.Refused)) {
             store(entry, command.rows());
         }
-        return outcome;
+        return outcome instanceof CommandOutcome.Done
+                ? entry.doneForKeys(
+                        command.rows().writes().stream().map(Write::key).toList(), false)
+                : outcome;
+    }
+
+    static CommandOutcome changeVariable(EntryTx entry, Command.ChangeVariable command) {
+        if (!entry.state().follows(ApplyRule.DECIDES_DEPENDENT_WRITES)) {
+            return entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
+        }
+        NamespacedName name = Tables.VARIABLES.keyOf(command.key());
+        if (name == null) {
+            return entry.refused(RefusalCode.KEY_INVALID, "key " + command.key() + " names no variable");
+        }
+        List<Write> writes;
+        try {
+            writes = VariableRules.writes(command, name, entry.state(), entry.nowMs());
+        } catch (UnreadableRow | IllegalArgumentException unreadable) {
+            return entry.refused(RefusalCode.KEY_INVALID, "the lock of " + command.key() + " cannot be read");
+        }
+        CommandOutcome outcome = write(entry, new Command.WriteKeyValues(writes));
+        return outcome instanceof CommandOutcome.Done
+                ? entry.doneForKeys(List.of(command.key(), VariableLock.TABLE.storedKey(name)), writes.isEmpty())
+                : outcome;
     }
 
     /** The outcome if the rows may not be written; null if they may. */
@@ -52,7 +81,11 @@ final class KeyValueCommands {
         for (Write write : command.writes()) {
             KeyValue current = entry.state().keyValue(write.key());
             long modifyIndex = current == null ? 0 : current.modifyIndex();
-            if (write.ifIndex() != Command.ANY_INDEX && write.ifIndex() != modifyIndex) {
+            boolean acceptsAnyIndex = write.ifIndex() == Command.ANY_INDEX
+                    || (write.ifIndex() == Command.IF_EXISTS
+                            && current != null
+                            && entry.state().follows(ApplyRule.DECIDES_DEPENDENT_WRITES));
+            if (!acceptsAnyIndex && write.ifIndex() != modifyIndex) {
                 return new CommandOutcome.ConditionFailed(entry.index(), write.key(), modifyIndex);
             }
             Refusal refusal = isStrict ? Namespaces.check(entry.state(), write) : null;

@@ -315,6 +315,6 @@ final class RolloutCommands {
     }
 
     private static CommandOutcome moved(EntryTx entry, VerbOutcome outcome, @Nullable Deployment deployment) {
-        return new CommandOutcome.RolloutMoved(entry.index(), outcome, deployment);
+        return new CommandOutcome.RolloutMoved(entry.index(), outcome, deployment, entry.effectOn(deployment));
     }
 }

@@ -175,7 +175,7 @@ final class VersionCommands {
         if (row.stable() != command.stable()) {
             entry.state().putJob(row.withStable(command.stable(), entry.index()));
         }
-        return entry.done();
+        return entry.doneForJob(command.job());
     }
 
     /** Sets or removes the tag of a version. */

@@ -3,22 +3,17 @@ package dev.steppe.gateway;
 import dev.steppe.base.Invariant;
 import dev.steppe.codec.BasicCodecs;
 import dev.steppe.codec.CommandCodec;
-import dev.steppe.codec.EnumCodec;
 import dev.steppe.codec.JobCodec;
 import dev.steppe.codec.MalformedBytes;
-import dev.steppe.codec.PlacementCodecs;
 import dev.steppe.codec.RolloutCodecs;
-import dev.steppe.codec.ValueCodec;
 import dev.steppe.codec.WireReader;
 import dev.steppe.codec.WireWriter;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage.Accepted;
-import dev.steppe.gateway.GatewayMessage.AllocationState;
 import dev.steppe.gateway.GatewayMessage.AllocationStates;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.Assigned;
-import dev.steppe.gateway.GatewayMessage.Assignment;
 import dev.steppe.gateway.GatewayMessage.AssignmentChanges;
 import dev.steppe.gateway.GatewayMessage.Beat;
 import dev.steppe.gateway.GatewayMessage.Busy;
@@ -56,7 +51,6 @@ import dev.steppe.gateway.GatewayMessage.Watch;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
@@ -128,34 +122,17 @@ public final class GatewayCodec {
     static final int READ_VARIABLES_WITH_PATHS = 70;
     static final int WATCH_VARIABLES_WITH_PATHS = 71;
     static final int FIND_API_ADDRESSES = 110;
+    private static final int WITH_EFFECT = 197;
+    private static final int VIA_FOLLOWER = 198;
     private static final int RELAYED = 199;
 
     /** Responses that found no number below {@link #READ}, from here on. */
     private static final int RELAYED_RESPONSE = 200;
 
     private static final int PROXY = 201;
+    private static final int APPLIED = 205;
     static final int API_ADDRESSES = 210;
     private static final int CANARY_SPEC = 240;
-
-    /** Six longs, a short, four empty strings, and an empty set of held resources. */
-    private static final int ASSIGNMENT_MIN_BYTES = 57;
-
-    private static final ValueCodec<List<AllocationId>> STOPPED_IDS = BasicCodecs.ALLOCATION_ID.rows();
-    private static final ValueCodec<List<AllocationState>> STATES = ValueCodec.<AllocationState>of(
-                    (state, out) -> {
-                        BasicCodecs.ALLOCATION_ID.put(state.id(), out);
-                        EnumCodec.CLIENT_STATUS.put(state.client(), out);
-                        EnumCodec.HEALTH.put(state.health(), out);
-                        out.var(state.deploymentId()).var(state.specHash()).var(state.taskStatesHash());
-                    },
-                    in -> new AllocationState(
-                            BasicCodecs.ALLOCATION_ID.take(in),
-                            EnumCodec.CLIENT_STATUS.take(in),
-                            EnumCodec.HEALTH.take(in),
-                            in.var(),
-                            in.var(),
-                            in.number()))
-            .rows();
 
     private final CommandCodec commands = new CommandCodec();
     private final JobCodec jobs = new JobCodec();
@@ -259,14 +236,23 @@ public final class GatewayCodec {
             writer.u8(READ_ALLOCATION_STATES).i64(read.requestId()).text(read.nodeId());
         } else if (request instanceof FindServers find) {
             writer.u8(FIND_SERVERS).i64(find.requestId());
-        } else if (request instanceof GatewayMessage.Relayed relayed) {
-            writer.u8(RELAYED).i64(relayed.requestId()).i64(relayed.clientId()).flag(relayed.ownsJobs());
-            encodeRequest(relayed.request(), buffer);
+        } else if (request instanceof GatewayMessage.Envelope envelope) {
+            encodeEnvelope(envelope, buffer);
         } else if (request instanceof OfServer ofServer) {
             encodeRequestOfServer(ofServer);
         } else if (!putBySubject(request)) {
             throw Invariant.broken("a request that has no codec", request.toString());
         }
+    }
+
+    private void encodeEnvelope(GatewayMessage.Envelope envelope, MutableDirectBuffer buffer) {
+        if (envelope instanceof GatewayMessage.Relayed relayed) {
+            writer.u8(RELAYED).i64(relayed.requestId()).i64(relayed.clientId()).flag(relayed.ownsJobs());
+        } else {
+            writer.u8(envelope instanceof GatewayMessage.WithEffect ? WITH_EFFECT : VIA_FOLLOWER)
+                    .i64(envelope.requestId());
+        }
+        encodeRequest(envelope.request(), buffer);
     }
 
     private void encodeRequestOfServer(OfServer request) {
@@ -291,6 +277,10 @@ public final class GatewayCodec {
     private void encodeResponse(Answer response, MutableDirectBuffer buffer) {
         if (response instanceof Accepted accepted) {
             writer.u8(ACCEPTED).i64(accepted.requestId()).i64(accepted.index()).i64(accepted.version());
+        } else if (response instanceof GatewayMessage.Applied applied) {
+            Accepted accepted = applied.accepted();
+            writer.u8(APPLIED).i64(accepted.requestId()).i64(accepted.index()).i64(accepted.version());
+            EffectCodec.EFFECT.put(applied.effect(), writer);
         } else if (response instanceof Refused refused) {
             encodeRefusal(refused.requestId(), refused.refusal());
         } else if (response instanceof Busy busy) {
@@ -302,12 +292,12 @@ public final class GatewayCodec {
         } else if (response instanceof Assigned assigned) {
             writer.u8(ASSIGNED).i64(assigned.requestId()).i64(assigned.index());
             writer.var(assigned.assignments().size());
-            assigned.assignments().forEach(this::assignment);
+            assigned.assignments().forEach(assignment -> AssignmentCodecs.put(assignment, writer));
         } else if (response instanceof AssignmentChanges changes) {
             writer.u8(ASSIGNMENT_CHANGES).i64(changes.requestId());
             writer.i64(changes.index()).i64(changes.sinceIndex());
             writer.var(changes.assignments().size());
-            changes.assignments().forEach(this::assignment);
+            changes.assignments().forEach(assignment -> AssignmentCodecs.put(assignment, writer));
             writer.var(changes.endedIds().size());
             changes.endedIds().forEach(id -> writer.i64(id.term()).i64(id.sequence()));
         } else if (response instanceof Renewed renewed) {
@@ -322,8 +312,9 @@ public final class GatewayCodec {
         } else if (response instanceof Shutdown shutdown) {
             writer.u8(SHUTDOWN).i64(shutdown.requestId()).flag(shutdown.skipsDelay());
         } else if (response instanceof AllocationStates states) {
-            STATES.put(states.states(), writer.u8(ALLOCATION_STATES).i64(states.requestId()));
-            STOPPED_IDS.put(states.stoppedIds(), writer);
+            AssignmentCodecs.STATES.put(
+                    states.states(), writer.u8(ALLOCATION_STATES).i64(states.requestId()));
+            AssignmentCodecs.STOPPED_IDS.put(states.stoppedIds(), writer);
             writer.flag(states.isRegionNew());
         } else if (response instanceof Members members) {
             ServerCodecs.putMembers(members.members(), writer.u8(MEMBERS).i64(members.requestId()));
@@ -343,22 +334,6 @@ public final class GatewayCodec {
         } else if (!putBySubject(response)) {
             throw Invariant.broken("an answer that has no codec", response.toString());
         }
-    }
-
-    private void assignment(Assignment assignment) {
-        JobKey job = assignment.slot().job();
-        writer.i64(assignment.id().term())
-                .i64(assignment.id().sequence())
-                .text(assignment.nodeId())
-                .text(job.namespace())
-                .text(job.id())
-                .text(assignment.slot().group())
-                .i32(assignment.slot().ordinal())
-                .i64(assignment.jobVersion())
-                .i64(assignment.specVersion())
-                .i64(assignment.minHealthyTimeMs())
-                .i64(assignment.healthyDeadlineMs());
-        PlacementCodecs.HELD.put(assignment.held(), writer);
     }
 
     /**
@@ -427,6 +402,8 @@ public final class GatewayCodec {
             case RELAYED ->
                 new GatewayMessage.Relayed(
                         requestId, reader.i64(), reader.flag(), decodeRequest(relayedKind(), reader.i64(), buffer));
+            case WITH_EFFECT -> new GatewayMessage.WithEffect(enclosed(requestId, buffer));
+            case VIA_FOLLOWER -> new GatewayMessage.ViaFollower(enclosed(requestId, buffer));
             case FIND_API_ADDRESSES -> new GatewayMessage.FindApiAddresses(requestId);
             case ServiceCodecs.WATCH_SERVICES -> ServiceCodecs.request(requestId, reader);
             case FIND_SERVERS -> new FindServers(requestId);
@@ -439,6 +416,14 @@ public final class GatewayCodec {
                         requestId, reader.word(MemberChange.class), reader.i32(), reader.text(), reader.i32());
             default -> throw MalformedBytes.unsupported("no request is of kind " + kind);
         };
+    }
+
+    private Ask enclosed(long requestId, DirectBuffer buffer) throws MalformedBytes {
+        int kind = relayedKind();
+        if (reader.i64() != requestId) {
+            throw new MalformedBytes("a request has another id than its envelope");
+        }
+        return decodeRequest(kind, requestId, buffer);
     }
 
     private int relayedKind() throws MalformedBytes {
@@ -509,21 +494,33 @@ public final class GatewayCodec {
     private Answer decodeResponse(int kind, long requestId, DirectBuffer buffer) throws MalformedBytes {
         return switch (kind) {
             case ACCEPTED -> new Accepted(requestId, reader.i64(), reader.i64());
+            case APPLIED ->
+                new GatewayMessage.Applied(
+                        new Accepted(requestId, reader.i64(), reader.i64()), EffectCodec.EFFECT.take(reader));
             case REFUSED -> new Refused(requestId, reader.text());
             case REFUSED_WITH_CODE -> new Refused(requestId, decodeRefusal());
             case BUSY -> new Busy(requestId);
             case NOT_LEADER -> new NotLeader(requestId, reader.i32());
             case UNKNOWN -> new Unknown(requestId, reader.text());
-            case ASSIGNED -> new Assigned(requestId, reader.i64(), assignments());
+            case ASSIGNED -> new Assigned(requestId, reader.i64(), AssignmentCodecs.take(reader));
             case ASSIGNMENT_CHANGES ->
-                new AssignmentChanges(requestId, reader.i64(), reader.i64(), assignments(), allocationIds());
+                new AssignmentChanges(
+                        requestId,
+                        reader.i64(),
+                        reader.i64(),
+                        AssignmentCodecs.take(reader),
+                        AssignmentCodecs.takeIds(reader));
             case RENEWED -> new Renewed(requestId, reader.i64(), reader.texts());
             case MEMBERS -> new Members(requestId, ServerCodecs.takeMembers(reader));
             case VARIABLES -> new Variables(requestId, VariableCodecs.VARIABLES.take(reader));
             case SHUTDOWN -> new Shutdown(requestId, reader.flag());
             case CHANGED_VARIABLES -> new ChangedVariables(requestId, VariableCodecs.MARKS.take(reader));
             case ALLOCATION_STATES ->
-                new AllocationStates(requestId, STATES.take(reader), STOPPED_IDS.take(reader), reader.flag());
+                new AllocationStates(
+                        requestId,
+                        AssignmentCodecs.STATES.take(reader),
+                        AssignmentCodecs.STOPPED_IDS.take(reader),
+                        reader.flag());
             case PREDECESSORS -> new GatewayMessage.Predecessors(requestId, DiskCodecs.PREDECESSORS.take(reader));
             case RightsCodecs.TOKEN_RIGHTS, RightsCodecs.SIGNED_IDENTITY ->
                 RightsCodecs.response(kind, requestId, reader);
@@ -550,35 +547,5 @@ public final class GatewayCodec {
             evaluations.add(reader.i64());
         }
         return evaluations;
-    }
-
-    private List<AllocationId> allocationIds() throws MalformedBytes {
-        int count = reader.count(2 * Long.BYTES);
-        List<AllocationId> ids = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            ids.add(new AllocationId(reader.i64(), reader.i64()));
-        }
-        return ids;
-    }
-
-    private List<Assignment> assignments() throws MalformedBytes {
-        int count = reader.count(ASSIGNMENT_MIN_BYTES);
-        List<Assignment> assignments = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            AllocationId id = new AllocationId(reader.i64(), reader.i64());
-            String nodeId = reader.text();
-            JobKey job = new JobKey(reader.text(), reader.text());
-            Allocation.Slot slot = new Allocation.Slot(job, reader.text(), reader.i32());
-            assignments.add(new Assignment(
-                    id,
-                    nodeId,
-                    slot,
-                    reader.i64(),
-                    reader.i64(),
-                    reader.i64(),
-                    reader.i64(),
-                    PlacementCodecs.HELD.take(reader)));
-        }
-        return assignments;
     }
 }

@@ -4,6 +4,7 @@ import dev.steppe.base.Api;
 import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import dev.steppe.command.Command;
+import dev.steppe.command.EntryEffect;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.Job;
@@ -33,6 +34,19 @@ public sealed interface GatewayMessage {
 
     /** A request that may have to be passed on to other regions, with the token of its sender. */
     sealed interface Federated extends Ask {}
+
+    /** A request that carries another request, which is no envelope. */
+    @Internal
+    sealed interface Envelope extends Ask {
+        /** The request that is carried. */
+        Ask request();
+    }
+
+    private static void requireNoEnvelope(Ask request) {
+        if (Required.value("Envelope.request", request) instanceof Envelope) {
+            throw new IllegalArgumentException("a request is relayed only once");
+        }
+    }
 
     /** A server's response. */
     sealed interface Answer extends GatewayMessage {}
@@ -416,19 +430,59 @@ public sealed interface GatewayMessage {
     }
 
     /**
-     * The request of a client, which a non-voting server passes on. The leader authorizes it as if the client had sent
-     * it. Answered {@link RelayedResponse}, or directly if the leader has not taken it.
+     * The request of a client, which a follower passes on. The leader authorizes it as if the client had sent it.
+     * Answered {@link RelayedResponse}, or directly if the leader has not taken it.
      *
      * @param clientId the number in the certificate of the client; 0 where there are no certificates
      * @param ownsJobs whether the client may also submit, change and stop jobs
      */
     @Internal
-    record Relayed(long requestId, long clientId, boolean ownsJobs, Ask request) implements OfServer {
-        /** Refuses null, and a request that was relayed before. */
+    record Relayed(long requestId, long clientId, boolean ownsJobs, Ask request) implements OfServer, Envelope {
+        /** Refuses null, and an envelope. */
         public Relayed {
-            if (Required.value("Relayed.request", request) instanceof Relayed) {
-                throw new IllegalArgumentException("a request is relayed only once");
-            }
+            requireNoEnvelope(request);
+        }
+    }
+
+    /**
+     * The request of a client that cannot reach the leader: a voting follower relays it instead of naming the leader.
+     */
+    @Internal
+    record ViaFollower(Ask request) implements Envelope {
+        /** Refuses null, and an envelope. */
+        public ViaFollower {
+            requireNoEnvelope(request);
+        }
+
+        @Override
+        public long requestId() {
+            return request.requestId();
+        }
+    }
+
+    /**
+     * A write that is answered {@link Applied} instead of {@link Accepted} if its command has an outcome of its own. A
+     * leader of an older build receives only the write.
+     */
+    @Internal
+    record WithEffect(Ask request) implements OfServer, Envelope {
+        /** Refuses null, and an envelope. */
+        public WithEffect {
+            requireNoEnvelope(request);
+        }
+
+        @Override
+        public long requestId() {
+            return request.requestId();
+        }
+    }
+
+    /** The response to {@link WithEffect}. */
+    @Internal
+    record Applied(Accepted accepted, EntryEffect effect) implements Answer {
+        @Override
+        public long requestId() {
+            return accepted.requestId();
         }
     }
 

@@ -21,9 +21,16 @@ import org.jspecify.annotations.Nullable;
  * Requests on their way to the leader of one region. Each is answered exactly once. It is sent again only if a server
  * has answered that it did not take it, so it is never carried out twice. If a link ends before the response, the
  * response is {@code Unknown}. Owned by one thread, which delivers the {@link LinkEvent}s.
+ *
+ * <p>A client without a link to the leader sends its requests through a follower. The transport ends a link that drops
+ * packets, and keeps dialling, so the client returns to the leader as soon as it can.
  */
 public final class LeaderRequests {
     private static final long RETRY_MS = 20;
+    /** A leader that has just been named or lost gets this time to be dialled, before a follower relays. */
+    private static final long RELAY_AFTER_MS = 500;
+
+    private static final long NEVER = Long.MAX_VALUE;
 
     private final Route route;
     private final Patience timeouts;
@@ -40,6 +47,10 @@ public final class LeaderRequests {
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer(64 << 10);
     private int learnedLeaderId = -1;
     private int nextServer;
+    /** Only a response of the leader itself resets it: a follower that is cut off may keep naming a former leader. */
+    private long relayFromMs = NEVER;
+    /** The follower that relays; -1 = none. It stays the same while it works, so that requests keep their order. */
+    private int relayId = -1;
 
     /** How this process reaches the leader. */
     public interface Route {
@@ -94,6 +105,7 @@ public final class LeaderRequests {
         private int targetId = -1;
 
         private long notBeforeMs;
+        private boolean isRelayed;
         private @Nullable Link link;
 
         private Pending(Ask request, Consumer<Answer> onResponse, long startMs) {
@@ -143,7 +155,12 @@ public final class LeaderRequests {
 
     /** Whether a server leads to which there is no link. */
     public boolean isLeaderMissing() {
-        return learnedLeaderId > 0 && !links.containsKey(learnedLeaderId);
+        return (learnedLeaderId > 0 || usesRelay()) && !links.containsKey(learnedLeaderId);
+    }
+
+    /** Whether requests for the leader go through a follower. */
+    public boolean usesRelay() {
+        return relayId > 0;
     }
 
     /** Sends what waits and gives up what has waited too long; returns the number of requests that moved on. */
@@ -203,7 +220,13 @@ public final class LeaderRequests {
         if (link == null) {
             return false;
         }
-        int lengthBytes = codec.encode(knownTo(link, request.request), scratch, 0);
+        request.isRelayed = request.targetId < 0
+                && link.peer().memberId() == relayId
+                && OlderPeers.knowsEnvelopes(link.peerLevel())
+                && !(request.request instanceof GatewayMessage.Envelope);
+        Ask message =
+                request.isRelayed ? new GatewayMessage.ViaFollower(request.request) : knownTo(link, request.request);
+        int lengthBytes = codec.encode(message, scratch, 0);
         Refusal refusal = refusal(link, request.request, lengthBytes);
         if (refusal != null) {
             request.onResponse.accept(new GatewayMessage.Refused(request.request.requestId(), refusal));
@@ -239,15 +262,26 @@ public final class LeaderRequests {
                 : Refusal.of(RefusalCode.REQUEST_TOO_LARGE, lengthBytes, link.frameMaxBytes());
     }
 
-    /** A link to the leader, or to a server that may know it; null if there is none now. */
+    /** A link to the leader, or to a server that may know or reach it; null if there is none now. */
     private @Nullable Link leader() {
         int leaderId = route.leaderId(learnedLeaderId);
         Link known = linkTo(leaderId);
         if (known != null || route.connect(leaderId) || links.isEmpty()) {
+            relayId = -1;
             return known;
         }
+        Link relay = linkTo(relayId);
+        if (relay != null) {
+            return relay;
+        }
         nextServer = (nextServer + 1) % links.size();
-        return newest(new ArrayList<>(links.values()).get(nextServer));
+        Link next = newest(new ArrayList<>(links.values()).get(nextServer));
+        long nowMs = clockMs.getAsLong();
+        if (leaderId > 0 && !route.isServer()) {
+            relayFromMs = Math.min(relayFromMs, nowMs + RELAY_AFTER_MS);
+        }
+        relayId = nowMs >= relayFromMs ? (int) next.peer().memberId() : -1;
+        return next;
     }
 
     private @Nullable Link linkTo(int memberId) {
@@ -261,6 +295,9 @@ public final class LeaderRequests {
 
     /** The request in a form that the server knows: servers of release e3bee49 close the link on a {@code Renew}. */
     private static Ask knownTo(Link link, Ask request) {
+        if (request instanceof GatewayMessage.WithEffect envelope && !OlderPeers.knowsEnvelopes(link.peerLevel())) {
+            return envelope.request();
+        }
         return request instanceof GatewayMessage.Renew renew && link.peerVersion() == 0
                 ? new GatewayMessage.Beat(renew.requestId(), renew.nodeIds())
                 : request;
@@ -283,12 +320,14 @@ public final class LeaderRequests {
             request.link = null;
             if (response instanceof GatewayMessage.NotLeader other) {
                 learnedLeaderId = other.leaderId();
+                relayId = link != null && link.peer().memberId() == relayId ? -1 : relayId;
             } else if (response instanceof GatewayMessage.Servers servers) {
                 learnedLeaderId = servers.leaderId();
             } else if (response instanceof GatewayMessage.Proxy proxy && !proxy.reachesLeader()) {
                 learnedLeaderId = learnedLeaderId == proxy.proxy().memberId() ? -1 : learnedLeaderId;
-            } else if (link != null && !(response instanceof GatewayMessage.Busy)) {
+            } else if (link != null && !request.isRelayed && !(response instanceof GatewayMessage.Busy)) {
                 learnedLeaderId = (int) link.peer().memberId();
+                relayFromMs = NEVER;
             }
             accept(request, response);
         }

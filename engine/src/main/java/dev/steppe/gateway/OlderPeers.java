@@ -17,13 +17,14 @@ import java.util.List;
 /** What a peer can read, by the level that its build has announced. */
 final class OlderPeers {
     private static final int CATALOG_LEVEL = 2;
+    private static final int ENVELOPE_LEVEL = 3;
     private static final int CANARY_LEVEL = 2;
 
     private OlderPeers() {}
 
     /**
-     * A build that does not know the code of a refusal gets its message. To a client below level 2, a non-voting
-     * server is the only server and the leader, and no allocation is a canary.
+     * A build that does not know the code of a refusal gets its message. To a client below level 2, a non-voting server
+     * is the only server and the leader, and no allocation is a canary.
      */
     static Answer readable(Answer response, int peerLevel) {
         if (peerLevel >= ApplyRule.NEWEST_LEVEL) {
@@ -57,5 +58,10 @@ final class OlderPeers {
         return !ApplyRule.KEEPS_NON_VOTERS.holdsAt(peerLevel)
                 && (request instanceof Relayed
                         || (request instanceof ChangeMembers change && change.change() == MemberChange.ADD_NON_VOTING));
+    }
+
+    /** Whether the peer knows {@code WithEffect} and {@code ViaFollower}. */
+    static boolean knowsEnvelopes(int peerLevel) {
+        return peerLevel >= ENVELOPE_LEVEL;
     }
 }

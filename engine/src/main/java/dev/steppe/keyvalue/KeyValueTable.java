@@ -1,10 +1,13 @@
 package dev.steppe.keyvalue;
 
+import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateReads;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +98,16 @@ public record KeyValueTable<K, V>(String prefix, KeyCodec<K> keys, RowCodec<V> v
     /** A write that stores {@code value}; {@code ifIndex} as in {@link Write}. */
     public Write put(K key, V value, long ifIndex) {
         return Write.put(storedKey(key), values.encode(value), ifIndex);
+    }
+
+    /**
+     * A write that replaces a row of {@code state} unless it is deleted first; below level 3, unless it is changed
+     * first.
+     */
+    public Write replace(StateReads state, K key, V value) {
+        KeyValue row = Objects.requireNonNull(stored(state, key));
+        return put(
+                key, value, state.follows(ApplyRule.DECIDES_DEPENDENT_WRITES) ? Command.IF_EXISTS : row.modifyIndex());
     }
 
     /** A write that removes the row. */

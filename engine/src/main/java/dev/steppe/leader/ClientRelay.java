@@ -1,6 +1,7 @@
 package dev.steppe.leader;
 
 import dev.steppe.access.Principal;
+import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.Busy;
@@ -11,15 +12,16 @@ import dev.steppe.gateway.GatewayMessage.RelayedResponse;
 import dev.steppe.gateway.GatewayMessage.Unknown;
 import dev.steppe.gateway.LeaderRequests;
 import dev.steppe.gateway.LinkEvent;
+import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.raft.api.RaftServer;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * Carries the requests of a non-voting server's clients over its link to the leader. A request is sent at once or not
- * at all: one that waited here could overtake the newer request of a client that has connected again. Owned by the
- * leader agent.
+ * Carries the requests of clients over this server's link to the leader: all requests on a non-voting server, and on a
+ * voter those of clients that cannot reach the leader. A request is sent at once or not at all: one that waited here
+ * could overtake the newer request of a client that has connected again. Owned by the leader agent.
  */
 final class ClientRelay {
     /** Above the ids of this server's own requests, which share the link. */
@@ -59,11 +61,17 @@ final class ClientRelay {
                                 : new RelayedResponse(relayed.requestId(), response)));
     }
 
-    /** Passes the request on; false if it is not that of a client. */
-    boolean relay(LeaderMessage.Request request) {
+    /**
+     * Passes the request on; false if it is not that of a client.
+     *
+     * @param isDetour whether the client has other servers, to which it turns if this one reaches no leader that takes
+     *     relayed requests
+     */
+    boolean relay(LeaderMessage.Request request, boolean isDetour) {
         Principal client = request.principal();
         boolean ownsJobs = client.kind() == Principal.Kind.CLIENT;
-        if ((!ownsJobs && client.kind() != Principal.Kind.NODE) || request.message() instanceof Relayed) {
+        if ((!ownsJobs && client.kind() != Principal.Kind.NODE)
+                || request.message() instanceof GatewayMessage.Envelope) {
             return false;
         }
         if (requests.unansweredCount() + busy.size() >= OPEN_MAX) {
@@ -71,7 +79,7 @@ final class ClientRelay {
         } else {
             send(
                     id -> new Relayed(id, client.clientId(), ownsJobs, request.message()),
-                    response -> respond(request, response));
+                    response -> respond(request, response, isDetour));
         }
         return true;
     }
@@ -86,10 +94,12 @@ final class ClientRelay {
         requests.ask(request.apply(nextRequestId++), onResponse);
     }
 
-    private void respond(LeaderMessage.Request request, Answer response) {
+    private void respond(LeaderMessage.Request request, Answer response, boolean isDetour) {
         long requestId = request.message().requestId();
         if (response instanceof RelayedResponse relayed) {
             request.onResponse().accept(relayed.response());
+        } else if (isDetour && isDeadEnd(response)) {
+            request.onResponse().accept(new NotLeader(requestId, raft.status().leaderId()));
         } else if (response instanceof Refused refused) {
             request.onResponse().accept(new Refused(requestId, refused.refusal()));
         } else if (response instanceof Unknown unknown) {
@@ -97,6 +107,13 @@ final class ClientRelay {
         } else {
             busy.addLast(new Delayed(requestId, request.onResponse(), members.clockMs() + BUSY_DELAY_MS));
         }
+    }
+
+    private static boolean isDeadEnd(Answer response) {
+        return response instanceof Refused refused
+                ? refused.refusal().code() == RefusalCode.PEER_TOO_OLD
+                        || refused.refusal().code() == RefusalCode.LEADER_TOO_OLD
+                : !(response instanceof Unknown);
     }
 
     void onServerEvent(LinkEvent event) {

@@ -1,5 +1,6 @@
 package dev.steppe.leader;
 
+import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Unknown;
@@ -18,16 +19,16 @@ final class DeferredResponses {
 
     private static final long CHECK_MS = 1_000;
 
-    private final PriorityQueue<Waiting> waiting = new PriorityQueue<>(
-            Comparator.comparingLong(waiter -> waiter.response().index()));
+    private final PriorityQueue<Waiting> waiting = new PriorityQueue<>(Comparator.comparingLong(Waiting::index));
     private long checkDueMs;
 
-    private record Waiting(Accepted response, Consumer<Answer> onResponse, long deadlineMs) {}
+    private record Waiting(long index, Answer response, Consumer<Answer> onResponse, long deadlineMs) {}
 
     /** Gives the response once {@code viewIndex}, or that of a later view, has reached its entry. */
     void add(Answer response, Consumer<Answer> onResponse, long viewIndex, long nowMs) {
-        if (response instanceof Accepted accepted && accepted.index() > viewIndex) {
-            waiting.add(new Waiting(accepted, onResponse, nowMs + WAIT_MAX_MS));
+        Answer plain = response instanceof GatewayMessage.Applied applied ? applied.accepted() : response;
+        if (plain instanceof Accepted accepted && accepted.index() > viewIndex) {
+            waiting.add(new Waiting(accepted.index(), response, onResponse, nowMs + WAIT_MAX_MS));
         } else {
             onResponse.accept(response);
         }
@@ -43,7 +44,7 @@ final class DeferredResponses {
      */
     int doWork(long viewIndex, long nowMs) {
         int answeredCount = 0;
-        while (!waiting.isEmpty() && waiting.peek().response().index() <= viewIndex) {
+        while (!waiting.isEmpty() && waiting.peek().index() <= viewIndex) {
             Waiting waiter = waiting.remove();
             waiter.onResponse().accept(waiter.response());
             answeredCount++;
@@ -61,7 +62,7 @@ final class DeferredResponses {
                     .accept(new Unknown(
                             waiter.response().requestId(),
                             "the request was carried out by entry "
-                                    + waiter.response().index()
+                                    + waiter.index()
                                     + " of the log, which this server has not received: do not repeat it"));
         }
         return overdue.size();

@@ -50,6 +50,10 @@ record Growth(long bytes, boolean isNewWork) {
     static Growth of(Command command, StateView view) {
         if (command instanceof Command.WriteKeyValues rows) {
             return ofWrites(rows.writes(), view);
+        } else if (command instanceof Command.ChangeVariable change) {
+            return ofVariable(change, view);
+        } else if (command instanceof Command.RecordScalingEvent note) {
+            return new Growth(HeapSize.of(note.event()), false);
         } else if (command instanceof Command.WithKeyValues combined) {
             return combined.command() instanceof Command.DeregisterJob
                     ? NONE
@@ -73,6 +77,11 @@ record Growth(long bytes, boolean isNewWork) {
     private static Growth ofVersion(Command command, StateView view) {
         if (command instanceof Command.SubmitWithPriority submit) {
             return of(submit.submission().submission().job(), submit.submission().source(), view);
+        } else if (command instanceof Command.SubmitPreserving submit) {
+            Job given = submit.submission().submission().job();
+            JobVersion current = view.job(given.key());
+            Job job = current == null ? given : submit.preservation().apply(current.spec(), given);
+            return of(job, submit.submission().source(), view);
         } else if (command instanceof Command.StageWithSource stage) {
             return of(stage.stage().spec(), stage.source(), view);
         } else if (command instanceof Command.StageJob stage) {
@@ -129,6 +138,15 @@ record Growth(long bytes, boolean isNewWork) {
             }
         }
         return bytes > 0 ? new Growth(bytes, hasVariable && !hasLock) : NONE;
+    }
+
+    private static Growth ofVariable(Command.ChangeVariable change, StateView view) {
+        Growth ofValue = ofWrites(List.of(Write.put(change.key(), change.value(), change.ifIndex())), view);
+        return switch (change.operation()) {
+            case PUT -> ofValue;
+            case ACQUIRE, ACQUIRE_AND_PUT -> new Growth(ofValue.bytes(), false);
+            case DELETE, RENEW, RELEASE -> NONE;
+        };
     }
 
     private static boolean isUpkeep(String key) {

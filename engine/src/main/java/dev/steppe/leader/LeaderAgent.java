@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs all tasks of a leader except planning: leases evaluations, watches deployments and heartbeats, answers clients
- * and other regions. It reacts to views and messages and proposes commands. A follower only answers who leads, and a
- * non-voting server relays the requests of its clients.
+ * and other regions. It reacts to views and messages and proposes commands. A follower only answers who leads, or
+ * relays the requests of clients.
  */
 public final class LeaderAgent implements WakeableAgent {
     private static final int DRAIN_MAX = 512;
@@ -77,8 +77,8 @@ public final class LeaderAgent implements WakeableAgent {
     private @Nullable NamespaceDeclaration namespaces;
     private MemberLinks members = MemberLinks.NONE;
     private LeaderRequests toLeader = toLeader();
-    /** Null unless this server is non-voting. */
-    private @Nullable ClientRelay relay;
+    private ClientRelay relay;
+    private boolean isNonVoting;
 
     private NonVoterRegistration registration;
     private boolean leading;
@@ -134,18 +134,20 @@ public final class LeaderAgent implements WakeableAgent {
         services = new ServiceRequests(inbox);
         variables = new VariableRequests(VariableReader.NONE, inbox);
         identities = new IdentityRequests(inbox);
+        relay = new ClientRelay(raft, members, new MemberRoute());
         seen = published.get();
     }
 
     /** Sets how requests reach other servers of the region. Call it before the agent runs. */
     public void connect(MemberLinks links) {
         members = links;
+        relay = new ClientRelay(raft, members, new MemberRoute());
         toLeader = toLeader();
     }
 
     /** Makes this server, {@code self}, a non-voting one. Call it once it has its links, before the agent runs. */
     public void neverVote(Member self) {
-        relay = new ClientRelay(raft, members, new MemberRoute());
+        isNonVoting = true;
         registration = new NonVoterRegistration(raft, self, relay::send);
     }
 
@@ -283,16 +285,22 @@ public final class LeaderAgent implements WakeableAgent {
         toLeader.onNewLeader();
     }
 
-    void onRequest(LeaderMessage.Request request) {
+    void onRequest(LeaderMessage.Request received) {
+        boolean isDetour = received.message() instanceof GatewayMessage.ViaFollower;
+        LeaderMessage.Request request = received.message() instanceof GatewayMessage.ViaFollower envelope
+                ? new LeaderMessage.Request(envelope.request(), received.principal(), received.onResponse())
+                : received;
+        if (leading || needsNoLeader(request.message())) {
+            serve(request);
+        } else if (!(isDetour || isProxy()) || !relay.relay(request, isDetour)) {
+            request.onResponse()
+                    .accept(new GatewayMessage.NotLeader(request.message().requestId(), leaderId));
+        }
+    }
+
+    private void serve(LeaderMessage.Request request) {
         Consumer<Answer> onResponse = request.onResponse();
         long requestId = request.message().requestId();
-        if (!leading && !needsNoLeader(request.message())) {
-            ClientRelay active = activeRelay();
-            if (active == null || !active.relay(request)) {
-                onResponse.accept(new GatewayMessage.NotLeader(requestId, leaderId));
-            }
-            return;
-        }
         Refusal refusal = authorizer.authorize(request.principal(), request.message(), published.get());
         if (refusal == null) {
             refusal = replication.check(request.message(), published.get());
@@ -323,6 +331,9 @@ public final class LeaderAgent implements WakeableAgent {
             handler.handle(request, published.get(), levelUpgrade.level());
         } else if (message instanceof GatewayMessage.Relayed relayed) {
             onRequest(ClientRelay.unwrap(relayed, onResponse));
+        } else if (message instanceof GatewayMessage.WithEffect write) {
+            onRequest(new LeaderMessage.Request(
+                    write.request(), request.principal(), new Responses.EffectReceiver(onResponse)));
         } else if (message instanceof GatewayMessage.ChangeMembers change) {
             if (change.change() == GatewayMessage.MemberChange.ADD_NON_VOTING) {
                 autopilot.addNonVoter(change, published.get(), levelUpgrade.level(), onResponse);
@@ -343,30 +354,30 @@ public final class LeaderAgent implements WakeableAgent {
 
     private boolean needsNoLeader(Ask request) {
         return request instanceof GatewayMessage.FindServers
-                || (request instanceof GatewayMessage.FindApiAddresses && activeRelay() != null);
+                || (request instanceof GatewayMessage.FindApiAddresses && isProxy());
     }
 
     /** A server that was removed hears of no leader, and lets its clients go. */
-    private @Nullable ClientRelay activeRelay() {
-        return relay == null || raft.status().group().isRemoved() ? null : relay;
+    private boolean isProxy() {
+        return isNonVoting && !raft.status().group().isRemoved();
     }
 
     /** Clients use a non-voting server only if their configuration names it: it may be far from them. */
     private Answer servers(long requestId) {
         int ownId = raft.status().memberId();
-        ClientRelay active = activeRelay();
+        boolean isProxy = isProxy();
         List<GatewayMessage.ServerPlace> voters = members.places().stream()
                 .filter(place -> Tables.NON_VOTERS.stored(seen, place.memberId()) == null)
-                .filter(place -> active == null || place.memberId() != ownId)
+                .filter(place -> !isProxy || place.memberId() != ownId)
                 .toList();
-        return active != null
-                ? new GatewayMessage.Proxy(requestId, members.placeOf(ownId), voters, active.reachesLeader())
+        return isProxy
+                ? new GatewayMessage.Proxy(requestId, members.placeOf(ownId), voters, relay.reachesLeader())
                 : new GatewayMessage.Servers(requestId, leaderId, voters);
     }
 
     /** The agents of a proxy's clients forward to the proxy, and all others to the remaining servers. */
     private Answer apiAddresses(long requestId, StateView view) {
-        boolean isProxy = activeRelay() != null;
+        boolean isProxy = isProxy();
         List<String> addresses = Tables.SERVER_ADDRESSES.keys(view).stream()
                 .filter(id -> isProxy ? id == raft.status().memberId() : Tables.NON_VOTERS.stored(view, id) == null)
                 .map(id -> Tables.SERVER_ADDRESSES.valueOr(view, id, ""))
@@ -388,9 +399,7 @@ public final class LeaderAgent implements WakeableAgent {
 
     void onServerEvent(LinkEvent event) {
         event.deliver(toLeader);
-        if (relay != null) {
-            relay.onServerEvent(event);
-        }
+        relay.onServerEvent(event);
     }
 
     /** See {@link EvaluationDispatcher#queueView()}. Any thread. */
@@ -430,7 +439,7 @@ public final class LeaderAgent implements WakeableAgent {
         int workCount = inbox.drain(delivery, DRAIN_MAX) + dispatcher().drainPlanners(delivery, DRAIN_MAX);
         workCount += onViews() + onRequests();
         federation.onTime(members.clockMs());
-        workCount += registration.doWork(seen, members.clockMs()) + (relay == null ? 0 : relay.doWork());
+        workCount += registration.doWork(seen, members.clockMs()) + relay.doWork();
         workCount += budget.doWork(seen, members.clockMs(), ownRequests);
         disk.onCycle(seen.sizeBytes(), seen.index(), members.clockMs());
         if (leading) {

@@ -165,10 +165,10 @@ final class RequestHandler {
             onResponse.accept(new Refused(request.requestId(), refusal));
             return;
         }
-        propose(request.requestId(), federation.globalStop(request, tokenHash, view), response -> {
-            federation.onStopRecorded(stop.job());
-            onResponse.accept(response);
-        });
+        propose(
+                request.requestId(),
+                federation.globalStop(request, tokenHash, view),
+                Responses.after(() -> federation.onStopRecorded(stop.job()), onResponse));
     }
 
     /** Proposes the jobs and the reports of clients that came since the last call; returns their number. */
@@ -373,7 +373,7 @@ final class RequestHandler {
         proposals.propose(command, new Proposals.OutcomeHandler() {
             @Override
             public void applied(CommandOutcome outcome) {
-                onResponse.accept(Responses.applied(requestId, outcome));
+                Responses.respond(requestId, outcome, onResponse);
             }
 
             @Override

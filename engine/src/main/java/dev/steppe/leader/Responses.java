@@ -1,6 +1,8 @@
 package dev.steppe.leader;
 
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.command.EntryEffect;
+import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.ConditionFailed;
@@ -10,6 +12,7 @@ import dev.steppe.gateway.GatewayMessage.Unknown;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.VerbOutcome;
+import java.util.function.Consumer;
 
 /** Converts the outcomes of commands to responses for clients. */
 final class Responses {
@@ -17,6 +20,32 @@ final class Responses {
     private static final int NOBODY = -1;
 
     private Responses() {}
+
+    /** Receives the response to a {@link GatewayMessage.WithEffect}. */
+    record EffectReceiver(Consumer<Answer> onResponse) implements Consumer<Answer> {
+        @Override
+        public void accept(Answer response) {
+            onResponse.accept(response);
+        }
+    }
+
+    /** Responds to a request whose command has an outcome of its own. */
+    static void respond(long requestId, CommandOutcome outcome, Consumer<Answer> onResponse) {
+        Answer response = applied(requestId, outcome);
+        onResponse.accept(
+                onResponse instanceof EffectReceiver && response instanceof Accepted accepted
+                        ? new GatewayMessage.Applied(accepted, EntryEffect.of(outcome))
+                        : response);
+    }
+
+    /** A receiver of the same kind that runs {@code action} first. */
+    static Consumer<Answer> after(Runnable action, Consumer<Answer> onResponse) {
+        Consumer<Answer> both = response -> {
+            action.run();
+            onResponse.accept(response);
+        };
+        return onResponse instanceof EffectReceiver ? new EffectReceiver(both) : both;
+    }
 
     /** The response to {@code requestId} if its command was applied. */
     static Answer applied(long requestId, CommandOutcome outcome) {

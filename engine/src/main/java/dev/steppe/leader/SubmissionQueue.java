@@ -130,7 +130,7 @@ final class SubmissionQueue {
                 Waiting waiter = batch.get(i);
                 CommandOutcome own =
                         outcome instanceof JobsRegistered all ? all.jobs().get(i) : outcome;
-                waiter.onResponse().accept(Responses.applied(waiter.requestId(), own));
+                Responses.respond(waiter.requestId(), own, waiter.onResponse());
             }
         }
 

@@ -70,7 +70,8 @@ record EmbeddedAcls(EngineSender sender, EpochClock wallClock, Authority authori
                     ? refused("cannot find token " + accessorId)
                     : writeUnless(
                             AclTables.missingRole(view, spec),
-                            AclTables.TOKENS.put(accessorId, row.value().with(spec), row.modifyIndex()));
+                            AclTables.TOKENS.replace(
+                                    view, accessorId, row.value().with(spec)));
         });
     }
 

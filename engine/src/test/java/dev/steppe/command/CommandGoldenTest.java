@@ -36,6 +36,7 @@ import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Multiregion.RegionSpec;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Preservation;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -250,6 +251,18 @@ final class CommandGoldenTest {
                         new Command.DispatchJob(SHOP, new TreeMap<>(Map.of("order", "7")), Opaque.of("x"), 61_000),
                         "once"),
                 new Command.LaunchPeriodic(SHOP, 61_000),
+                new Command.RecordScalingEvent(SHOP, "web", Opaque.of("{}")),
+                new Command.SubmitPreserving(
+                        new Command.SubmitWithSource(new Command.SubmitJob(job(), 41, 61_000), Opaque.of("{}")),
+                        new Preservation(true, false),
+                        70),
+                new Command.ChangeVariable(
+                        "variable/default/a",
+                        Command.ChangeVariable.Operation.ACQUIRE_AND_PUT,
+                        Opaque.of("value"),
+                        41,
+                        "holder",
+                        Opaque.of("{}")),
                 new Command.WithKeyValues(
                         new Command.DropNodePool("gpu"),
                         new Command.WriteKeyValues(List.of(Write.delete("node-pool/gpu", 41)))),

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.codec.MalformedBytes;
+import dev.steppe.command.EntryEffect;
 import dev.steppe.gateway.GatewayMessage.Busy;
 import dev.steppe.gateway.GatewayMessage.ChangeMembers;
 import dev.steppe.gateway.GatewayMessage.FindServers;
@@ -21,7 +22,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** The messages of non-voting servers on the wire. */
+/** The messages that carry other messages, on the wire. */
 final class RelayedMessagesTest {
     private static final String RELAYED = "c7" + "0100000000000000" + "0700000000000000" + "00";
     private static final String FIND_SERVERS = "28" + "0200000000000000";
@@ -66,5 +67,17 @@ final class RelayedMessagesTest {
         assertTrue(OlderPeers.lacksNonVoters(joining, 1));
         assertTrue(OlderPeers.lacksNonVoters(new Relayed(1, 7, false, new FindServers(2)), 1));
         assertFalse(OlderPeers.lacksNonVoters(joining, 2));
+    }
+
+    @Test
+    void envelopesAndEffectsKeepTheirBytes() throws MalformedBytes {
+        String id = "0200000000000000";
+        assertGolden("01c6" + id + FIND_SERVERS, new GatewayMessage.ViaFollower(new FindServers(2)));
+        assertGolden("01c5" + id + FIND_SERVERS, new GatewayMessage.WithEffect(new FindServers(2)));
+        EntryEffect effect = new EntryEffect(1, 2, new EntryEffect.Subject(3, 4, -1), List.of(), true);
+        assertGolden(
+                "01cd" + id.repeat(3) + "0204" + "060801" + "0001",
+                new GatewayMessage.Applied(new GatewayMessage.Accepted(2, 2, 2), effect));
+        assertThrows(MalformedBytes.class, () -> decode("01" + ("c6" + id + "c5" + id).repeat(50_000) + FIND_SERVERS));
     }
 }

@@ -123,7 +123,8 @@ final class RecordedLog {
                             .append(plan.refusal().isEmpty() ? "" : "!"));
             return plans.toString();
         }
-        return outcome.toString();
+        // The effect only repeats a part of the state, whose hash is compared.
+        return outcome.toString().replaceFirst(", effect=.*", "]");
     }
 
     private static void write(RegionHistory region, DataOutputStream out) throws IOException {

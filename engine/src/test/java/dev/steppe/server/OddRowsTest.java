@@ -20,6 +20,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Preservation;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
@@ -209,6 +210,11 @@ final class OddRowsTest {
                 new Command.PurgeJob(key, 0),
                 new Command.DeregisterJob(key, false, 60, true),
                 new Command.StopGlobally(new Command.DeregisterJob(key, true, 0, false), 3, START_MS, "tokyo"),
+                new Command.SubmitPreserving(
+                        new Command.SubmitWithSource(
+                                new Command.SubmitJob(plain, Command.ANY_INDEX, START_MS), Opaque.NONE),
+                        new Preservation(true, true),
+                        60),
                 new Command.SubmitWithPriority(
                         new Command.SubmitWithSource(
                                 new Command.SubmitJob(plain, Command.ANY_INDEX, START_MS), Opaque.NONE),
@@ -234,6 +240,14 @@ final class OddRowsTest {
                 new Command.DispatchNamed(
                         new Command.DispatchJob(key, new TreeMap<>(), Opaque.of("payload"), START_MS), "name"),
                 new Command.LaunchPeriodic(key, START_MS),
+                new Command.RecordScalingEvent(key, "web", Opaque.of("{}")),
+                new Command.ChangeVariable(
+                        "variable/default/odd",
+                        Command.ChangeVariable.Operation.ACQUIRE,
+                        Opaque.of("x"),
+                        Command.ANY_INDEX,
+                        "",
+                        Opaque.of("no lock")),
                 new Command.PromoteDeployment(1, List.of("web")),
                 new Command.PauseDeployment(1, true),
                 new Command.FailDeployment(1, StatusReason.OPERATOR, "")));

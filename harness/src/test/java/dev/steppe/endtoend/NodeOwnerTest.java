@@ -28,6 +28,7 @@ import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.PeerRole;
+import dev.steppe.transport.Transport;
 import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.transport.tcp.TcpConfig;
 import dev.steppe.transport.tcp.TcpLoops;
@@ -35,6 +36,7 @@ import dev.steppe.transport.tcp.TcpTransport;
 import dev.steppe.transport.tls.TlsConfig;
 import dev.steppe.transport.tls.TlsCredentials;
 import dev.steppe.waiting.Eventually;
+import java.lang.reflect.Proxy;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -91,7 +93,8 @@ final class NodeOwnerTest {
                     TcpConfig.defaults("forward"),
                     TlsCredentials.open(pem("client-" + number), world.wallClock()),
                     refusal -> {});
-            servers = GatewayClient.of("client" + number, List.of(server), transport, world.clock(), TIMEOUT_MS);
+            servers = GatewayClient.of(
+                    "client" + number, List.of(server), withoutOtherServers(transport), world.clock(), TIMEOUT_MS);
             servers.onStart();
         }
 
@@ -128,6 +131,17 @@ final class NodeOwnerTest {
         }
     }
 
+    /** Reaches only the configured server: a client dials the servers that it has found by lists of addresses. */
+    private static Transport withoutOtherServers(Transport transport) {
+        Transport.Dialling unanswered = () -> {};
+        return (Transport) Proxy.newProxyInstance(
+                Transport.class.getClassLoader(),
+                new Class<?>[] {Transport.class},
+                (proxy, method, arguments) -> arguments != null && arguments[0] instanceof List<?>
+                        ? unanswered
+                        : method.invoke(transport, arguments));
+    }
+
     private static LongFunction<Ask> register(String nodeId, Map<String, String> attributes) {
         Equipment drivers = Equipment.PLAIN.toBuilder()
                 .drivers(new TreeMap<>(Map.of("exec", true)))
@@ -140,6 +154,10 @@ final class NodeOwnerTest {
     }
 
     private AgentProcess server(int rpcPort, int httpPort, String more) throws Exception {
+        return server(rpcPort, httpPort, "", more);
+    }
+
+    private AgentProcess server(int rpcPort, int httpPort, String otherMembers, String more) throws Exception {
         CertificateAuthority authority = CertificateAuthority.in(directory);
         List<String> hosts = List.of("localhost", "127.0.0.1");
         authority.issue("server", new Names("sched://steppe/global/server/1", hosts), 1);
@@ -151,7 +169,8 @@ final class NodeOwnerTest {
                 ports { http = %d }
                 server {
                   enabled = true
-                  members = { "1" = "127.0.0.1:%d" }
+                  id = 1
+                  members = { "1" = "127.0.0.1:%d" %s }
                 }
                 tls {
                   ca_file   = "DIR/ca.pem"
@@ -159,7 +178,7 @@ final class NodeOwnerTest {
                   key_file  = "DIR/server-key.pem"
                 }
                 %s
-                """.formatted(httpPort, rpcPort, more));
+                """.formatted(httpPort, rpcPort, otherMembers, more));
     }
 
     private AgentProcess start(String name, String configuration) throws Exception {
@@ -224,6 +243,45 @@ final class NodeOwnerTest {
             Eventually.holds("the proxy has joined", proxy::isReady);
             assertEachSpeaksForItsOwnNode(serving, "127.0.0.1:" + (ports.get(3) + 1));
         }
+    }
+
+    @Test
+    @Tag("campaign")
+    void aMachineThatReachesOnlyAFollowerKeepsItsRights() throws Exception {
+        List<Integer> ports = PortReservations.reservePairs(6);
+        String others = ", \"2\" = \"127.0.0.1:%d\", \"3\" = \"127.0.0.1:%d\"".formatted(ports.get(3), ports.get(5));
+        try (AgentProcess serving = server(ports.get(1), ports.get(0), others, "");
+                AgentProcess second = voter(2, ports.get(2), ports.get(1), others);
+                AgentProcess third = voter(3, ports.get(4), ports.get(1), others)) {
+            Eventually.holds("the region has a leader", () -> serving.isReady() && second.isReady() && third.isReady());
+            String leader = new OperatorClient(serving.address(), directory, "operator")
+                    .get("/v1/status/leader")
+                    .body();
+            int followerPort = ports.get(leader.contains(":" + ports.get(1)) ? 3 : 1);
+            assertEachSpeaksForItsOwnNode(serving, "127.0.0.1:" + (followerPort + 1));
+        }
+    }
+
+    private AgentProcess voter(int id, int httpPort, int firstRpcPort, String otherMembers) throws Exception {
+        CertificateAuthority.in(directory)
+                .issue(
+                        "voter" + id,
+                        new Names("sched://steppe/global/server/" + id, List.of("localhost", "127.0.0.1")),
+                        1);
+        return start("voter" + id, """
+                data_dir = "DIR/voter%1$d"
+                ports { http = %2$d }
+                server {
+                  enabled = true
+                  id = %1$d
+                  members = { "1" = "127.0.0.1:%3$d" %4$s }
+                }
+                tls {
+                  ca_file   = "DIR/ca.pem"
+                  cert_file = "DIR/voter%1$d.pem"
+                  key_file  = "DIR/voter%1$d-key.pem"
+                }
+                """.formatted(id, httpPort, firstRpcPort, otherMembers));
     }
 
     private void assertEachSpeaksForItsOwnNode(AgentProcess serving, String address) throws Exception {

@@ -255,7 +255,12 @@ public enum ApplyRule {
      * The image of a state has equal groups once, and an operator's snapshot may pass through the log compressed.
      * Before, the image repeats the groups for every job, and a compressed image is refused as unreadable.
      */
-    IMAGES_ARE_COMPACT(3);
+    IMAGES_ARE_COMPACT(3),
+    /**
+     * Apply decides the writes that depend on stored values: variables and locks, preserved counts, scaling notes, and
+     * rows that must exist. Before, a server reads the value and writes on condition that it is unchanged.
+     */
+    DECIDES_DEPENDENT_WRITES(3);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 3;

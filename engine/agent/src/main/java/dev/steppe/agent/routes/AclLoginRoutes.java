@@ -122,7 +122,7 @@ final class AclLoginRoutes {
                             AclTables.BOOTSTRAP.put("", token.accessorId(), done == null ? 0 : resetIndex),
                             AclTables.TOKENS.put(token.accessorId(), token, 0));
                 })
-                .thenApply(attempt -> AclTokenRoutes.written(attempt, token.accessorId(), secret));
+                .thenApply(commit -> AclTokenRoutes.written(commit, token.accessorId(), secret));
     }
 
     /** 0 before the bootstrap. Tokens that no bootstrap has made here, such as copies, end it as well. */
@@ -162,8 +162,8 @@ final class AclLoginRoutes {
                             .forEach(row -> writes.add(AclTables.ONE_TIME_TOKENS.delete(row.key(), Command.ANY_INDEX)));
                     return writes;
                 })
-                .thenApply(attempt -> {
-                    long index = attempt.index();
+                .thenApply(commit -> {
+                    long index = commit.index();
                     String expiresAt =
                             Instant.ofEpochMilli(oneTime.expirationTimeMs()).toString();
                     ApiAclToken.OneTime created =
@@ -192,10 +192,8 @@ final class AclLoginRoutes {
         StateView view = attempt.state().view();
         Rights rights = AclTables.rightsOfHash(view, Secrets.hash(secret)).at(wallClock.getAsLong());
         Call.require(attempt.isWritten() && rights.status() == Rights.Status.VALID);
-        Row<String, AclToken> row = AclRequests.written(
-                AclTables.TOKENS,
-                attempt,
-                Objects.requireNonNull(rights.token()).accessorId());
+        Row<String, AclToken> row = Objects.requireNonNull(AclTables.TOKENS.get(
+                view, Objects.requireNonNull(rights.token()).accessorId()));
         return new Written(
                 attempt.index(),
                 ApiJson.tree(new ApiAclToken.Exchanged(attempt.index(), ApiAclToken.of(row, view, secret))));

@@ -5,11 +5,11 @@ import static dev.steppe.agent.http.HttpStatus.CONFLICT;
 
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.routing.Call;
-import dev.steppe.agent.state.Region.Attempt;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.KeyValueTable.Row;
 import dev.steppe.model.acl.Rights;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.Objects;
@@ -54,26 +54,30 @@ final class AclRequests {
     }
 
     /** Commits the writes that {@code change} derives from a state with everything that was committed before. */
-    static CompletionStage<Attempt> write(Call call, Function<StateView, List<Write>> change) {
-        return call.region()
-                .newestState()
-                .thenCompose(
-                        state -> call.region().write(change.apply(state.view()).toArray(Write[]::new)))
-                .thenApply(attempt -> {
-                    if (!attempt.isWritten()) {
-                        throw changedMeanwhile();
-                    }
-                    return attempt;
-                });
+    static CompletionStage<Commit> write(Call call, Function<StateView, List<Write>> change) {
+        return call.region().newestState().thenCompose(state -> {
+            List<Write> writes = change.apply(state.view());
+            return call.region().write(writes.toArray(Write[]::new)).thenApply(attempt -> {
+                if (!attempt.isWritten()) {
+                    throw changedMeanwhile();
+                }
+                return new Commit(attempt.index(), writes, state.view());
+            });
+        });
     }
 
-    /** The row that a request has written. */
-    static <V> Row<String, V> written(KeyValueTable<String, V> table, Attempt attempt, String key) {
-        Row<String, V> row = table.get(attempt.state().view(), key);
-        if (row == null) {
-            throw changedMeanwhile();
+    /** The writes of entry {@code index}, and the state from which they were derived. */
+    record Commit(long index, List<Write> writes, StateView before) {
+        /** A row as the entry has stored it. Its key is a random ID, which no later row gets again. */
+        <V> Row<String, V> row(KeyValueTable<String, V> table, String key) {
+            Write put = writes.stream()
+                    .filter(write -> write.key().equals(table.storedKey(key)))
+                    .findFirst()
+                    .orElseThrow();
+            KeyValue replaced = table.stored(before, key);
+            return new Row<>(
+                    key, table.values().decode(put.value()), replaced == null ? index : replaced.createIndex(), index);
         }
-        return row;
     }
 
     private static RequestRefused changedMeanwhile() {

@@ -135,11 +135,13 @@ final class AclRoleRoutes {
                             stored == null && !givenId.isEmpty()
                                     ? "cannot find role " + id
                                     : AclTables.missingPolicy(view, role));
-                    return List.of(AclTables.ROLES.put(id, role, stored == null ? 0 : stored.modifyIndex()));
+                    return List.of(
+                            stored == null
+                                    ? AclTables.ROLES.put(id, role, 0)
+                                    : AclTables.ROLES.replace(view, id, role));
                 })
-                .thenApply(attempt -> new Written(
-                        attempt.index(),
-                        ApiJson.tree(ApiAclRole.of(AclRequests.written(AclTables.ROLES, attempt, id)))));
+                .thenApply(commit ->
+                        new Written(commit.index(), ApiJson.tree(ApiAclRole.of(commit.row(AclTables.ROLES, id)))));
     }
 
     private static CompletionStage<Written> delete(Call call) {
@@ -151,6 +153,6 @@ final class AclRoleRoutes {
                     }
                     return List.of(AclTables.ROLES.delete(call.path("id"), Command.ANY_INDEX));
                 })
-                .thenApply(attempt -> new Written(attempt.index(), null));
+                .thenApply(commit -> new Written(commit.index(), null));
     }
 }

@@ -16,7 +16,6 @@ import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
-import dev.steppe.agent.state.Region.Attempt;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
@@ -180,8 +179,8 @@ final class AclTokenRoutes {
                         view -> put(
                                 new AclToken(
                                         accessorId, Secrets.hash(secret), spec(body, view), nowMs, expirationTimeMs),
-                                0))
-                .thenApply(attempt -> written(attempt, accessorId, secret));
+                                view))
+                .thenApply(commit -> written(commit, accessorId, secret));
     }
 
     /** Keeps an expiry or a secret that the request leaves out. Apply refuses a change of either. */
@@ -200,25 +199,26 @@ final class AclTokenRoutes {
                             spec(body, view),
                             before.createTimeMs(),
                             expirationTimeMs == 0 ? before.expirationTimeMs() : expirationTimeMs);
-                    return put(token, row.modifyIndex());
+                    return put(token, view);
                 })
-                .thenApply(attempt -> written(
-                        attempt,
+                .thenApply(commit -> written(
+                        commit,
                         accessorId,
                         body.text("SecretID").isEmpty() ? knownSecret(call, accessorId) : body.text("SecretID")));
     }
 
-    private static List<Write> put(AclToken token, long ifIndex) {
+    private static List<Write> put(AclToken token, StateView view) {
         AclRequests.check("token", token.violation());
-        return List.of(AclTables.TOKENS.put(token.accessorId(), token, ifIndex));
+        return List.of(
+                AclTables.TOKENS.stored(view, token.accessorId()) == null
+                        ? AclTables.TOKENS.put(token.accessorId(), token, 0)
+                        : AclTables.TOKENS.replace(view, token.accessorId(), token));
     }
 
     /** The response to a write of a token. */
-    static Written written(Attempt attempt, String accessorId, String secret) {
-        Row<String, AclToken> row = AclRequests.written(AclTables.TOKENS, attempt, accessorId);
-        return new Written(
-                attempt.index(),
-                ApiJson.tree(ApiAclToken.of(row, attempt.state().view(), secret)));
+    static Written written(AclRequests.Commit commit, String accessorId, String secret) {
+        Row<String, AclToken> row = commit.row(AclTables.TOKENS, accessorId);
+        return new Written(commit.index(), ApiJson.tree(ApiAclToken.of(row, commit.before(), secret)));
     }
 
     private static AclToken.Spec spec(Description body, StateView view) {
@@ -302,7 +302,7 @@ final class AclTokenRoutes {
                                     : "");
                     return authority.tokenDeletion(view, accessorId, revokerId);
                 })
-                .thenCompose(attempt -> deleted(call.region().access(), accessorId, attempt.index()));
+                .thenCompose(commit -> deleted(call.region().access(), accessorId, commit.index()));
     }
 
     /** Gives a revocation the time to reach the authoritative region, and warns if it has not. */

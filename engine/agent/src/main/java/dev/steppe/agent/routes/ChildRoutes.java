@@ -19,7 +19,6 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +61,7 @@ final class ChildRoutes {
                                 "/v1/job/{job}/periodic/force",
                                 "starts a child of a periodic job now",
                                 ApiJob.Changed.class,
-                                this::launch)
+                                JobWrites.onNewestState(this::launch))
                         .needs(Capability.FORCE_PERIODIC_JOB));
     }
 
@@ -78,11 +77,11 @@ final class ChildRoutes {
         Region region = call.region();
         if (!token.isEmpty()) { // Equal requests name the same child, so that it starts once.
             String name = start + UUID.nameUUIDFromBytes(token.getBytes(StandardCharsets.UTF_8));
-            return dispatch(region, command, name, priority).thenApply(child -> child.written(region));
+            return dispatch(region, command, name, priority).thenApply(Child::written);
         }
         boolean isNamed = !start.isEmpty() || region.access().view().follows(ApplyRule.DISPATCHES_SHARE_ENTRIES);
         return (isNamed ? dispatchNew(region, command, start, priority) : dispatch(region, command, "", priority))
-                .thenApply(child -> child.written(region));
+                .thenApply(Child::written);
     }
 
     /** A child, and the entry that created it or found that it exists. */
@@ -91,10 +90,10 @@ final class ChildRoutes {
             return done.version() >= 0;
         }
 
-        Written written(Region region) {
-            JobVersion row = done.state().view().job(key);
-            ApiJob.Changed change = JobWrites.outcome(region, key, done, done.evaluationOf(key));
-            long createIndex = row == null ? done.index() : row.indexes().createIndex();
+        Written written() {
+            ApiJob.Changed change = JobResponses.changed(key, done);
+            long createIndex =
+                    isNew() ? done.index() : JobResponses.subject(key, done).createIndex();
             return new Written(done.index(), new ApiJob.Dispatched(change, key.id(), createIndex));
         }
     }
@@ -135,11 +134,11 @@ final class ChildRoutes {
         return call.region()
                 .propose(new Command.LaunchPeriodic(call.job(), launchMs))
                 .thenApply(done -> {
-                    if (done.state().view().job(child) == null) {
+                    if (done.version() < 0 && JobResponses.subject(child, done).createIndex() == 0) {
                         throw new RequestRefused(
                                 ERROR, "another child of " + call.job().id() + " runs, and it prohibits overlap");
                     }
-                    return JobWrites.written(call.region(), child, done, done.evaluationOf(child));
+                    return JobResponses.written(JobResponses.changed(child, done));
                 });
     }
 }

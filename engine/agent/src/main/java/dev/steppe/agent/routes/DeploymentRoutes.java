@@ -25,9 +25,9 @@ import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations;
 import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.EntryEffect;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.acl.Capability;
-import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
@@ -41,6 +41,7 @@ import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -181,25 +182,29 @@ final class DeploymentRoutes {
 
     private static CompletionStage<Written> written(Call call, Deployment before, CompletionStage<Done> done) {
         return done.thenApply(outcome -> {
-            StateView view = outcome.state().view();
             long evaluation = outcome.evaluationOf(before.job());
-            Deployment after = view.deployment(before.id());
-            JobVersion job = view.job(before.job());
+            EntryEffect.Subject subject = subject(before, outcome);
             long index = Math.max(1, outcome.index());
-            Long revertedTo = null;
-            if (job != null
-                    && job.version() > before.version().jobVersion()
-                    && job.indexes().jobModifyIndex() == outcome.index()) {
-                revertedTo = job.specVersion();
-            }
             ApiDeployment.Changed change = new ApiDeployment.Changed(
                     call.region().ids().evaluationText(evaluation),
                     Evaluation.indexOf(evaluation),
-                    after == null ? index : after.modifyIndex(),
-                    revertedTo,
+                    outcome.index() == 0 ? subject.modifyIndex() : Math.min(index, subject.modifyIndex()),
+                    subject.revertedVersion() < 0 ? null : subject.revertedVersion(),
                     index);
             return new Written(index, change);
         });
+    }
+
+    /** Reports of health share their entry, and like the responses of older leaders have no effect of their own. */
+    private static EntryEffect.Subject subject(Deployment before, Done done) {
+        EntryEffect effect = done.effect();
+        StateView view = done.state().view();
+        return effect != null
+                ? effect.subject()
+                : EntryEffect.Subject.ofDeployment(
+                        Objects.requireNonNullElse(view.deployment(before.id()), before),
+                        view.job(before.job()),
+                        done.index());
     }
 
     private static CompletionStage<Written> steer(Call call, Deployment row, RolloutVerb verb) {

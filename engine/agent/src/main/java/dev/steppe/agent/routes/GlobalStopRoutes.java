@@ -52,7 +52,7 @@ final class GlobalStopRoutes {
         return region.request(requestId -> GatewayMessage.WithToken.of(
                         call.rights(), new GatewayMessage.StopEverywhere(requestId, stop, wallTimeMs)))
                 .thenCompose(done -> {
-                    ApiJob.Changed outcome = JobWrites.outcome(region, job, done, done.evaluationOf(job));
+                    ApiJob.Changed outcome = JobResponses.stopped(job, done, stop.purge());
                     long untilNanos = System.nanoTime() + CONFIRMATION_WAIT_NANOS;
                     return confirmed(region, job, done.state(), untilNanos)
                             .thenApply(

@@ -10,6 +10,7 @@ import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.Rule;
+import dev.steppe.agent.state.RefusalResponses;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.Region.Done;
 import dev.steppe.agent.state.RegionState;
@@ -19,6 +20,8 @@ import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -38,7 +41,11 @@ final class JobStopRoute {
 
     static Route route(LongSupplier wallClock) {
         return Route.write(
-                        "DELETE", "/v1/job/{job}", "stops a job", ApiJob.Changed.class, call -> stop(call, wallClock))
+                        "DELETE",
+                        "/v1/job/{job}",
+                        "stops a job",
+                        ApiJob.Changed.class,
+                        JobWrites.onNewestState(call -> stop(call, wallClock)))
                 .needs(RULE)
                 .with("purge", "global", "eval_priority", "no_shutdown_delay");
     }
@@ -55,8 +62,7 @@ final class JobStopRoute {
             return GlobalStopRoutes.stop(call, withOptions(key, call.query()), wallClock.getAsLong());
         }
         if (row == null) {
-            return CompletableFuture.completedFuture(
-                    JobWrites.unchanged(0, Math.max(1, state.view().index())));
+            return CompletableFuture.completedFuture(absent(state));
         }
         Command command = deregistration(key, call.query());
         Multiregion multiregion = row.spec().multiregion();
@@ -64,7 +70,20 @@ final class JobStopRoute {
         if (multiregion != null && concernsOthers) {
             stopped = stopped.thenCombine(stopElsewhere(call, multiregion, command), (done, others) -> done);
         }
-        return stopped.thenApply(done -> JobWrites.written(call.region(), key, done, done.evaluationOf(key)));
+        boolean isPurged = call.query().flag("purge");
+        String missing = call.region()
+                .refused(Refusal.of(RefusalCode.JOB_NOT_FOUND, key), RefusalResponses.Operation.OTHER)
+                .message();
+        return stopped.thenApply(done -> JobResponses.written(JobResponses.stopped(key, done, isPurged)))
+                .exceptionallyCompose(fault -> fault.getCause() instanceof RequestRefused refused
+                                && refused.message().equals(missing)
+                        ? call.region().newestState().thenApply(JobStopRoute::absent)
+                        : CompletableFuture.failedStage(fault));
+    }
+
+    /** The stop of a missing job succeeds, also if another request has only just purged it. */
+    private static Written absent(RegionState state) {
+        return JobResponses.unchanged(0, Math.max(1, state.view().index()));
     }
 
     /** The oldest command that has the options of the request, so that it works while servers are replaced. */

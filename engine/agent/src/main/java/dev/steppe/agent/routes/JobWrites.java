@@ -40,8 +40,8 @@ import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Preservation;
 import dev.steppe.model.job.StrategyFields;
-import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
@@ -54,6 +54,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -156,7 +157,7 @@ final class JobWrites {
                                 "/v1/job/{job}/revert",
                                 "submits an earlier version again",
                                 ApiJob.Changed.class,
-                                this::revert)
+                                onNewestState(this::revert))
                         .needs(Capability.REVERT_JOB)
                         .reading(JOB_ID, Field.number("JobVersion"), Field.number("EnforcePriorVersion"))
                         .reading(
@@ -268,25 +269,31 @@ final class JobWrites {
                     BAD_REQUEST, "JobModifyIndex is checked only with EnforceIndex: set both, or neither");
         }
         Preservation preservation = preservation(options);
-        return preservation.isEmpty()
-                ? submit(submitted)
+        boolean isLeftToApply = submitted.region().decidesDependentWrites()
+                && submitted.job().multiregion() == null
+                && submitted.checkIndexes().isEmpty();
+        return preservation.isEmpty() || isLeftToApply
+                ? submit(submitted, preservation)
                 : submitted
                         .region()
                         .newestState()
                         .thenCompose(state -> submitPreserving(submitted, preservation, state, ATTEMPTS_MAX));
     }
 
-    /** Submits on condition that the job is still as in {@code state}; if it was changed meanwhile, starts again. */
+    /**
+     * For rollouts, and below level 3. Submits on condition that the job is still as in {@code state}; if it was
+     * changed meanwhile, starts again.
+     */
     private CompletionStage<Written> submitPreserving(
             Submitted submitted, Preservation preservation, RegionState state, int attempts) {
         JobKey key = submitted.job().key();
         Job job = preserved(submitted.job(), preservation, state);
         if (submitted.checkIndex() != Command.ANY_INDEX || job.multiregion() != null) {
-            return submit(submitted.with(job, submitted.checkIndex()));
+            return submit(submitted.with(job, submitted.checkIndex()), Preservation.NONE);
         }
         long readIndex = checkIndex(state.view(), key);
         return CompletableFuture.completedFuture(submitted.with(job, readIndex))
-                .thenCompose(this::submit)
+                .thenCompose(conditional -> submit(conditional, Preservation.NONE))
                 .exceptionallyCompose(fault -> submitted
                         .region()
                         .newestState()
@@ -300,7 +307,7 @@ final class JobWrites {
         return current == null ? job : preservation.apply(current.spec(), job);
     }
 
-    private CompletionStage<Written> submit(Submitted submitted) {
+    private CompletionStage<Written> submit(Submitted submitted, Preservation preservation) {
         Region region = submitted.region();
         Job job = submitted.job();
         region.checkUndeclared(view -> Admission.checkNamespace(view, job));
@@ -308,27 +315,30 @@ final class JobWrites {
         return register(
                         region,
                         job,
-                        (requestId, source) ->
-                                GatewayMessage.WithToken.of(submitted.rights(), message(submitted, requestId, source)),
+                        (requestId, source) -> GatewayMessage.WithToken.of(
+                                submitted.rights(), message(submitted, preservation, requestId, source)),
                         submitted.source() == null
                                 ? Opaque.NONE
                                 : JobSource.TABLE.values().encode(submitted.source()))
                 .thenApply(submitted.verdict()::addTo);
     }
 
-    private GatewayMessage.Ask message(Submitted submitted, long requestId, Opaque source) {
+    private GatewayMessage.Ask message(Submitted submitted, Preservation preservation, long requestId, Opaque source) {
         Job job = submitted.job();
         long nowMs = wallClock.getAsLong();
         if (!submitted.checkIndexes().isEmpty()) {
             return new GatewayMessage.SubmitRollout(requestId, job, submitted.checkIndexes(), false, nowMs, source);
         }
-        if (submitted.evalPriority() == 0) {
+        if (submitted.evalPriority() == 0 && preservation.isEmpty()) {
             return new GatewayMessage.Submit(requestId, job, submitted.checkIndex(), nowMs, source);
         }
         Command.SubmitWithSource submission =
                 new Command.SubmitWithSource(new Command.SubmitJob(job, submitted.checkIndex(), nowMs), source);
         return new GatewayMessage.Propose(
-                requestId, new Command.SubmitWithPriority(submission, submitted.evalPriority()));
+                requestId,
+                preservation.isEmpty()
+                        ? new Command.SubmitWithPriority(submission, submitted.evalPriority())
+                        : new Command.SubmitPreserving(submission, preservation, submitted.evalPriority()));
     }
 
     /** Builds the request that submits a job. */
@@ -343,11 +353,11 @@ final class JobWrites {
         LongFunction<GatewayMessage.Ask> message = requestId -> request.of(requestId, carried);
         return (job.multiregion() == null ? region.commit(message) : rollOut(region, job.key(), message))
                 .thenCompose(done -> {
-                    long evaluation = job.lineage().isParent() ? 0 : newEvaluation(done, job.key(), before.index());
-                    ApiJob.Changed outcome = outcome(region, job.key(), done, evaluation);
+                    ApiJob.Changed outcome = job.multiregion() == null
+                            ? JobResponses.changed(job.key(), done)
+                            : JobResponses.rolledOut(job.key(), done, before.index());
                     return SubmissionRoutes.keep(region, job.key(), done, source)
-                            .thenApply(
-                                    warning -> new Written(Math.max(1, done.index()), outcome.withWarnings(warning)));
+                            .thenApply(warning -> JobResponses.written(outcome.withWarnings(warning)));
                 });
     }
 
@@ -385,20 +395,6 @@ final class JobWrites {
                         region.workers());
     }
 
-    /** The evaluation that the submission created here; 0 if this region waits for its turn. */
-    private static long newEvaluation(Done done, JobKey job, long afterIndex) {
-        long ofEntry = done.evaluationOf(job);
-        if (ofEntry != 0) {
-            return ofEntry;
-        }
-        for (Evaluation evaluation : done.state().view().evaluationsOfJob(job)) {
-            if (evaluation.createIndex() > afterIndex && evaluation.trigger() == Evaluation.Trigger.JOB_REGISTER) {
-                return evaluation.id();
-            }
-        }
-        return 0;
-    }
-
     /** The priority that {@code name} of a request sets; 0 = that of the job. */
     static int priority(String name, long value) {
         if (value < 0 || value > JobRules.PRIORITY_MAX) {
@@ -406,26 +402,6 @@ final class JobWrites {
                     BAD_REQUEST, name + " must be between " + JobRules.PRIORITY_MIN + " and " + JobRules.PRIORITY_MAX);
         }
         return (int) value;
-    }
-
-    /** No evaluation was created. */
-    static Written unchanged(long jobModifyIndex, long index) {
-        return new Written(index, new ApiJob.Changed("", 0, jobModifyIndex, "", index));
-    }
-
-    static Written written(Region region, JobKey key, Done done, long evaluation) {
-        return new Written(Math.max(1, done.index()), outcome(region, key, done, evaluation));
-    }
-
-    static ApiJob.Changed outcome(Region region, JobKey key, Done done, long evaluation) {
-        JobVersion row = new JobWriter(done.state().rows()).newest(key);
-        long index = Math.max(done.index(), 1);
-        return new ApiJob.Changed(
-                region.ids().evaluationText(evaluation),
-                Evaluation.indexOf(evaluation),
-                row == null ? index : row.indexes().jobModifyIndex(),
-                /* warnings= */ "",
-                index);
     }
 
     private CompletionStage<Written> plan(Call call) {
@@ -515,6 +491,11 @@ final class JobWrites {
         return body.path("JobVersion").asLong();
     }
 
+    /** For a write that reads the job first: a follower may not have applied a write that was just acknowledged. */
+    static Function<Call, CompletionStage<Written>> onNewestState(Function<Call, CompletionStage<Written>> write) {
+        return call -> call.region().newestState().thenCompose(unused -> write.apply(call));
+    }
+
     /** The current version of the job that the path names. */
     static JobVersion existing(Call call, Operation operation) {
         StateView view = call.region().feed().state().view();
@@ -535,7 +516,7 @@ final class JobWrites {
     static CompletionStage<Written> propose(Call call, Command command) {
         return call.region()
                 .propose(command)
-                .thenApply(done -> written(call.region(), call.job(), done, done.evaluationOf(call.job())));
+                .thenApply(done -> JobResponses.written(JobResponses.changed(call.job(), done)));
     }
 
     private static CompletionStage<Written> stable(Call call) {

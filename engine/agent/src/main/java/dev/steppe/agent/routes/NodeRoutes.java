@@ -21,10 +21,11 @@ import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
-import dev.steppe.agent.state.NewRows;
+import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
+import dev.steppe.command.EntryEffect;
 import dev.steppe.jobspec.Times;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.config.ApplyRule;
@@ -34,9 +35,9 @@ import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeRow.Eligibility;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
-import dev.steppe.state.StateContent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -46,6 +47,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -219,17 +221,22 @@ final class NodeRoutes {
 
     private static CompletionStage<Written> propose(Call call, Command command) {
         return call.region().propose(command).thenApply(done -> {
-            List<String> evaluations = new ArrayList<>();
-            StateContent content = done.state().view().content();
-            int at = NewRows.firstEvaluationAfter(content, done.index() - 1);
-            while (at != StateContent.NONE && content.evaluationAt(at).createIndex() == done.index()) {
-                evaluations.add(call.region()
-                        .ids()
-                        .evaluationText(content.evaluationAt(at).id()));
-                at = content.evaluationFrom(at + 1);
-            }
+            List<String> evaluations = evaluationIds(done)
+                    .mapToObj(call.region().ids()::evaluationText)
+                    .toList();
             return new Written(done.index(), ApiNode.Changed.of(evaluations, done.index(), done.index()));
         });
+    }
+
+    /** A leader of an older build does not name the evaluations of the entry, which are then looked up. */
+    private static LongStream evaluationIds(Region.Done done) {
+        EntryEffect effect = done.effect();
+        return effect != null
+                ? LongStream.range(effect.firstEvalId(), effect.firstEvalId() + effect.evaluationCount())
+                : LongStream.iterate(
+                        Evaluation.idAt(done.index(), 0),
+                        id -> done.state().view().evaluation(id) != null,
+                        id -> id + 1);
     }
 
     private static CompletionStage<Written> evaluate(Call call) {

@@ -305,7 +305,8 @@ final class OperatorRoutes {
         Write row = Tables.SCHEDULER_CONFIGURED.put("", Opaque.NONE, wanted == 1 ? 0 : wanted);
         return call.region()
                 .attempt(new Command.WithKeyValues(command, QueueSettingsJson.together(row, reservation)))
-                .thenApply(attempt -> updated(attempt.isWritten(), schedulerIndex(attempt.state())));
+                .thenApply(attempt -> updated(
+                        attempt.isWritten(), attempt.isWritten() ? attempt.index() : schedulerIndex(attempt.state())));
     }
 
     /**

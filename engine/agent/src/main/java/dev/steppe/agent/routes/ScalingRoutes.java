@@ -64,7 +64,7 @@ final class ScalingRoutes {
                                 "/v1/job/{job}/scale",
                                 "changes the count of a group; without Count, only records an event",
                                 ApiJob.Changed.class,
-                                this::scale)
+                                JobWrites.onNewestState(this::scale))
                         .needs(Rule.of(Capability.SCALE_JOB).or(Rule.of(Capability.SUBMIT_JOB)))
                         .reading(
                                 Field.number("Count"),
@@ -116,9 +116,13 @@ final class ScalingRoutes {
             Command.ScaleGroup scaling = command(call, group, count.asInt(), body);
             return JobWrites.propose(call, new Command.ScaleWithEvent(scaling, ScalingEvent.CODEC.encode(event)));
         }
+        if (!isCounted && call.region().decidesDependentWrites()) {
+            return JobWrites.propose(
+                    call, new Command.RecordScalingEvent(call.job(), group, ScalingEvent.CODEC.encode(event)));
+        }
         CompletionStage<Written> scaled = isCounted
                 ? JobWrites.propose(call, command(call, group, count.asInt(), body))
-                : CompletableFuture.completedFuture(JobWrites.unchanged(
+                : CompletableFuture.completedFuture(JobResponses.unchanged(
                         job.indexes().jobModifyIndex(),
                         call.region().feed().state().view().index()));
         return scaled.thenCompose(written -> {
@@ -165,7 +169,7 @@ final class ScalingRoutes {
                 wallClock.getAsLong());
     }
 
-    /** Adds an event in an entry of its own, by compare-and-set with retries. */
+    /** Below level 3: adds an event in an entry of its own, by compare-and-set with retries. */
     private static CompletionStage<Boolean> add(
             Region region, JobKey job, String group, ScalingEvent event, int attempts) {
         StateView view = region.feed().state().view();

@@ -39,6 +39,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ final class ServiceRoutes {
     private ServiceRoutes() {}
 
     static List<Route> routes() {
+        AtomicReference<CompletionStage<?>> lastDeletion = new AtomicReference<>(CompletableFuture.completedFuture(0));
         return List.of(
                 Route.read(
                                 "/v1/services",
@@ -84,7 +86,7 @@ final class ServiceRoutes {
                                 "/v1/service/{name}/{id}",
                                 "removes an instance until its client next reports on the allocation",
                                 void.class,
-                                call -> delete(call, DELETE_ATTEMPTS))
+                                call -> deleteAfter(lastDeletion, call))
                         .needs(Capability.SUBMIT_JOB),
                 Route.read(
                                 "/v1/job/{job}/services",
@@ -228,6 +230,15 @@ final class ServiceRoutes {
                     }
                     return delete(call, attemptCount - 1);
                 });
+    }
+
+    /** The registrations of an allocation share a row, so concurrent deletions would make each other fail. */
+    private static CompletionStage<Written> deleteAfter(AtomicReference<CompletionStage<?>> lastDeletion, Call call) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        return lastDeletion
+                .getAndSet(ended)
+                .thenCompose(unused -> delete(call, DELETE_ATTEMPTS))
+                .whenComplete((written, fault) -> ended.complete(true));
     }
 
     private static Write withoutRegistration(Call call, RegionState state) {

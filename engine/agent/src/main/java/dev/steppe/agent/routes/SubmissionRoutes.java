@@ -59,7 +59,7 @@ final class SubmissionRoutes {
         // The entry is known for a job of one region; a later one that wrote the row came with a later file.
         boolean isStored = stored != null
                 && (stored.value().equals(source) || (done.index() > 0 && stored.modifyIndex() > done.index()));
-        if (source.lengthBytes() == 0 || done.version() < 0 || isStored) {
+        if (source.lengthBytes() == 0 || done.version() < 0 || isStored || JobResponses.version(job, done) == null) {
             return CompletableFuture.completedFuture("");
         }
         String key = JobSource.TABLE.storedKey(new JobSource.Key(job, done.version()));

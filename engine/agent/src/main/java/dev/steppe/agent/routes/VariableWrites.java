@@ -13,21 +13,25 @@ import dev.steppe.agent.object.ApiVariable;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.agent.variable.VariablePath;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
+import dev.steppe.command.Command.ChangeVariable;
+import dev.steppe.command.Command.ChangeVariable.Operation;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.EntryEffect;
 import dev.steppe.fsm.Namespaces;
-import dev.steppe.keyvalue.KeyValueTable;
-import dev.steppe.keyvalue.NamespacedName;
 import dev.steppe.keyvalue.VariableLock;
+import dev.steppe.keyvalue.VariableRules;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateView;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -38,8 +42,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of a variable or its lock, as a compare-and-set against the local state. It is retried on the newer state
- * if another write came first. No refusal quotes the items of a variable.
+ * One change of a variable or its lock, which apply decides in one entry. Below level 3 it is a compare-and-set against
+ * the local state, and retried if another write came first. No refusal quotes the items of a variable.
  */
 final class VariableWrites {
     private static final int ITEMS_MAX_BYTES = 65_536;
@@ -47,7 +51,7 @@ final class VariableWrites {
 
     private final Call call;
     private final VariablePath path;
-    private final Kind kind;
+    private final Operation operation;
     /** The items as they are encrypted; empty to leave them as they are. */
     private final byte[] items;
 
@@ -57,15 +61,6 @@ final class VariableWrites {
 
     private final LongSupplier wallClock;
 
-    /** What is wanted. */
-    private enum Kind {
-        PUT,
-        DELETE,
-        ACQUIRE,
-        RENEW,
-        RELEASE
-    }
-
     /**
      * The state on top of which a change is made.
      *
@@ -74,12 +69,15 @@ final class VariableWrites {
      */
     private record KnownState(RegionState state, boolean isNewest, boolean isOnTime) {}
 
-    private VariableWrites(Call call, VariablePath path, Kind kind, JsonNode body, LongSupplier wallClock) {
+    private VariableWrites(Call call, VariablePath path, Operation operation, JsonNode body, LongSupplier wallClock) {
         this.call = call;
         this.path = path;
-        this.kind = kind;
+
         this.wallClock = wallClock;
-        items = kind == Kind.PUT || kind == Kind.ACQUIRE ? items(path, body, kind == Kind.ACQUIRE) : new byte[0];
+        items = operation == Operation.PUT || operation == Operation.ACQUIRE
+                ? items(path, body, operation == Operation.ACQUIRE)
+                : new byte[0];
+        this.operation = operation == Operation.ACQUIRE && items.length > 0 ? Operation.ACQUIRE_AND_PUT : operation;
         lockRequest = body.path("Lock");
         wantedIndex = call.query().has("cas") ? call.query().number("cas", 0, "Invalid cas") : -1;
     }
@@ -93,16 +91,19 @@ final class VariableWrites {
             throw new RequestRefused(
                     BAD_REQUEST, "a request has one operation on a lock: acquire, renew or release it");
         }
-        Kind kind = query.has("lock-acquire")
-                ? Kind.ACQUIRE
-                : query.has("lock-renew") ? Kind.RENEW : query.has("lock-release") ? Kind.RELEASE : Kind.PUT;
+        Operation operation = query.has("lock-acquire")
+                ? Operation.ACQUIRE
+                : query.has("lock-renew")
+                        ? Operation.RENEW
+                        : query.has("lock-release") ? Operation.RELEASE : Operation.PUT;
         call.region()
                 .checkUndeclared(view -> Namespaces.check(view, Write.put(path.key(), Opaque.NONE, Command.ANY_INDEX)));
-        return new VariableWrites(call, path, kind, call.secretJson(), wallClock).begin();
+        return new VariableWrites(call, path, operation, call.secretJson(), wallClock).begin();
     }
 
     static CompletionStage<Written> remove(Call call, VariablePath path, LongSupplier wallClock) {
-        return new VariableWrites(call, path, Kind.DELETE, JsonNodeFactory.instance.objectNode(), wallClock).begin();
+        return new VariableWrites(call, path, Operation.DELETE, JsonNodeFactory.instance.objectNode(), wallClock)
+                .begin();
     }
 
     /** A JSON object, ordered by name. A lock may be all that a variable has. */
@@ -141,48 +142,55 @@ final class VariableWrites {
     }
 
     private CompletionStage<Written> begin() {
-        return write(new KnownState(call.region().feed().state(), false, false), ATTEMPTS_MAX);
+        RegionState state = call.region().feed().state();
+        if (!call.region().decidesDependentWrites()) {
+            return compareAndSet(new KnownState(state, false, false), ATTEMPTS_MAX);
+        }
+        return call.region().propose(change(state.view())).thenApply(done -> {
+            EntryEffect effect = Objects.requireNonNull(done.effect());
+            KeyValue row = effect.row(path.key());
+            return effect.isConflict()
+                    ? conflict(done.index(), row)
+                    : written(done.index(), row, effect.row(VariableLock.TABLE.storedKey(path.name())));
+        });
     }
 
-    private CompletionStage<Written> write(KnownState base, int attempts) {
+    private CompletionStage<Written> compareAndSet(KnownState base, int attempts) {
+        Region region = call.region();
         StateView view = base.state().view();
         KeyValue row = view.keyValue(path.key());
-        KeyValueTable.Row<NamespacedName, VariableLock> lockRow = VariableLock.TABLE.get(view, path.name());
-        VariableLock lock = lockRow == null ? null : lockRow.value();
-        boolean isHolder =
-                lock != null && lock.id().equals(lockRequest.path("ID").asText());
-        boolean isExpected = wantedIndex < 0 || wantedIndex == (row == null ? 0 : row.modifyIndex());
-        boolean isOfLock = kind != Kind.PUT && kind != Kind.DELETE;
-        if (!base.isOnTime() && (isOfLock || (lock != null && !isHolder))) {
-            return afterNewEntry()
-                    .thenComposeAsync(
-                            newest -> write(newest, attempts), call.region().workers());
+        KeyValue lock = VariableLock.TABLE.stored(view, path.name());
+        List<Write> writes = VariableRules.writes(change(view), path.name(), view, view.logTimeMs());
+        boolean isOfLock = operation != Operation.PUT && operation != Operation.DELETE;
+        if (!base.isOnTime() && (isOfLock || (lock != null && writes.isEmpty()))) {
+            return afterNewEntry().thenComposeAsync(newest -> compareAndSet(newest, attempts), region.workers());
         }
-        if (!base.isNewest() && !isExpected) {
-            return call.region()
-                    .newestState()
-                    .thenComposeAsync(
-                            newest -> write(new KnownState(newest, true, false), attempts),
-                            call.region().workers());
-        }
-        boolean isLocked = lock != null && !lock.hasEnded(view.logTimeMs());
-        boolean needsLock = kind == Kind.RENEW || kind == Kind.RELEASE;
-        boolean isPermitted = isLocked ? isHolder : !needsLock;
-        if (!isExpected || !isPermitted) {
-            return CompletableFuture.completedFuture(conflict(view, row));
+        if (writes.isEmpty()) {
+            return base.isNewest()
+                    ? CompletableFuture.completedFuture(conflict(Math.max(1, view.index()), row))
+                    : region.newestState()
+                            .thenComposeAsync(
+                                    newest -> compareAndSet(new KnownState(newest, true, false), attempts),
+                                    region.workers());
         }
         if (attempts == 0) {
             throw new RequestRefused(UNAVAILABLE, "others write this variable all the time: try again");
         }
-        VariableLock next = nextLock(isLocked ? lock : null, view.logTimeMs());
-        Write change = change(row);
-        return call.region()
-                .write(change, lockChange(lockRow, next))
-                .thenComposeAsync(
-                        result -> result.isWritten()
-                                ? CompletableFuture.completedFuture(written(change, row, next, result.index()))
-                                : write(new KnownState(result.state(), true, true), attempts - 1),
-                        call.region().workers());
+        return region.write(writes.toArray(Write[]::new)).thenCompose(result -> {
+            long index = result.index();
+            return result.isWritten()
+                    ? CompletableFuture.completedFuture(
+                            written(index, after(writes.get(0), row, index), after(writes.get(1), lock, index)))
+                    : compareAndSet(new KnownState(result.state(), true, true), attempts - 1);
+        });
+    }
+
+    private static @Nullable KeyValue after(Write write, @Nullable KeyValue before, long index) {
+        return switch (write.kind()) {
+            case PUT -> new KeyValue(write.key(), write.value(), before == null ? index : before.createIndex(), index);
+            case CHECK -> before;
+            case DELETE -> null;
+        };
     }
 
     /** An entry that changes nothing brings the time of the log up to date. */
@@ -192,36 +200,22 @@ final class VariableWrites {
                 .thenApply(result -> new KnownState(result.state(), true, true));
     }
 
-    private @Nullable VariableLock nextLock(@Nullable VariableLock held, long nowMs) {
-        return switch (kind) {
-            case ACQUIRE -> held == null ? LockJson.read(lockRequest, nowMs) : held.renewed(nowMs);
-            case RENEW -> held == null ? null : held.renewed(nowMs);
-            case PUT -> held;
-            case RELEASE, DELETE -> null;
-        };
+    private ChangeVariable change(StateView view) {
+        boolean acquires = operation == Operation.ACQUIRE || operation == Operation.ACQUIRE_AND_PUT;
+        Opaque newLock = acquires
+                ? VariableLock.TABLE.values().encode(LockJson.read(lockRequest, view.logTimeMs()))
+                : Opaque.NONE;
+        Opaque value = acquires || operation == Operation.PUT ? encrypted(view.keyValue(path.key())) : Opaque.NONE;
+        return new ChangeVariable(
+                path.key(),
+                operation,
+                value,
+                wantedIndex,
+                lockRequest.path("ID").asText(),
+                newLock);
     }
 
-    private Write lockChange(
-            KeyValueTable.@Nullable Row<NamespacedName, VariableLock> before, @Nullable VariableLock next) {
-        long index = before == null ? 0 : before.modifyIndex();
-        if (Objects.equals(next, before == null ? null : before.value())) {
-            return VariableLock.TABLE.check(path.name(), index);
-        }
-        return next == null
-                ? VariableLock.TABLE.delete(path.name(), index)
-                : VariableLock.TABLE.put(path.name(), next, index);
-    }
-
-    /** The write of the variable itself; a lock needs one that exists. */
-    private Write change(@Nullable KeyValue row) {
-        String key = path.key();
-        long index = row == null ? 0 : row.modifyIndex();
-        if (kind == Kind.DELETE) {
-            return Write.delete(key, index);
-        }
-        if (kind != Kind.PUT && row != null && items.length == 0) {
-            return Write.check(key, index);
-        }
+    private Opaque encrypted(@Nullable KeyValue row) {
         VariableCipher cipher = call.region().access().variables();
         long nowMs = wallClock.getAsLong();
         try {
@@ -234,35 +228,34 @@ final class VariableWrites {
             }
             long createdMs = row == null ? nowMs : VariableRoutes.times(row).createdMs();
             byte[] content = items.length == 0 ? bytes(Map.of()) : items;
-            byte[] encrypted = cipher.encrypt(key, new VariableCipher.Times(createdMs, nowMs), content);
-            return Write.put(key, Opaque.of(encrypted), index);
+            return Opaque.of(cipher.encrypt(path.key(), new VariableCipher.Times(createdMs, nowMs), content));
         } catch (OperatingFault fault) {
             throw VariableRoutes.refusal(fault);
         }
     }
 
-    /** {@code before}: the value that was replaced, or stays. */
-    private Written written(Write change, @Nullable KeyValue before, @Nullable VariableLock lock, long index) {
-        ApiVariable.Lock shown = lock == null || kind == Kind.PUT ? null : ApiVariable.Lock.of(lock);
-        return switch (change.kind()) {
-            case PUT -> {
-                KeyValue row =
-                        new KeyValue(path.key(), change.value(), before == null ? index : before.createIndex(), index);
-                yield new Written(index, VariableRoutes.whole(call.region(), row, shown));
-            }
-            case CHECK ->
-                new Written(index, new ApiVariable(VariableRoutes.stub(Objects.requireNonNull(before)), null, shown));
-            default -> new Written(NO_CONTENT, index, null);
-        };
+    /** The response with the rows as entry {@code index} has left them; with items only if it has written them. */
+    private Written written(long index, @Nullable KeyValue row, @Nullable KeyValue lock) {
+        if (row == null) {
+            return new Written(NO_CONTENT, index, null);
+        }
+        ApiVariable.Lock shown = lock == null || operation == Operation.PUT
+                ? null
+                : ApiVariable.Lock.of(VariableLock.TABLE.decode(lock));
+        return new Written(
+                index,
+                row.modifyIndex() == index
+                        ? VariableRoutes.whole(call.region(), row, shown)
+                        : new ApiVariable(VariableRoutes.stub(row), null, shown));
     }
 
     /** The current value, without items if there is none or the sender may not read it. */
-    private Written conflict(StateView view, @Nullable KeyValue row) {
+    private Written conflict(long index, @Nullable KeyValue row) {
         ApiVariable current = row == null
                 ? new ApiVariable(new ApiVariable.Stub(path.namespace(), path.path(), 0, 0, 0, 0), Map.of(), null)
                 : call.rights().allowsVariable(Capability.VARIABLE_READ, path.namespace(), path.path())
                         ? VariableRoutes.whole(call.region(), row, null)
                         : new ApiVariable(VariableRoutes.stub(row), null, null);
-        return new Written(CONFLICT, Math.max(1, view.index()), current);
+        return new Written(CONFLICT, index, current);
     }
 }

@@ -23,6 +23,7 @@ import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
+import dev.steppe.command.EntryEffect;
 import dev.steppe.fsm.Namespaces;
 import dev.steppe.keyvalue.Namespace;
 import dev.steppe.keyvalue.NamespacedName;
@@ -201,7 +202,7 @@ final class VolumeRoutes {
                             || !isRequested(type, words(volume.kind()))
                             || !isRequested(query.text("node_pool"), nodePool(volume, state))
                             || !isRequested(query.text("node_id"), nodeId(volume, state))
-                            || !isRequested(query.text("plugin_id"), pluginId(volume, state)));
+                            || !isRequested(query.text("plugin_id"), pluginId(volume, detailsRow(volume, state))));
                     return Listing.<Volume>of(
                                     ApiVolume.Stub.class,
                                     volume -> volume.namespace() + " " + volume.id(),
@@ -251,8 +252,12 @@ final class VolumeRoutes {
         return new NamespacedName(volume.namespace(), volume.id());
     }
 
-    private static VolumeDetails details(Volume volume, RegionState state) {
-        return VolumeDetails.TABLE.valueOr(state.view(), keyOf(volume), VolumeDetails.NONE);
+    private static VolumeDetails details(@Nullable KeyValue row) {
+        return row == null ? VolumeDetails.NONE : VolumeDetails.TABLE.decode(row);
+    }
+
+    private static @Nullable KeyValue detailsRow(Volume volume, RegionState state) {
+        return VolumeDetails.TABLE.stored(state.view(), keyOf(volume));
     }
 
     private static String nodeId(Volume volume, RegionState state) {
@@ -264,10 +269,8 @@ final class VolumeRoutes {
         return node == null ? "" : node.node().nodePool();
     }
 
-    private static String pluginId(Volume volume, RegionState state) {
-        return volume.kind() == Kind.CSI
-                ? volume.where()
-                : details(volume, state).pluginId();
+    private static String pluginId(Volume volume, @Nullable KeyValue row) {
+        return volume.kind() == Kind.CSI ? volume.where() : details(row).pluginId();
     }
 
     private static BiFunction<Call, RegionState, Found> show(Kind kind) {
@@ -277,7 +280,7 @@ final class VolumeRoutes {
                     ? Found.nothing(state, Table.SETTINGS, NO_VOLUME)
                     : Found.of(
                             state,
-                            () -> whole(volume, state),
+                            () -> whole(volume, detailsRow(volume, state), state),
                             Table.SETTINGS,
                             Table.KEY_VALUES,
                             Table.ALLOCATIONS,
@@ -291,7 +294,10 @@ final class VolumeRoutes {
     }
 
     private static ApiVolume.Stub stub(Volume volume, RegionState state) {
-        KeyValue row = VolumeDetails.TABLE.stored(state.view(), keyOf(volume));
+        return stub(volume, detailsRow(volume, state), state);
+    }
+
+    private static ApiVolume.Stub stub(Volume volume, @Nullable KeyValue row, RegionState state) {
         NodeRow node = volume.kind() == Kind.HOST ? state.view().node(volume.where()) : null;
         boolean isPending = node != null && !VolumeDirectories.address(node).isEmpty() && !isPublished(volume, node);
         return new ApiVolume.Stub(
@@ -299,22 +305,21 @@ final class VolumeRoutes {
                 volume.name(),
                 volume.namespace(),
                 words(volume.kind()),
-                pluginId(volume, state),
+                pluginId(volume, row),
                 nodeId(volume, state),
                 nodePool(volume, state),
                 !volume.ready() ? "unavailable" : isPending ? "pending" : "ready",
                 /* schedulable= */ volume.ready(),
                 ApiVolume.Capability.of(
                         volume.modes().isEmpty() ? DEFAULT_MODE : volume.modes().get(0)),
-                details(volume, state).capacityBytes(),
+                details(row).capacityBytes(),
                 Indexes.of(row),
                 row == null ? 0 : state.rows().times().appliedNanos(row.createIndex()),
                 row == null ? 0 : state.rows().times().appliedNanos(row.modifyIndex()));
     }
 
-    private static ApiVolume whole(Volume volume, RegionState state) {
-
-        VolumeDetails details = details(volume, state);
+    private static ApiVolume whole(Volume volume, @Nullable KeyValue detailsRow, RegionState state) {
+        VolumeDetails details = details(detailsRow);
 
         AllocationWriter writer = new AllocationWriter(state.rows());
         List<ApiAllocation.Stub> allocations = new ArrayList<>();
@@ -325,7 +330,7 @@ final class VolumeRoutes {
             }
         }
         return new ApiVolume(
-                stub(volume, state),
+                stub(volume, detailsRow, state),
                 details.hostPath(),
                 details.parameters().isEmpty() ? null : details.parameters(),
                 volume.modes().stream().map(ApiVolume.Capability::of).toList(),
@@ -369,7 +374,7 @@ final class VolumeRoutes {
         Volume known = state.view().volume(namespace, wanted.text("ID"));
         boolean keepsDirectory = known != null
                 && known.where().equals(node.node().id())
-                && details(known, state).hostPath().equals(path);
+                && details(detailsRow(known, state)).hostPath().equals(path);
         if (!call.rights().isManagement() && !keepsDirectory && !runsRawExec(namespace, node, state)) {
             throw new RequestRefused(
                     FORBIDDEN,
@@ -449,8 +454,15 @@ final class VolumeRoutes {
                 .thenApply(done -> {
                     String warning = VolumeDirectories.hasClient(call, node) ? "" : warning(volume, node);
                     return new Written(
-                            done.index(), new ApiVolume.Registered(whole(volume, done.state()), warning, done.index()));
+                            done.index(), new ApiVolume.Registered(registered(volume, done), warning, done.index()));
                 });
+    }
+
+    /** In a region with older servers, the row of details may not be part of the effect. */
+    private static ApiVolume registered(Volume volume, Region.Done done) {
+        EntryEffect effect = done.effect();
+        KeyValue row = effect == null ? null : effect.row(VolumeDetails.TABLE.storedKey(keyOf(volume)));
+        return whole(volume, row == null ? detailsRow(volume, done.state()) : row, done.state());
     }
 
     private static CompletionStage<Region.Done> put(Region region, Volume volume, VolumeDetails details) {
@@ -495,7 +507,7 @@ final class VolumeRoutes {
             return region.propose(drop, VolumeDetails.TABLE.delete(keyOf(volume), Command.ANY_INDEX))
                     .thenCompose(done -> node == null || isAbandoned
                             ? CompletableFuture.completedFuture(done)
-                            : removeDirectory(call, node, volume, details(volume, state))
+                            : removeDirectory(call, node, volume, details(detailsRow(volume, state)))
                                     .thenApply(unused -> done))
                     .thenApply(done -> new Written(done.index(), new ApiVolume.Deleted(done.index())));
         };

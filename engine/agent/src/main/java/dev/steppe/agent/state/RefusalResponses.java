@@ -50,6 +50,9 @@ public final class RefusalResponses {
             if (command instanceof Command.PauseDeployment pause) {
                 return pause.paused() ? PAUSE : RESUME;
             }
+            if (command instanceof Command.RecordScalingEvent) {
+                return SCALE;
+            }
             Command owner = command instanceof Command.WithKeyValues combined ? combined.command() : command;
             return BY_COMMAND.getOrDefault(owner.getClass(), OTHER);
         }

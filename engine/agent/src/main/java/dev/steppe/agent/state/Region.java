@@ -8,6 +8,7 @@ import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.state.RefusalResponses.Operation;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.EntryEffect;
 import dev.steppe.fsm.Namespaces;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -52,11 +53,20 @@ public record Region(
      *
      * @param index the log entry; 0 if none was written
      * @param version the job's version; -1 if the request concerned no job
-     * @param state a state that contains the entry
+     * @param effect null if the leader is of an older build, or the request has no command of its own
+     * @param state a state that contains the entry, and perhaps later entries
      */
-    public record Done(long index, long version, RegionState state) {
-        /** The evaluation that the entry created for the job; 0 if it created none. */
+    public record Done(long index, long version, @Nullable EntryEffect effect, RegionState state) {
+        /** Without an effect. */
+        public Done(long index, long version, RegionState state) {
+            this(index, version, null, state);
+        }
+
+        /** The evaluation that a command for this job has created; 0 if it created none. */
         public long evaluationOf(JobKey job) {
+            if (effect != null) {
+                return effect.firstEvalId();
+            }
             for (Evaluation evaluation : state.view().evaluationsOfJob(job)) {
                 if (evaluation.createIndex() == index) {
                     return evaluation.id();
@@ -174,18 +184,31 @@ public record Region(
     /** The same without a worker: the stage ends on the thread of the feed, so what follows must be quick. */
     public CompletionStage<Done> commit(LongFunction<Ask> request) {
         CompletableFuture<Done> done = new CompletableFuture<>();
-        access.request(request, response -> {
+        access.request(requestId -> withEffect(request.apply(requestId)), received -> {
+            Answer response = received instanceof GatewayMessage.Applied applied ? applied.accepted() : received;
+            EntryEffect effect = received instanceof GatewayMessage.Applied applied ? applied.effect() : null;
             long index = response instanceof GatewayMessage.Accepted accepted ? accepted.index() : 0;
             feed.whenReached(index, state -> {
                 try {
                     done.complete(new Done(
-                            index, accepted(unrefused(response, request)).version(), state));
+                            index, accepted(unrefused(response, request)).version(), effect, state));
                 } catch (RuntimeException fault) {
                     done.completeExceptionally(fault);
                 }
             });
         });
         return done;
+    }
+
+    private Ask withEffect(Ask request) {
+        return request instanceof GatewayMessage.OfServer || !access.isServer()
+                ? request
+                : new GatewayMessage.WithEffect(request);
+    }
+
+    /** Whether apply decides the writes that depend on stored values, so that they need no retry. */
+    public boolean decidesDependentWrites() {
+        return access.view().follows(ApplyRule.DECIDES_DEPENDENT_WRITES);
     }
 
     /** The state as soon as it has everything that was committed before this call. */

@@ -1,6 +1,7 @@
 package dev.steppe.agent.variable;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.keyvalue.VariableHeader;
 import dev.steppe.model.keyvalue.KeyValue;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -17,12 +18,12 @@ import javax.crypto.spec.GCMParameterSpec;
 
 /**
  * Encrypts variables with AES-256-GCM. The result begins with a version, the id of the key, two times and the nonce,
- * which everybody can read and nobody can change; the same is true of the place where it is stored. Thread-safe.
+ * which everybody can read and nobody can change; the same is true of the place where it is stored. Apply may override
+ * the creation time ({@link VariableHeader}). Thread-safe.
  */
 public final class VariableCipher {
-    private static final byte VERSION = 1;
-    private static final int KEY_ID_BYTES = 8;
-    private static final int TIMES_OFFSET = 1 + KEY_ID_BYTES;
+    private static final byte VERSION = VariableHeader.VERSION;
+    private static final int TIMES_OFFSET = VariableHeader.TIMES_OFFSET;
     private static final int NONCE_OFFSET = TIMES_OFFSET + 2 * Long.BYTES;
     private static final int NONCE_BYTES = 12;
     private static final int HEADER_BYTES = NONCE_OFFSET + NONCE_BYTES;
@@ -68,7 +69,8 @@ public final class VariableCipher {
     }
 
     /** The content that was encrypted for {@code place}. */
-    public byte[] decrypt(String place, byte[] stored) throws OperatingFault {
+    public byte[] decrypt(String place, byte[] value) throws OperatingFault {
+        byte[] stored = VariableHeader.encrypted(value);
         checkVersion(place, stored);
         VariableKeys.Key key = keys.find(HexFormat.of().formatHex(stored, 1, TIMES_OFFSET));
         byte[] header = Arrays.copyOf(stored, HEADER_BYTES);
@@ -87,7 +89,7 @@ public final class VariableCipher {
     public void checkKeys(List<KeyValue> variables) throws OperatingFault {
         Set<String> keyIds = new TreeSet<>();
         for (KeyValue variable : variables) {
-            byte[] stored = variable.value().bytes();
+            byte[] stored = VariableHeader.encrypted(variable.value().bytes());
             checkVersion(variable.key(), stored);
             keyIds.add(HexFormat.of().formatHex(stored, 1, TIMES_OFFSET));
         }
@@ -98,9 +100,8 @@ public final class VariableCipher {
 
     /** The times of an encrypted variable; needs no key. */
     public static Times times(String place, byte[] stored) throws OperatingFault {
-        checkVersion(place, stored);
-        ByteBuffer header = ByteBuffer.wrap(stored, TIMES_OFFSET, 2 * Long.BYTES);
-        return new Times(header.getLong(), header.getLong());
+        checkVersion(place, VariableHeader.encrypted(stored));
+        return new Times(VariableHeader.createdMs(stored), VariableHeader.modifiedMs(stored));
     }
 
     private static void checkVersion(String place, byte[] stored) throws OperatingFault {

@@ -30,6 +30,8 @@ final class FoundServers {
     private static final long REPEAT_MS = 30_000;
     /** While there is no link to the leader. */
     private static final long REPEAT_MISSING_MS = 250;
+    /** While a follower relays instead. */
+    private static final long REPEAT_RELAYED_MS = 2_000;
 
     /** How long a proxy may be of no use, as during a restart or an election, before the other servers are dialled. */
     private static final long PROXY_WAIT_MS = 3_000;
@@ -128,6 +130,7 @@ final class FoundServers {
 
     /** Repeats the request when it is time; returns the number of requests. */
     int doWork(long nowMs) {
+
         if (isProxyLost) {
             isProxyLost = false;
             fallbackDueMs = nowMs + PROXY_WAIT_MS;
@@ -148,7 +151,8 @@ final class FoundServers {
         }
         // A proxy that responds like a follower has been removed, and names the voters when it is asked.
         boolean isMissing = proxyId == NONE ? requests.isLeaderMissing() : requests.learnedLeaderId() != proxyId;
-        if (isRequesting || !requests.hasLink() || nowMs - requestedMs < (isMissing ? REPEAT_MISSING_MS : REPEAT_MS)) {
+        long missingMs = requests.usesRelay() ? REPEAT_RELAYED_MS : REPEAT_MISSING_MS;
+        if (isRequesting || !requests.hasLink() || nowMs - requestedMs < (isMissing ? missingMs : REPEAT_MS)) {
             return 0;
         }
         isRequesting = true;

@@ -23,9 +23,9 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * Sends requests to the servers of one region over the forward lane and finds their leader: one server that answers is
- * enough to learn where the others are. A configured server that is non-voting takes all requests while it can be
- * reached. Owned by the thread that runs it as an agent; only {@link #post} and {@link #hasReachedServer} are
- * thread-safe.
+ * enough to learn where the others are, and relays the requests while the leader cannot be reached. A configured server
+ * that is non-voting takes all requests while it can be reached. Owned by the thread that runs it as an agent; only
+ * {@link #post} and {@link #hasReachedServer} are thread-safe.
  *
  * <p>Every request is answered exactly once. It is sent again until {@code timeoutMs} has passed if a server is busy or
  * not the leader. It is answered with {@code Unknown} if its link ended, or if there was no response within that time.

@@ -1,11 +1,7 @@
-package dev.steppe.agent.routes;
+package dev.steppe.model.job;
 
-import dev.steppe.model.job.Interpolation;
-import dev.steppe.model.job.Job;
-import dev.steppe.model.job.Multiregion;
+import dev.steppe.base.Internal;
 import dev.steppe.model.job.Multiregion.RegionSpec;
-import dev.steppe.model.job.Task;
-import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Scaling;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,13 +13,18 @@ import java.util.Objects;
  * @param counts whether groups keep their counts, as far as their scaling blocks allow
  * @param resources whether tasks keep their resources
  */
-record Preservation(boolean counts, boolean resources) {
-    boolean isEmpty() {
+@Internal
+public record Preservation(boolean counts, boolean resources) {
+    /** Keeps nothing. */
+    public static final Preservation NONE = new Preservation(false, false);
+
+    /** Whether nothing is kept. */
+    public boolean isEmpty() {
         return !counts && !resources;
     }
 
     /** {@code submitted} with what it keeps of {@code current}, the specification in the region that takes it. */
-    Job apply(Job current, Job submitted) {
+    public Job apply(Job current, Job submitted) {
         Multiregion regions = submitted.multiregion();
         // Every region keeps its scaled counts through a submission whose own counts are unchanged.
         Job before =
