@@ -24,14 +24,15 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.config   | IO | agent.log agent.tls
             agent.http     | IO | agent.log agent.tls
             agent.filter   | IO | agent.http agent.object
-            agent.state    | IO | agent.api agent.catalog agent.http agent.object agent.variable
+            agent.event    | IO | agent.api agent.catalog agent.http agent.object
+            agent.state    | IO | agent.api agent.catalog agent.event agent.http agent.object agent.variable
             agent.identity | IO | agent.config agent.http agent.state agent.variable
             agent.routing  | IO | agent.api agent.filter agent.http agent.object agent.state
             agent.audit    | IO | agent.config agent.http agent.log agent.routing agent.state
             agent.metrics  | IO | agent.api agent.http agent.object
             agent.ui       | IO | agent.config agent.http
-            agent.routes   | IO | agent.api agent.audit agent.catalog agent.config agent.filter agent.http agent.identity agent.log agent.metrics agent.object agent.routing agent.snapshot agent.state agent.tls agent.ui agent.variable
-            agent.process  | IO | agent.audit agent.config agent.log agent.object agent.routes agent.snapshot agent.state agent.tls agent.variable
+            agent.routes   | IO | agent.api agent.audit agent.catalog agent.config agent.event agent.filter agent.http agent.identity agent.log agent.metrics agent.object agent.routing agent.snapshot agent.state agent.tls agent.ui agent.variable
+            agent.process  | IO | agent.audit agent.config agent.event agent.log agent.object agent.routes agent.snapshot agent.state agent.tls agent.variable
             """);
     }
 }

@@ -6,11 +6,12 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What changed between two views. Each list has the rows of {@link #view()} that were written after the log entry
  * {@link #sinceIndex()}, each once, as they are in the view. Rows that were collected or purged are absent from the
- * view and from these lists.
+ * view and from these lists; {@link #removals()} names them.
  *
  * <p>The lists are computed when they are requested: keep them instead of requesting them again. They cost one visit to
  * each changed row, or to each row of the view if the listener missed too much for the changes to be remembered.
@@ -36,4 +37,13 @@ public interface StateChange {
 
     /** Deployments that were created or changed, ordered by id. */
     List<Deployment> deployments();
+
+    /**
+     * The rows that were removed. Empty if they are unknown, because the watch resumed at an earlier index, the state
+     * was loaded from a snapshot, or the listener missed too much. A listener that keeps a copy of rows must then
+     * compare it with {@link #view()}.
+     */
+    default Optional<RemovedRows> removals() {
+        return Optional.empty();
+    }
 }

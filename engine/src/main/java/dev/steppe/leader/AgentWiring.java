@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.concurrent.Agent;
@@ -181,14 +182,18 @@ public final class AgentWiring implements RoleListener {
      * allocations that are collected. On a leader it applies entries before their commit, for the planners alone.
      */
     public SpeculativeStateMachine<CommandOutcome> newStateMachine(HistorySink history) {
-        return newStateMachine(history, ApplyRule.NEWEST_LEVEL, ReplayAudit.silent());
+        return newStateMachine(history, ApplyRule.NEWEST_LEVEL, ReplayAudit.silent(), () -> false);
     }
 
-    /** The same for a server that agrees to no level above {@code maxLevel}. */
+    /**
+     * The same for a server that agrees to no level above {@code maxLevel}, and publishes a view for each command while
+     * {@code needsEveryEntry} holds.
+     */
     public SpeculativeStateMachine<CommandOutcome> newStateMachine(
-            HistorySink history, int maxLevel, ReplayAudit audit) {
+            HistorySink history, int maxLevel, ReplayAudit audit, BooleanSupplier needsEveryEntry) {
         SpeculativeFsm fsm = new SpeculativeFsm(this::onAppended, this::onCommitted, history, maxLevel, audit);
         fsm.onSnapshotRequested(this::requestSnapshot);
+        fsm.publishEveryEntryWhile(needsEveryEntry);
         return fsm;
     }
 

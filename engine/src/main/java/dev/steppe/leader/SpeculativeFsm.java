@@ -17,6 +17,7 @@ import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +33,13 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     private final HistorySink history;
     private final int maxLevel;
     private final ReplayAudit audit;
+    /** The views within the running batch of the log, which are published at its end. */
+    private final ArrayDeque<Batch> unpublished = new ArrayDeque<>();
+
     private final ArrayDeque<Batch> uncommitted = new ArrayDeque<>();
     private final ArrayDeque<Collected> uncommittedHistory = new ArrayDeque<>();
     private Runnable onSnapshotRequested = () -> {};
+    private BooleanSupplier needsEveryEntry = () -> false;
     private EngineFsm fsm;
     private StateView committed;
     private StateView newest;
@@ -77,29 +82,46 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
         onSnapshotRequested = action;
     }
 
+    /** Creates a view for each command, not only for each batch, while {@code isNeeded} holds. */
+    void publishEveryEntryWhile(BooleanSupplier isNeeded) {
+        needsEveryEntry = isNeeded;
+    }
+
     private EngineFsm fsmOf(StateStore store) {
         return new EngineFsm(store, view -> newest = view, new DeferredHistory(), audit);
     }
 
     @Override
     public CommandOutcome apply(EntryPosition at, DirectBuffer buffer, int offset, int length) {
-        return fsm.apply(at, buffer, offset, length);
+        CommandOutcome outcome = fsm.apply(at, buffer, offset, length);
+        if (needsEveryEntry.getAsBoolean()) {
+            createView(at.index(), at.logTimeMs());
+        }
+        return outcome;
     }
 
     @Override
     public CommandOutcome applyUncommitted(EntryPosition at, DirectBuffer buffer, int offset, int length) {
         applyingIndex = at.index();
-        CommandOutcome outcome = fsm.apply(at, buffer, offset, length);
+        CommandOutcome outcome = apply(at, buffer, offset, length);
         applyingIndex = 0;
         return outcome;
     }
 
     @Override
     public void appended(long index, long logTimeMs) {
+        if (unpublished.isEmpty() || unpublished.getLast().index() != index) {
+            createView(index, logTimeMs);
+        }
+        for (Batch batch = unpublished.poll(); batch != null; batch = unpublished.poll()) {
+            uncommitted.add(batch);
+            onAppended.accept(batch.view());
+        }
+    }
+
+    private void createView(long index, long logTimeMs) {
         fsm.applied(index, logTimeMs);
-        AppendedView view = new AppendedView(newest, reloadCount);
-        uncommitted.add(new Batch(index, view, fsm.pollSnapshotRequest()));
-        onAppended.accept(view);
+        unpublished.add(new Batch(index, new AppendedView(newest, reloadCount), fsm.pollSnapshotRequest()));
     }
 
     @Override

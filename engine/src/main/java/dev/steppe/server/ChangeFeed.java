@@ -181,9 +181,10 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
         @Override
         public void run() {
             try {
+                StateView first = latest; // Read first: a later view arrives with its journals.
                 MissedViews.Missed views = missed.take();
                 isStarted = true;
-                StateView view = views == null ? latest : views.newest();
+                StateView view = views == null ? first : views.newest();
                 if (!isOver && !isClosed && view != null && view.index() != seenIndex) {
                     deliver(view, views);
                 }

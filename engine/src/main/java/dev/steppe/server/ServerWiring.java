@@ -97,7 +97,10 @@ final class ServerWiring {
         Archive archive = archive();
         ReplayAudit audit = new ReplayAudit(PluginChecks::installed, ServerWiring::warn, this::stopsAtLoss);
         StateMachine<CommandOutcome> fsm = agentWiring.newStateMachine(
-                archive == null ? HistorySink.NONE : archive.recorder(), config.maxLevel(), audit);
+                archive == null ? HistorySink.NONE : archive.recorder(),
+                config.maxLevel(),
+                audit,
+                world.views() instanceof EntryViewListener listener ? listener::needsEveryEntry : () -> false);
         RaftNode<CommandOutcome> raft = open(fsm, archive);
         audit.replaysUpTo(raft.status().indexes().lastIndex());
         try {

@@ -1,6 +1,7 @@
 package dev.steppe.server;
 
 import dev.steppe.api.EngineView;
+import dev.steppe.api.RemovedRows;
 import dev.steppe.api.StateChange;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -9,17 +10,21 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.state.DisplacedRows;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
+import dev.steppe.transport.Link;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +41,11 @@ final class StateChangeOf implements StateChange {
     StateChangeOf(long sinceIndex, StateView state, MissedViews.@Nullable Missed missed) {
         this.sinceIndex = sinceIndex;
         this.state = state;
-        journals = missed == null || missed.sinceIndex() > sinceIndex ? null : missed.journals();
+        if (state.journal().sinceIndex() <= sinceIndex) {
+            journals = new MissedViews.Link(state.journal(), null);
+        } else {
+            journals = missed == null || missed.sinceIndex() > sinceIndex ? null : missed.journals();
+        }
     }
 
     @Override
@@ -104,6 +113,39 @@ final class StateChangeOf implements StateChange {
             return written(rows(all::deploymentFrom, all::deploymentAt), Deployment::modifyIndex);
         }
         return written(idsOf(Journal::deployments).map(state::deployment).toList(), Deployment::modifyIndex);
+    }
+
+    @Override
+    public Optional<RemovedRows> removals() {
+        if (journals == null && sinceIndex > 0) {
+            return Optional.empty();
+        }
+        return Optional.of(new Removed(
+                removed(DisplacedRows::removedJobs, key -> state.job(key) != null),
+                removed(DisplacedRows::removedNodes, id -> state.node(id) != null),
+                removed(DisplacedRows::removedAllocations, id -> false),
+                removed(DisplacedRows::removedEvaluations, id -> false),
+                removed(DisplacedRows::removedDeployments, id -> false)));
+    }
+
+    private record Removed(
+            List<JobKey> jobs,
+            List<String> nodes,
+            List<AllocationId> allocations,
+            List<Long> evaluations,
+            List<Long> deployments)
+            implements RemovedRows {}
+
+    private <I extends Comparable<I>> List<I> removed(Function<DisplacedRows, List<I>> kind, Predicate<I> isBack) {
+        TreeSet<I> ids = new TreeSet<>();
+        for (MissedViews.Link link = journals; link != null; link = link.before()) {
+            ids.addAll(kind.apply(link.journal().displaced()));
+            if (link.journal().sinceIndex() <= sinceIndex) {
+                break;
+            }
+        }
+        ids.removeIf(isBack);
+        return List.copyOf(ids);
     }
 
     private Stream<Long> idsOf(Function<Journal, long[]> kind) {

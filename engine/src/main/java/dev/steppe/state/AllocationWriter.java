@@ -88,6 +88,9 @@ final class AllocationWriter {
             throw Invariant.broken(
                     "an allocation moved, grew, or came back", row.id().toString());
         }
+        if (row.losesStatusInOwnEntry(changed)) {
+            tx.displaced().overwrittenAllocations.add(row.record());
+        }
         table.replace(ordinal, changed);
         row.seek(table.rows(), ordinal);
         boolean hasEnded = wasLive && row.isTerminal();

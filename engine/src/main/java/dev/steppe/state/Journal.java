@@ -29,6 +29,7 @@ public final class Journal {
     private final long[] evaluations;
     private final long[] deployments;
     private final List<String> keys;
+    private final DisplacedRows displaced;
 
     /**
      * The journal of a completed batch.
@@ -39,7 +40,7 @@ public final class Journal {
             long sinceIndex,
             int[] nodeOrdinals,
             ChangedJobs jobs,
-            StateReads state,
+            StateTx state,
             int[] allocations,
             long[] evaluations,
             int[] deployments,
@@ -52,6 +53,7 @@ public final class Journal {
         this.evaluations = evaluations;
         this.deployments = ids(deployments, state.deployments());
         this.keys = keys;
+        displaced = state.takeDisplaced();
     }
 
     private static long[] ids(int[] ordinals, Rows<Deployment> rows) {
@@ -69,7 +71,8 @@ public final class Journal {
                 + allocations.rowCount()
                 + evaluations.length
                 + deployments.length
-                + keys.size();
+                + keys.size()
+                + displaced.rowCount();
     }
 
     /** Index of the previous view. */
@@ -156,5 +159,10 @@ public final class Journal {
     /** Keys whose values were written or deleted. */
     public List<String> keys() {
         return keys;
+    }
+
+    /** Rows that were removed or overwritten. */
+    public DisplacedRows displaced() {
+        return displaced;
     }
 }

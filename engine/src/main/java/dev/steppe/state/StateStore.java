@@ -53,6 +53,11 @@ public final class StateStore {
         return view;
     }
 
+    /** The last view with another timeline. The running transaction must have written nothing. */
+    public StateView viewWith(Timeline other) {
+        return new StateView(view.index(), view.logTimeMs(), view.journal(), tx, other);
+    }
+
     /** Records the time of an entry that was applied. Costs O(rows) once an hour. */
     public void recordTime(long index, long logTimeMs) {
         timeline = TimelineRecorder.withEntry(timeline, tx, index, logTimeMs);

@@ -6,6 +6,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.time.Timeline;
 import dev.steppe.state.page.Cells;
+import dev.steppe.state.page.OrdinalRun;
 import dev.steppe.state.page.PageCopies;
 import dev.steppe.state.page.Rows;
 import dev.steppe.state.table.AllocationShape;
@@ -14,6 +15,7 @@ import dev.steppe.state.table.JobIndex;
 import dev.steppe.state.table.JobRow;
 import dev.steppe.state.table.KeyValueRows;
 import dev.steppe.state.table.NodeRows;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +84,29 @@ public final class StateView extends StateReads {
     public boolean hasAllocationsOf(Evaluation evaluation) {
         long untilIndex = evaluation.status().isTerminal() ? evaluation.modifyIndex() : index();
         return isPlacedBetween(evaluation.job(), evaluation.createIndex(), untilIndex);
+    }
+
+    /** {@link #evaluationsOfJob} in O(1): the list creates a record whenever it is read. */
+    public List<Evaluation> evaluationsOnDemand(JobKey key) {
+        JobRow job = jobRow(key);
+        OrdinalRun run = job == null ? OrdinalRun.EMPTY : job.evaluations();
+        return new AbstractList<>() {
+            @Override
+            public Evaluation get(int position) {
+                return evaluationAt(run.at(position)).record();
+            }
+
+            @Override
+            public int size() {
+                return run.rowCount();
+            }
+        };
+    }
+
+    /** {@link #jobVersions} with the versions that are kept only because allocations run them. */
+    public List<JobVersion> storedVersions(JobKey key) {
+        JobRow job = jobRow(key);
+        return job == null ? List.of() : job.versions();
     }
 
     /** Log time of that entry, milliseconds. */

@@ -52,6 +52,23 @@ final class SpeculativeFsmTest {
     }
 
     @Test
+    void publishesAViewForEachCommandOfABatchOnRequest() {
+        fsm.publishEveryEntryWhile(() -> true);
+        int length = new CommandCodec().encode(submit("a"), buffer, 0);
+        fsm.apply(new EntryPosition().at(1, 1, 1), buffer, 0, length);
+        fsm.apply(new EntryPosition().at(2, 1, 2), buffer, 0, length);
+        fsm.applied(3, 3); // The batch ends with an entry that is no command.
+        fsm.applyUncommitted(new EntryPosition().at(4, 1, 4), buffer, 0, length);
+        fsm.applyUncommitted(new EntryPosition().at(5, 1, 5), buffer, 0, length);
+        fsm.appended(5, 5);
+        assertEquals(3, committed.size());
+        fsm.applied(5, 5);
+        List<Long> indexes = committed.stream().map(StateView::index).toList();
+        assertEquals(List.of(1L, 2L, 3L, 4L, 5L), indexes);
+        assertEquals(1, committed.get(0).evaluationsOfJob(JobKey.of("a")).size());
+    }
+
+    @Test
     void publishesEachViewAgainWhenItIsCommitted() {
         append(1, submit("a"));
         append(2, submit("b"));

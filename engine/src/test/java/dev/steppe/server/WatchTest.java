@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -229,5 +230,24 @@ final class WatchTest {
                 Runnable::run);
         closed.await();
         Engine.open(EngineConfig.in(directory.resolve("closing"))).close();
+    }
+
+    @Test
+    void reportsRemovalsUnlessTheyAreUnknown() {
+        place(0);
+        long placedIndex = engine.view().index();
+        ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+        engine.watch(placedIndex, seen::add, tasks::add);
+        JobKey back = JobKey.of("back");
+        ServerFixture.drive(engine, engine.stop(KEY, true));
+        ServerFixture.drive(engine, engine.submit(ServerFixture.job(back, 0)));
+        ServerFixture.drive(engine, engine.stop(back, true));
+        ServerFixture.drive(engine, engine.submit(ServerFixture.job(back, 0)));
+        tasks.remove().run();
+        assertEquals(List.of(KEY), seen.get(0).removals().orElseThrow().jobs());
+
+        engine.watch(placedIndex, seen::add, Runnable::run);
+        engine.doWork();
+        assertEquals(Optional.empty(), seen.get(1).removals());
     }
 }

@@ -6,6 +6,7 @@ import dev.steppe.client.link.GatewayClient;
 import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.api.RaftStatus;
+import dev.steppe.server.EntryViewListener;
 import dev.steppe.server.RegionServer;
 import dev.steppe.server.ServerConfig;
 import dev.steppe.server.ServerConfig.RegionLane;
@@ -162,10 +163,19 @@ public final class Federation implements AutoCloseable {
         ServerWorld.Network network =
                 ServerWorld.Network.plaintextOnLoopback(raft, forwardLoops).withExclusiveRaftLoop();
         List<Consumer<StateView>> listeners = followers(region, server.raft().memberId());
-        return RegionServer.open(server, tuning, own.with(network, view -> {
-            views.accept(region, view);
-            for (int i = 0; i < listeners.size(); i++) {
-                listeners.get(i).accept(view);
+        boolean isOfAgent = !tuning.equals(ServerTuning.NONE);
+        return RegionServer.open(server, tuning, own.with(network, new EntryViewListener() {
+            @Override
+            public boolean needsEveryEntry() {
+                return isOfAgent || !listeners.isEmpty();
+            }
+
+            @Override
+            public void onView(StateView view) {
+                views.accept(region, view);
+                for (int i = 0; i < listeners.size(); i++) {
+                    listeners.get(i).accept(view);
+                }
             }
         }));
     }
@@ -174,7 +184,7 @@ public final class Federation implements AutoCloseable {
         return followers.computeIfAbsent(region + "-" + memberId, unused -> new CopyOnWriteArrayList<>());
     }
 
-    /** Passes the views of one server to {@code listener} from now on. Any thread. */
+    /** Passes the views of one server to {@code listener} from now on, one for each command. Any thread. */
     public void follow(String region, int memberId, Consumer<StateView> listener) {
         followers(region, memberId).add(listener);
     }

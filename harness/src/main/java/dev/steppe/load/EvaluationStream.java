@@ -29,8 +29,15 @@ final class EvaluationStream implements AutoCloseable {
         try (MappingIterator<JsonNode> lines =
                 Jackson.MAPPER.readerFor(JsonNode.class).readValues(stream)) {
             while (lines.hasNextValue()) {
-                for (JsonNode event : lines.nextValue().path("Events")) {
-                    listener.accept(event.path("Payload").path("Evaluation"));
+                JsonNode line = lines.nextValue();
+                if (line.has("Err")) {
+                    end = line.path("Err").asText();
+                    return;
+                }
+                for (JsonNode event : line.path("Events")) {
+                    if (!event.path("Payload").has("Deleted")) {
+                        listener.accept(event.path("Payload").path("Evaluation"));
+                    }
                 }
             }
             end = "the agent closed it";

@@ -247,6 +247,12 @@ public class AllocationRow extends RowCursor<AllocationShape> {
                         draft.cells.text(ADDRESS));
     }
 
+    /** Whether {@code draft} is of the entry that wrote this row, and has another desired or client status. */
+    public final boolean losesStatusInOwnEntry(AllocationDraft draft) {
+        return number(MODIFY_INDEX) == draft.cells.number(MODIFY_INDEX)
+                && (status().client() != draft.status.client() || status().desired() != draft.status.desired());
+    }
+
     /** The hash of shape and columns; {@code scratch} is overwritten. */
     final long hash(Cells scratch) {
         read(scratch);

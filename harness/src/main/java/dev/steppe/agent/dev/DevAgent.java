@@ -1,7 +1,9 @@
 package dev.steppe.agent.dev;
 
+import dev.steppe.agent.config.EventConfig;
 import dev.steppe.agent.config.ServerDefaults;
 import dev.steppe.agent.process.ServerAccess;
+import dev.steppe.agent.process.ViewRelay;
 import dev.steppe.agent.routes.ApiOptions;
 import dev.steppe.agent.routes.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
@@ -21,13 +23,16 @@ import dev.steppe.server.RegionServer;
 import dev.steppe.server.ServerWorld;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.agrona.concurrent.Agent;
 import org.jspecify.annotations.Nullable;
@@ -64,13 +69,18 @@ public final class DevAgent implements AutoCloseable {
             throws OperatingFault {
         FederationConfig config = FederationConfig.ofAgents(
                 options.regions(), 1, options.directory(), options.expiry().work(ServerDefaults.planners()));
-        ViewRelay views = new ViewRelay();
+        Map<String, ViewRelay> relays = new HashMap<>(); // look-up only
+        int bufferMb = Math.max(1, EventConfig.DEFAULT.bufferMb() / options.regions().size());
+        for (String region : options.regions()) {
+            relays.put(region, new ViewRelay(region, new EventConfig(true, bufferMb), world.wallClock()::time));
+        }
+        Function<String, ViewRelay> views = region -> Objects.requireNonNull(relays.get(region));
         DevAgent agent = new DevAgent(
                 Federation.start(
                         config,
                         options.expiry().tuning(),
                         world.with(new TaskVariableReader(keys(options))).withDeclaredNamespaces(),
-                        views::onView),
+                        (region, view) -> views.apply(region).onView(view)),
                 world);
         try {
             agent.open(options, views, variant);
@@ -86,7 +96,8 @@ public final class DevAgent implements AutoCloseable {
         return VariableKeys.own(options.directory().resolve(VariableKeys.FILE_NAME));
     }
 
-    private void open(DevOptions options, ViewRelay views, UnaryOperator<Node> variant) throws OperatingFault {
+    private void open(DevOptions options, Function<String, ViewRelay> views, UnaryOperator<Node> variant)
+            throws OperatingFault {
         long beatMs = Math.min(BEAT_MS, options.expiry().heartbeats().ttlMinMs() / 2);
         List<Agent> clients = new ArrayList<>();
         AtomicInteger registeredCount = new AtomicInteger();
@@ -96,9 +107,9 @@ public final class DevAgent implements AutoCloseable {
             regions.add(new ServerAccess(
                     region,
                     server,
-                    listener -> views.follow(region, listener),
+                    views.apply(region),
                     localClients,
-                    RegionAccess.Places.NONE,
+                    () -> RegionAccess.Places.NONE,
                     keys(options)));
             GatewayClient client = federation.client(region, "nodes-" + region, TIMEOUT_MS);
             clients.add(client);

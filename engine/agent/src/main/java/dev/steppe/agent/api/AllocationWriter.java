@@ -9,10 +9,13 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiTaskState;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.jobspec.Times;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -24,7 +27,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Writes allocations: whole, with their job, and as rows of a list. For one response, on one thread. */
@@ -43,6 +45,25 @@ public final class AllocationWriter {
 
     private record VersionKey(JobKey job, long createIndex, long version) {}
 
+    /**
+     * An allocation with the values of other rows that the API shows in it.
+     *
+     * @param job null if its version is not kept
+     * @param node null if that was removed
+     * @param tasks the states that its client has stored; null if none
+     * @param evalId 0 if the evaluation was collected
+     */
+    public record Joined(
+            Allocation row,
+            @Nullable Job job,
+            @Nullable Node node,
+            @Nullable KeyValue tasks,
+            long evalId) {
+        private @Nullable TaskGroup group() {
+            return job == null ? null : job.group(row.slot().group()).orElse(null);
+        }
+    }
+
     public AllocationWriter(RegionRows rows) {
         this.rows = rows;
     }
@@ -58,6 +79,19 @@ public final class AllocationWriter {
         return ReportedTasks.modifyIndex(rows.view(), row);
     }
 
+    /** Looks up the other rows. */
+    public Joined join(Allocation row) {
+        JobVersion version = version(row);
+        NodeRow node = rows.view().node(row.nodeId());
+        boolean mayHaveTasks = rows.view().keyValuesIndex() >= row.createIndex();
+        return new Joined(
+                row,
+                version == null ? null : version.spec(),
+                node == null ? null : node.node(),
+                mayHaveTasks ? ReportedTasks.stored(rows.view(), row.id()) : null,
+                evaluationOf(row));
+    }
+
     /** The row of an allocation in a list. */
     public ApiAllocation.Stub stub(Allocation row) {
         return stub(row, false, true);
@@ -65,26 +99,32 @@ public final class AllocationWriter {
 
     /** The same, with or without its larger parts. */
     public ApiAllocation.Stub stub(Allocation row, boolean withResources, boolean withTaskStates) {
-        JobVersion version = version(row);
-        return new ApiAllocation.Stub(
-                summary(row, withTaskStates),
-                version == null ? "" : version.spec().type().text(),
-                row.origin().jobVersion(),
-                withResources ? AllocatedResources.of(row, group(row).orElse(null)) : null);
+        return stub(join(row), withResources, withTaskStates);
     }
 
-    private ApiAllocation.Summary summary(Allocation row, boolean withTaskStates) {
+    /** The same without reading any row of the view. */
+    public ApiAllocation.Stub stub(Joined joined, boolean withResources, boolean withTaskStates) {
+        Job job = joined.job();
+        return new ApiAllocation.Stub(
+                summary(joined, withTaskStates),
+                job == null ? "" : job.type().text(),
+                joined.row().origin().jobVersion(),
+                withResources ? AllocatedResources.of(joined.row(), joined.group()) : null);
+    }
+
+    private ApiAllocation.Summary summary(Joined joined, boolean withTaskStates) {
         PublicIds ids = rows.ids();
+        Allocation row = joined.row();
         History history = row.history();
-        NodeRow node = rows.view().node(row.nodeId());
-        ClientStatus status = ReportedTasks.status(rows.view(), row);
+        Node node = joined.node();
+        ClientStatus status = ReportedTasks.status(row.status().client(), joined.tasks());
         return new ApiAllocation.Summary(
                 ids.text(row.id()),
-                ids.evaluationText(evaluationOf(row)),
+                ids.evaluationText(joined.evalId()),
                 row.slot().name(),
                 row.slot().job().namespace(),
                 ids.nodeText(row.nodeId()),
-                node == null ? "" : node.node().name(),
+                node == null ? "" : node.name(),
                 row.slot().job().id(),
                 row.slot().group(),
                 words(row.status().desired()),
@@ -92,7 +132,7 @@ public final class AllocationWriter {
                 ApiAllocation.Transition.of(history.transition()),
                 words(status),
                 clientDescription(status),
-                withTaskStates ? taskStates(row, node) : null,
+                withTaskStates ? taskStates(joined) : null,
                 ids.deploymentText(row.origin().deploymentId()),
                 health(row),
                 ids.evaluationText(history.followUpEvalId()),
@@ -101,7 +141,7 @@ public final class AllocationWriter {
                 tracker(history.tracker().attempts()),
                 ids.text(history.preemptedBy()),
                 row.createIndex(),
-                modifyIndex(row),
+                ReportedTasks.modifyIndex(row, joined.tasks()),
                 time(history.createTimeMs(), row.createIndex()),
                 time(history.modifyTimeMs(), row.modifyIndex()));
     }
@@ -135,9 +175,9 @@ public final class AllocationWriter {
                         isHealthy, /* timestamp= */ null, row.origin().canary(), row.modifyIndex());
     }
 
-    private @Nullable Map<String, JsonNode> taskStates(Allocation row, @Nullable NodeRow node) {
-        Map<String, JsonNode> reported = ReportedTasks.states(rows.view(), row);
-        return reported == null ? impliedTaskStates(row, node) : reported;
+    private @Nullable Map<String, JsonNode> taskStates(Joined joined) {
+        Map<String, JsonNode> reported = ReportedTasks.states(joined.row(), joined.tasks());
+        return reported == null ? impliedTaskStates(joined) : reported;
     }
 
     /**
@@ -145,10 +185,12 @@ public final class AllocationWriter {
      * null. Simulated tasks do what their allocation does. Clients of earlier releases store states only after a
      * failure or restart.
      */
-    private @Nullable Map<String, JsonNode> impliedTaskStates(Allocation row, @Nullable NodeRow nodeRow) {
+    private @Nullable Map<String, JsonNode> impliedTaskStates(Joined joined) {
+        Allocation row = joined.row();
+        Node node = joined.node();
         ClientStatus client = row.status().client();
-        List<Task> tasks = tasksOf(row);
-        boolean isSimulated = nodeRow != null && NodeWriter.isSimulated(nodeRow.node());
+        List<Task> tasks = tasksOf(joined);
+        boolean isSimulated = node != null && NodeWriter.isSimulated(node);
         boolean isImplied = switch (client) {
             case PENDING -> false;
             case RUNNING, FAILED -> isSimulated || tasks.size() == 1;
@@ -203,24 +245,21 @@ public final class AllocationWriter {
     }
 
     /** The tasks of the allocation; empty if its version is not kept. */
-    private List<Task> tasksOf(Allocation row) {
-        return group(row).map(TaskGroup::tasks).orElse(List.of());
-    }
-
-    private Optional<TaskGroup> group(Allocation row) {
-        return Optional.ofNullable(version(row))
-                .flatMap(version -> version.spec().group(row.slot().group()));
+    private static List<Task> tasksOf(Joined joined) {
+        TaskGroup group = joined.group();
+        return group == null ? List.of() : group.tasks();
     }
 
     /** An allocation with its job, resources and score. */
     public ApiAllocation allocation(Allocation row) {
-        AllocatedResources allocated = AllocatedResources.of(row, group(row).orElse(null));
+        Joined joined = join(row);
+        AllocatedResources allocated = AllocatedResources.of(row, joined.group());
         Map<String, ApiAllocation.TaskResources> byTask = new LinkedHashMap<>();
-        tasksOf(row).forEach(task -> byTask.put(task.name(), ApiAllocation.TaskResources.of(task)));
+        tasksOf(joined).forEach(task -> byTask.put(task.name(), ApiAllocation.TaskResources.of(task)));
         ApiAllocation.Score score =
                 new ApiAllocation.Score(rows.ids().nodeText(row.nodeId()), Map.of(), row.score() / MILLIONTHS);
         return new ApiAllocation(
-                summary(row, true),
+                summary(joined, true),
                 job(row),
                 new ApiAllocation.Resources(
                         row.resources().cpuMhz(),

@@ -18,10 +18,24 @@ public final class DeploymentWriter {
         this.rows = rows;
     }
 
+    /** A deployment with its version of the job, which is null if it is not kept. */
+    public record Joined(Deployment row, @Nullable JobVersion version) {}
+
+    /** Looks up the version. */
+    public Joined join(Deployment row) {
+        long createIndex = row.version().jobCreateIndex();
+        long version = row.version().jobVersion();
+        return new Joined(row, rows.view().jobVersion(row.job(), createIndex, version));
+    }
+
     public ApiDeployment deployment(Deployment row) {
-        JobVersion own = rows.view()
-                .jobVersion(
-                        row.job(), row.version().jobCreateIndex(), row.version().jobVersion());
+        return deployment(join(row));
+    }
+
+    /** The same without reading any row of the view. */
+    public ApiDeployment deployment(Joined joined) {
+        Deployment row = joined.row();
+        JobVersion own = joined.version();
         Long jobModifyIndex = own == null ? null : own.indexes().jobModifyIndex();
         Map<String, ApiDeployment.Group> groups = new LinkedHashMap<>();
         for (Deployment.GroupState group : row.groups()) {

@@ -9,6 +9,7 @@ import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.state.StateView;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,21 +22,27 @@ public final class EvaluationLinks {
     private final StateView view;
     private final JobKey job;
     private final List<Evaluation> evaluations;
-    /** Those that may have placed something, in the order in which they ended. */
-    private final List<Evaluation> byEnd;
+    /** Those that may have placed something, in the order in which they ended; null until needed. */
+    private @Nullable List<Evaluation> sortedByEnd;
 
     public EvaluationLinks(StateView view, JobKey job) {
         this.view = view;
         this.job = job;
-        evaluations = view.evaluationsOfJob(job);
-        byEnd = evaluations.stream()
-                .filter(other -> other.status() != Status.CANCELED)
-                .sorted(Comparator.comparingLong(EvaluationLinks::endOf))
-                .toList();
+        evaluations = view.evaluationsOnDemand(job);
+    }
+
+    private List<Evaluation> byEnd() {
+        if (sortedByEnd == null) {
+            sortedByEnd = new ArrayList<>(evaluations);
+            sortedByEnd.removeIf(other -> other.status() == Status.CANCELED);
+            sortedByEnd.sort(Comparator.comparingLong(EvaluationLinks::endOf));
+        }
+        return sortedByEnd;
     }
 
     /** The evaluation that placed the allocation; 0 if it was collected. */
     public long of(Allocation allocation) {
+        List<Evaluation> byEnd = byEnd();
         long placedIndex = allocation.createIndex();
         int low = 0;
         for (int high = byEnd.size(); low < high; ) {
@@ -93,10 +100,19 @@ public final class EvaluationLinks {
 
     /** The evaluation that waits for what this one could not place; 0 if there is none. */
     long blockedBy(Evaluation evaluation) {
-        for (Evaluation other : evaluations) {
-            if (other.id() != evaluation.id()
-                    && other.trigger() == Trigger.QUEUED_ALLOCS
-                    && other.createIndex() == evaluation.modifyIndex()) {
+        int low = 0;
+        for (int high = evaluations.size(); low < high; ) { // Ids ascend with the log.
+            int middle = (low + high) >>> 1;
+            if (evaluations.get(middle).createIndex() < evaluation.modifyIndex()) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        for (Evaluation other : evaluations.subList(low, evaluations.size())) {
+            if (other.createIndex() != evaluation.modifyIndex()) {
+                break;
+            } else if (other.id() != evaluation.id() && other.trigger() == Trigger.QUEUED_ALLOCS) {
                 return other.id();
             }
         }

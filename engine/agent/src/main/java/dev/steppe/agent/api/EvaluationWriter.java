@@ -22,13 +22,50 @@ public final class EvaluationWriter {
     private final RegionRows rows;
     private final Map<JobKey, EvaluationLinks> linksByJob = new HashMap<>(); // look-up only, never iterated
 
+    /**
+     * An evaluation with the values of other rows that the API shows in it. Ids are 0 if there is no such row.
+     *
+     * @param jobModifyIndex of the version that caused it; null if that is not kept
+     * @param job the specification that it was planned with; null if that is not kept
+     */
+    public record Joined(
+            Evaluation row,
+            @Nullable Long jobModifyIndex,
+            @Nullable Job job,
+            long deploymentId,
+            long previousId,
+            long blockedId) {}
+
     public EvaluationWriter(RegionRows rows) {
         this.rows = rows;
     }
 
+    private EvaluationLinks linksOf(Evaluation row) {
+        return linksByJob.computeIfAbsent(row.job(), key -> new EvaluationLinks(rows.view(), key));
+    }
+
+    /** Looks up the other rows. */
+    public Joined join(Evaluation row) {
+        EvaluationLinks links = linksOf(row);
+        JobVersion cause = links.versionAt(row.createIndex());
+        JobVersion planned = links.versionAt(Math.max(row.createIndex(), row.snapshotIndex()));
+        return new Joined(
+                row,
+                cause == null ? null : cause.indexes().jobModifyIndex(),
+                planned == null ? null : planned.spec(),
+                links.deploymentOf(row),
+                links.predecessorOf(row),
+                links.blockedBy(row));
+    }
+
     /** The evaluation as lists and events show it. */
     public ApiEvaluation evaluation(Evaluation row) {
-        return evaluation(row, null, false);
+        return evaluation(join(row));
+    }
+
+    /** The same without reading any row of the view. */
+    public ApiEvaluation evaluation(Joined joined) {
+        return evaluation(joined, null, false);
     }
 
     /** The evaluation with the place of its job in the queue, if it is blocked; that counts the whole queue. */
@@ -36,14 +73,12 @@ public final class EvaluationWriter {
         QueueStatus.WaitingJob waiting = row.status() == Evaluation.Status.BLOCKED
                 ? QueueReport.ofJob(row.job(), rows.view(), null).orElse(null)
                 : null;
-        return evaluation(row, waiting, withRelated);
+        return evaluation(join(row), waiting, withRelated);
     }
 
-    private ApiEvaluation evaluation(Evaluation row, QueueStatus.@Nullable WaitingJob waiting, boolean withRelated) {
-        EvaluationLinks links = linksByJob.computeIfAbsent(row.job(), key -> new EvaluationLinks(rows.view(), key));
-        JobVersion cause = links.versionAt(row.createIndex());
-        JobVersion planned = links.versionAt(Math.max(row.createIndex(), row.snapshotIndex()));
-        Job job = planned == null ? null : planned.spec();
+    private ApiEvaluation evaluation(Joined joined, QueueStatus.@Nullable WaitingJob waiting, boolean withRelated) {
+        Evaluation row = joined.row();
+        Job job = joined.job();
         Map<String, PlacementFailure> failures = new LinkedHashMap<>();
         String quota = null;
         for (GroupFailure failure : row.failures()) {
@@ -53,8 +88,8 @@ public final class EvaluationWriter {
                     : failure.quotaShortage().quota();
         }
         return new ApiEvaluation(
-                stub(row, links, waiting == null ? "" : waiting.summary()),
-                cause == null ? null : cause.indexes().jobModifyIndex(),
+                stub(joined, waiting == null ? "" : waiting.summary()),
+                joined.jobModifyIndex(),
                 row.snapshotIndex(),
                 failures.isEmpty() ? null : failures,
                 quota,
@@ -62,8 +97,8 @@ public final class EvaluationWriter {
                 row.blockage().classes().isEmpty() ? null : row.blockage().classes(),
                 row.blockage().escaped(),
                 withRelated
-                        ? links.relatedTo(row).stream()
-                                .map(other -> stub(other, links, ""))
+                        ? linksOf(row).relatedTo(row).stream()
+                                .map(other -> stub(join(other), ""))
                                 .toList()
                         : null);
     }
@@ -77,7 +112,8 @@ public final class EvaluationWriter {
         return counts;
     }
 
-    private ApiEvaluation.Stub stub(Evaluation row, EvaluationLinks links, String statusDescription) {
+    private ApiEvaluation.Stub stub(Joined joined, String statusDescription) {
+        Evaluation row = joined.row();
         String waitUntil = row.waitUntilMs() == 0
                 ? null
                 : Instant.ofEpochMilli(rows.times().expectedMs(row.waitUntilMs(), row.createIndex()))
@@ -90,13 +126,13 @@ public final class EvaluationWriter {
                 row.trigger().text(),
                 row.job().id(),
                 rows.ids().nodeText(row.nodeId()),
-                rows.ids().deploymentText(links.deploymentOf(row)),
+                rows.ids().deploymentText(joined.deploymentId()),
                 row.status().name().toLowerCase(Locale.ROOT),
                 statusDescription,
                 waitUntil,
                 /* nextEval= */ "",
-                rows.ids().evaluationText(links.predecessorOf(row)),
-                rows.ids().evaluationText(links.blockedBy(row)),
+                rows.ids().evaluationText(joined.previousId()),
+                rows.ids().evaluationText(joined.blockedId()),
                 row.createIndex(),
                 row.modifyIndex(),
                 rows.times().appliedNanos(row.createIndex()),

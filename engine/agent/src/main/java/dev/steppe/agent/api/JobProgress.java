@@ -59,7 +59,7 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
                     counts = groups.computeIfAbsent(group, unused -> new Counts());
                 }
                 count(counts, allocation, tasks);
-                isRunning |= !allocation.status().client().isTerminal() && !isStoppedUnstarted(allocation);
+                isRunning |= runs(allocation);
             }
             modifyIndex =
                     Math.max(modifyIndex, Math.max(allocation.modifyIndex(), tasks == null ? 0 : tasks.modifyIndex()));
@@ -71,9 +71,33 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
             modifyIndex = Math.max(modifyIndex, evaluation.modifyIndex());
         }
         queued(evaluations, groups);
+        return new JobProgress(status(row, isRunning, isPending), groups, modifyIndex);
+    }
+
+    /** The status alone, which the youngest rows mostly decide. */
+    static String status(StateView view, JobVersion row) {
+        AllocationCursor allocation = view.cursorOfJob(row.key());
+        for (int position = allocation.count() - 1; position >= 0; position--) {
+            allocation.moveTo(position);
+            if (allocation.origin().jobCreateIndex() == row.indexes().createIndex() && runs(allocation)) {
+                return status(row, true, false);
+            }
+        }
+        List<Evaluation> evaluations = view.evaluationsOnDemand(row.key());
+        int open = evaluations.size() - 1;
+        while (open >= 0 && evaluations.get(open).status().isTerminal()) {
+            open--;
+        }
+        return status(row, false, open >= 0);
+    }
+
+    private static String status(JobVersion row, boolean isRunning, boolean isPending) {
         boolean isParent = row.spec().lineage().isParent();
-        String status = isRunning || (isParent && !row.stopped()) ? "running" : isPending ? "pending" : "dead";
-        return new JobProgress(status, groups, modifyIndex);
+        return isRunning || (isParent && !row.stopped()) ? "running" : isPending ? "pending" : "dead";
+    }
+
+    private static boolean runs(AllocationCursor allocation) {
+        return !allocation.status().client().isTerminal() && !isStoppedUnstarted(allocation);
     }
 
     /** The last entry that changed a row of the job; 0 if it has none. */

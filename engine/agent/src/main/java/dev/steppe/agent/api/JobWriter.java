@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiScalingPolicy;
 import dev.steppe.agent.object.JobScale;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.jobspec.JobDocumentWriter;
@@ -98,20 +99,39 @@ public final class JobWriter {
         }
     }
 
+    /** A version with the values of other rows that the API shows in it. */
+    public record Joined(
+            JobVersion row, String status, @Nullable TagDetails tag, List<ApiScalingPolicy> policies) {}
+
+    /** Looks up the other rows. */
+    public Joined join(JobVersion row) {
+        return new Joined(
+                row,
+                rows.view().job(row.key()) == null ? "pending" : JobProgress.status(rows.view(), row),
+                row.tag().isEmpty() ? null : TagDetails.of(rows.view(), row),
+                List.copyOf(new ScalingPolicyWriter(rows).policies(row)));
+    }
+
     /** The specification of a job, followed by the fields of {@link ApiJob}. */
     public ObjectNode job(JobVersion row) {
+        return job(join(row));
+    }
+
+    /** The same without reading any row of the view. */
+    public ObjectNode job(Joined joined) {
+        JobVersion row = joined.row();
         ApiJob state = new ApiJob(
                 rows.region(),
-                status(row, JobProgress.of(rows.view(), row)),
+                joined.status(),
                 /* statusDescription= */ "",
                 row.stopped(),
                 row.stable(),
                 row.version(),
                 row.submitTimeMs() * Times.NANOS_PER_MILLI,
-                row.tag().isEmpty() ? null : ApiJob.Tag.of(row.tag(), TagDetails.of(rows.view(), row)),
+                row.tag().isEmpty() ? null : ApiJob.Tag.of(row.tag(), joined.tag()),
                 ApiJob.Indexes.of(row.indexes()));
         ObjectNode job = specification(row.spec());
-        new ScalingPolicyWriter(rows).complete(job, row);
+        ScalingPolicyWriter.complete(job, joined.policies());
         return job.setAll((ObjectNode) ApiJson.tree(state));
     }
 

@@ -45,7 +45,10 @@ public final class ReportedTasks {
 
     /** The last entry that changed the allocation or its tasks. */
     public static long modifyIndex(StateView view, Allocation row) {
-        KeyValue stored = stored(view, row.id());
+        return modifyIndex(row, stored(view, row.id()));
+    }
+
+    static long modifyIndex(Allocation row, @Nullable KeyValue stored) {
         return Math.max(row.modifyIndex(), stored == null ? 0 : stored.modifyIndex());
     }
 
@@ -104,8 +107,7 @@ public final class ReportedTasks {
      * The states by task; null if none are stored, or they cannot be read, or they are outdated: a client that has lost
      * its record of an allocation reports the end without them.
      */
-    static @Nullable Map<String, JsonNode> states(StateView view, Allocation row) {
-        KeyValue stored = stored(view, row.id());
+    static @Nullable Map<String, JsonNode> states(Allocation row, @Nullable KeyValue stored) {
         try {
             if (stored == null || !(ApiJson.MAPPER.readTree(stored.value().text()) instanceof ObjectNode json)) {
                 return null;

@@ -35,9 +35,9 @@ public final class ScalingPolicyWriter {
         return policies;
     }
 
-    /** Adds to the {@code Scaling} blocks in the JSON of {@code version} what identifies their policies. */
-    void complete(ObjectNode job, JobVersion version) {
-        for (ApiScalingPolicy policy : policies(version)) {
+    /** Adds to the {@code Scaling} blocks in the JSON of a job what identifies their policies. */
+    static void complete(ObjectNode job, List<ApiScalingPolicy> policies) {
+        for (ApiScalingPolicy policy : policies) {
             for (JsonNode group : job.path("TaskGroups")) {
                 if (group.path("Name").asText().equals(policy.target().group())
                         && group.get("Scaling") instanceof ObjectNode block) {

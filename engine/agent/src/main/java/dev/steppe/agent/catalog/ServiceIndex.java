@@ -1,8 +1,6 @@
 package dev.steppe.agent.catalog;
 
-import dev.steppe.agent.object.ApiEvent;
 import dev.steppe.agent.object.ApiService;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,7 +23,6 @@ final class ServiceIndex {
     private final ConcurrentNavigableMap<ServiceKey, CatalogService> published = new ConcurrentSkipListMap<>();
     private final Map<ServiceKey, Draft> drafts = new HashMap<>(); // look-up only
     private final Set<ServiceKey> changed = new LinkedHashSet<>();
-    private final List<ApiEvent> events = new ArrayList<>();
     /** No service that is missing from {@code published} has changed after this. */
     private volatile long absentIndex;
 
@@ -67,14 +64,12 @@ final class ServiceIndex {
         if (before != null) {
             draft.count(before, -1);
         }
-        events.add(ApiEvent.of(instance, false, instance.modifyIndex()));
     }
 
-    void remove(ApiService instance, long index) {
+    void remove(ApiService instance) {
         Draft draft = draftOf(instance);
         if (draft.instances.remove(instance.id(), instance)) {
             draft.count(instance, -1);
-            events.add(ApiEvent.of(instance, true, index));
         }
     }
 
@@ -110,9 +105,7 @@ final class ServiceIndex {
             published.values().removeIf(service -> service.instances().isEmpty());
             removedCount = 0;
         }
-        CatalogChanges changes = new CatalogChanges(keys, List.copyOf(events));
         changed.clear();
-        events.clear();
-        return changes;
+        return new CatalogChanges(keys);
     }
 }

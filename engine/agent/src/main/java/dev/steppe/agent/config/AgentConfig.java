@@ -97,6 +97,7 @@ public record AgentConfig(
             WatcherConfig watcher,
             String authoritativeRegion,
             @Nullable ReservationConfig reservation,
+            EventConfig events,
             IdentityConfig identities) {
         /** Takes ordered copies. */
         public Server {

@@ -394,6 +394,7 @@ public final class AgentConfigReader {
         ExpiryConfig expiry = ExpiryConfig.read(section);
         IdentityConfig identities =
                 IdentityConfig.read(section, root.defaultSection("vault").section("default_identity"));
+        EventConfig events = EventConfig.read(section);
         if (!isEnabled) {
             return null;
         }
@@ -426,6 +427,7 @@ public final class AgentConfigReader {
                 watcher,
                 authoritativeRegion,
                 reservation,
+                events,
                 identities);
     }
 

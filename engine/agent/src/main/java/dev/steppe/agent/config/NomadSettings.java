@@ -43,7 +43,7 @@ final class NomadSettings {
                     "server", "default_scheduler_config", "set it with steppe operator scheduler set-config instead"),
             new Ignored(
                     "server",
-                    "data_dir enabled_schedulers enable_event_broker event_buffer_size"
+                    "data_dir enabled_schedulers"
                             + " csi_volume_claim_gc_interval"
                             + " csi_volume_claim_gc_threshold csi_plugin_gc_threshold acl_token_gc_threshold"
                             + " license_path redundancy_zone upgrade_version plan_rejection_tracker"

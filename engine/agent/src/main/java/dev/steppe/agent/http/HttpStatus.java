@@ -12,6 +12,7 @@ public final class HttpStatus {
     public static final int NOT_FOUND = 404;
     public static final int METHOD_NOT_ALLOWED = 405;
     public static final int CONFLICT = 409;
+    public static final int GONE = 410;
     public static final int TOO_LARGE = 413;
     public static final int TOO_MANY_REQUESTS = 429;
     public static final int ERROR = 500;

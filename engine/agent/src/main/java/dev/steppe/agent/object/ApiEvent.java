@@ -19,33 +19,33 @@ public record ApiEvent(
     @Schema("EventLine")
     public record Line(long index, List<ApiEvent> events) {}
 
-    public static ApiEvent ofJob(JobVersion row, JsonNode job) {
-        String type = row.stopped() ? "JobDeregistered" : "JobRegistered";
-        long index = row.indexes().jobModifyIndex();
+    /** The last line of a stream that has missed events. */
+    public record Notice(String err) {}
+
+    public static ApiEvent ofJob(String type, JobVersion row, JsonNode job, long index) {
         return new ApiEvent("Job", type, row.key().id(), row.key().namespace(), List.of(), index, Map.of("Job", job));
     }
 
-    public static ApiEvent of(ApiEvaluation evaluation) {
+    public static ApiEvent of(ApiEvaluation evaluation, long index) {
         ApiEvaluation.Stub row = evaluation.stub();
         List<String> keys = keys(row.jobId(), row.deploymentId());
         Map<String, Object> payload = Map.of("Evaluation", evaluation);
-        return new ApiEvent(
-                "Evaluation", "EvaluationUpdated", row.id(), row.namespace(), keys, row.modifyIndex(), payload);
+        return new ApiEvent("Evaluation", "EvaluationUpdated", row.id(), row.namespace(), keys, index, payload);
     }
 
-    public static ApiEvent of(ApiAllocation.Stub allocation) {
+    public static ApiEvent of(ApiAllocation.Stub allocation, boolean isNew, long index) {
         ApiAllocation.Summary row = allocation.summary();
-        String type = row.createIndex() == row.modifyIndex() ? "PlanResult" : "AllocationUpdated";
+        String type = isNew ? "PlanResult" : "AllocationUpdated";
         List<String> keys = keys(row.jobId(), row.deploymentId());
         Map<String, Object> payload = Map.of("Allocation", allocation);
-        return new ApiEvent("Allocation", type, row.id(), row.namespace(), keys, row.modifyIndex(), payload);
+        return new ApiEvent("Allocation", type, row.id(), row.namespace(), keys, index, payload);
     }
 
-    public static ApiEvent of(ApiDeployment row) {
+    public static ApiEvent of(ApiDeployment row, long index) {
         String type = "DeploymentStatusUpdate";
         List<String> keys = List.of(row.jobId());
         Map<String, Object> payload = Map.of("Deployment", row);
-        return new ApiEvent("Deployment", type, row.id(), row.namespace(), keys, row.modifyIndex(), payload);
+        return new ApiEvent("Deployment", type, row.id(), row.namespace(), keys, index, payload);
     }
 
     public static ApiEvent of(ApiNode node, boolean isNew, long index) {
@@ -59,7 +59,8 @@ public record ApiEvent(
         return new ApiEvent("Service", type, row.id(), row.namespace(), keys, index, Map.of("Service", row));
     }
 
-    private static List<String> keys(String jobId, String deploymentId) {
+    /** The filter keys of a row of a job; {@code deploymentId} is empty if it has none. */
+    public static List<String> keys(String jobId, String deploymentId) {
         return deploymentId.isEmpty() ? List.of(jobId) : List.of(jobId, deploymentId);
     }
 }

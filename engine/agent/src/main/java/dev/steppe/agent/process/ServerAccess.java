@@ -1,5 +1,6 @@
 package dev.steppe.agent.process;
 
+import dev.steppe.agent.event.EventRecorder;
 import dev.steppe.agent.object.AgentSelf;
 import dev.steppe.agent.snapshot.RestoreRoom;
 import dev.steppe.agent.state.NodeClient;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServerAccess implements RegionAccess {
     private final String region;
     private final RegionServer server;
-    private final Consumer<Consumer<StateView>> views;
+    private final ViewRelay views;
     private final List<? extends NodeClient> clients;
     private final Supplier<Places> places;
     private final VariableCipher variables;
@@ -56,14 +57,14 @@ public final class ServerAccess implements RegionAccess {
             List<? extends NodeClient> clients,
             Places places,
             VariableKeys variableKeys) {
-        this(region, server, views, clients, () -> places, variableKeys);
+        this(region, server, ViewRelay.ofRunning(region, server, views), clients, () -> places, variableKeys);
     }
 
-    /** The same with places that change. */
-    ServerAccess(
+    /** The same with the relay that the server was opened with, and places that change. */
+    public ServerAccess(
             String region,
             RegionServer server,
-            Consumer<Consumer<StateView>> views,
+            ViewRelay views,
             List<? extends NodeClient> clients,
             Supplier<Places> places,
             VariableKeys variableKeys) {
@@ -124,7 +125,12 @@ public final class ServerAccess implements RegionAccess {
 
     @Override
     public void onViews(Consumer<StateView> listener) {
-        views.accept(listener);
+        views.follow(listener);
+    }
+
+    @Override
+    public @Nullable EventRecorder events() {
+        return views.events();
     }
 
     @Override

@@ -14,14 +14,12 @@ import dev.steppe.server.ServerConfig;
 import dev.steppe.server.ServerConfig.RegionLane;
 import dev.steppe.server.ServerConfig.ServerLane;
 import dev.steppe.server.ServerWorld;
-import dev.steppe.state.StateView;
 import dev.steppe.transport.tcp.TcpLoops;
 import dev.steppe.transport.tls.TlsCredentials;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The server of an agent, with its connections. */
@@ -34,12 +32,13 @@ final class ServerRole implements AutoCloseable {
     private final TcpLoops requestLoops;
     private final PeerClusters peers;
     private final RegionServer server;
-    private volatile Consumer<StateView> views = view -> {};
+    private final ViewRelay views;
 
     private ServerRole(
             AgentConfig config, AgentConfig.Server own, @Nullable TlsCredentials credentials, ServerWorld world)
             throws OperatingFault {
         this.config = config;
+        views = new ViewRelay(config.region(), own.events(), world.wallClock()::time);
         raftLoops = new TcpLoops("raft", world.clock(), world.entropy().get(), world.haltSwitch());
         requestLoops = new TcpLoops("requests", world.clock(), world.entropy().get(), world.haltSwitch());
         peers = new PeerClusters(config.region(), own.id(), requestLoops, credentials);
@@ -55,7 +54,7 @@ final class ServerRole implements AutoCloseable {
             server = RegionServer.open(
                     serverOf(config, own, directory, clusterId),
                     own.expiry().tuning(),
-                    world.with(network, view -> views.accept(view))
+                    world.with(network, views)
                             .with(new TaskVariableReader(keys(config, own)))
                             .withDeclaredNamespaces());
         } catch (OperatingFault | RuntimeException fault) {
@@ -135,8 +134,7 @@ final class ServerRole implements AutoCloseable {
     /** How the API reaches the region. */
     ServerAccess access(List<? extends NodeClient> clients) {
         LivePlaces places = new LivePlaces(config, server);
-        return new ServerAccess(
-                config.region(), server, listener -> views = listener, clients, places, keys(config, config.server()));
+        return new ServerAccess(config.region(), server, views, clients, places, keys(config, config.server()));
     }
 
     /** The only server of a region makes its keys; several need the same ones. */

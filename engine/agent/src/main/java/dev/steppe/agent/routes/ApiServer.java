@@ -95,6 +95,8 @@ public final class ApiServer implements AutoCloseable {
     private final FeedExecutor feeds = new FeedExecutor();
     private final FeedExecutor files = new FeedExecutor("api-files", FILE_THREADS);
     private final FeedExecutor catalogs = new FeedExecutor("api-catalog", 1);
+    private final FeedExecutor changes = new FeedExecutor("api-changes", 1);
+    private final FeedExecutor events = new FeedExecutor("api-events", 1);
     private final ThreadPoolExecutor workers = pool("api", WORKERS, QUEUE_MAX);
     private final ThreadPoolExecutor jobFiles = pool("api-hcl", 1, SLOW_QUEUE_MAX);
     private final ThreadPoolExecutor largeBodies = pool("api-large", 1, SLOW_QUEUE_MAX);
@@ -158,7 +160,7 @@ public final class ApiServer implements AutoCloseable {
         HttpMetrics http = new HttpMetrics(connections, this::waitingCount, () -> HELD_MAX - freeReads.get());
         routes = ApiRoutes.table(
                 regions,
-                EventStreams.startAll(regions, feeds),
+                EventStreams.startAll(regions, changes, events),
                 new ApiRoutes.Threads(feeds, files),
                 wallClock,
                 options,
@@ -298,7 +300,8 @@ public final class ApiServer implements AutoCloseable {
         servers.values().forEach(HttpServer::close);
         VertxHttpServer.close(loops);
         identities.close();
-        List.of(workers, jobFiles, largeBodies, files, catalogs, feeds).forEach(ThreadPoolExecutor::shutdownNow);
+        List.of(workers, jobFiles, largeBodies, files, catalogs, changes, events, feeds)
+                .forEach(ThreadPoolExecutor::shutdownNow);
     }
 
     private Executor executorFor(Request request) {

@@ -2,6 +2,7 @@ package dev.steppe.agent.state;
 
 import static dev.steppe.agent.http.HttpStatus.NOT_IMPLEMENTED;
 
+import dev.steppe.agent.event.EventRecorder;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.AgentSelf;
 import dev.steppe.agent.variable.VariableCipher;
@@ -54,6 +55,11 @@ public interface RegionAccess {
      * Called once.
      */
     void onViews(Consumer<StateView> listener);
+
+    /** The recorder of the region's events; null if none are recorded here. */
+    default @Nullable EventRecorder events() {
+        return null;
+    }
 
     /**
      * Sends a request to the leader of the region. {@code onResponse} is called once, with {@code Busy} if the request

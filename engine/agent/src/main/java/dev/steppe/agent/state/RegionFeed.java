@@ -109,11 +109,6 @@ public final class RegionFeed {
         return catalog;
     }
 
-    /** What the view that followers are being passed has changed in the catalog. On the executor. */
-    public CatalogChanges catalogChanges() {
-        return catalogChanges;
-    }
-
     /** Serves the catalog to the templates of clients, on {@code encoder}. Called once, before {@link #onView}. */
     public CatalogReader serveCatalog(ScheduledExecutorService encoder) {
         CatalogWatches watches = new CatalogWatches(catalog, encoder);

@@ -2,6 +2,7 @@ package dev.steppe.agent.state;
 
 import dev.steppe.agent.api.RegionRows;
 import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.state.DisplacedRows;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;
 import java.util.Set;
@@ -54,11 +55,13 @@ public record RegionState(RegionRows rows, Changes changes) {
             long taskStateCount = journal.keys().stream()
                     .filter(key -> key.startsWith(TaskStateKeys.PREFIX))
                     .count();
+            DisplacedRows gone = journal.displaced();
+            boolean hasAllocations = !journal.allocations().isEmpty() || taskStateCount > 0;
             return new Changes(
                     journal.hasJobs() ? at : jobs,
-                    journal.allocations().isEmpty() && taskStateCount == 0 ? allocations : at,
-                    journal.evaluations().length == 0 ? evaluations : at,
-                    journal.deployments().length == 0 ? deployments : at,
+                    !hasAllocations && gone.removedAllocations().isEmpty() ? allocations : at,
+                    journal.evaluations().length + gone.removedEvaluations().size() == 0 ? evaluations : at,
+                    journal.deployments().length + gone.removedDeployments().size() == 0 ? deployments : at,
                     before.nodeHash() == view.nodeHash() ? nodes : at,
                     isSameConfig ? settings : at,
                     journal.keys().size() == taskStateCount ? keyValues : at,

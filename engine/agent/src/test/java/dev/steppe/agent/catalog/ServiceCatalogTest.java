@@ -3,7 +3,6 @@ package dev.steppe.agent.catalog;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.steppe.agent.object.ApiEvent;
 import dev.steppe.agent.object.ApiService;
 import dev.steppe.agent.state.FeedExecutor;
 import dev.steppe.client.Registration;
@@ -24,6 +23,7 @@ import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.state.StateStore;
+import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +44,8 @@ final class ServiceCatalogTest {
     private final FeedExecutor executor = new FeedExecutor();
     private final CatalogWatches watches = new CatalogWatches(catalog, executor);
     private final List<List<ServiceListing>> responses = new ArrayList<>();
+    private final List<AllocationId> placed = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
     /** Of the entry that is being written. */
     private long index = 1;
 
@@ -57,7 +59,22 @@ final class ServiceCatalogTest {
     }
 
     private CatalogChanges commit() {
+        StateView before = store.view();
         CatalogChanges changes = catalog.next(store.commit(index, index));
+        events.clear();
+        for (AllocationId id : placed) {
+            new ServiceInstances("east")
+                    .compare(
+                            id,
+                            before,
+                            store.view(),
+                            gone -> events.add("-" + gone.serviceName()),
+                            put -> events.add("+" + put.serviceName()));
+        }
+        assertEquals(
+                new ServiceCatalog("east", store.view()).service(WEB).instances(),
+                catalog.service(WEB).instances(),
+                "a server that starts now shows the same instances, with the same indexes");
         watches.onChanges(changes);
         index++;
         return changes;
@@ -83,6 +100,7 @@ final class ServiceCatalogTest {
                         index,
                         index));
         commit();
+        placed.add(id);
         return id;
     }
 
@@ -110,19 +128,18 @@ final class ServiceCatalogTest {
         return catalog.services("*").map(service -> service.key().name()).toList();
     }
 
-    private static List<String> types(CatalogChanges changes) {
-        return changes.events().stream().map(ApiEvent::type).toList();
-    }
-
     @Test
     void servicesLeaveAndReturnWithTheirNodeWithoutAWrite() {
         AllocationId id = place();
         register(id, service(id, "web", "a", false));
         for (NodeStatus silent : List.of(NodeStatus.DOWN, NodeStatus.DISCONNECTED)) {
-            assertEquals(List.of("ServiceDeregistration"), types(setNode(silent)));
+            setNode(silent);
+            assertEquals(List.of("-web"), events);
             assertEquals(List.of(), names());
             assertEquals(index - 1, catalog.service(WEB).index(), "readers wake for the last instance, too");
-            assertEquals(List.of("ServiceRegistration"), types(setNode(NodeStatus.READY)));
+            setNode(NodeStatus.READY);
+            assertEquals(List.of("+web"), events);
+            assertEquals(List.of("web"), names());
         }
     }
 
@@ -139,7 +156,9 @@ final class ServiceCatalogTest {
     }
 
     @Test
-    void aChangeNamesOnlyItsOwnServiceAndKeepsTheCreateIndex() {
+    void aChangeNamesOnlyTheServicesOfItsAllocationAndKeepsTheCreateIndex() {
+        AllocationId other = place();
+        register(other, service(other, "other", "a", false));
         AllocationId id = place();
         register(id, service(id, "web", "a", false), service(id, "admin", "a", false));
         long createIndex = index - 1;
@@ -148,7 +167,8 @@ final class ServiceCatalogTest {
 
         CatalogChanges changes = register(id, service(id, "web", "b", false), service(id, "admin", "a", false));
 
-        assertEquals(Set.of(WEB, WEB.ofNamespace()), changes.services());
+        assertEquals(Set.of(WEB, WEB.ofNamespace(), new ServiceKey("default", "admin")), changes.services());
+        assertEquals(List.of("+web"), events);
         ApiService web = catalog.service(WEB).instances().get(0);
         assertEquals(List.of(createIndex, index - 1), List.of(web.createIndex(), web.modifyIndex()));
         assertEquals(List.of("b"), catalog.service(WEB).tags());
@@ -168,7 +188,9 @@ final class ServiceCatalogTest {
 
         CatalogChanges changes = catalog.afterGap(store.commit(index, index));
 
-        assertEquals(List.of("ServiceDeregistration", "ServiceRegistration"), types(changes));
+        assertEquals(
+                Set.of(new ServiceKey("default", "old"), new ServiceKey("default", "new"), WEB.ofNamespace()),
+                changes.services());
         assertEquals(List.of("new", "web"), names());
         assertEquals(
                 2, new ServiceCatalog("east", store.view()).services("default").count());

@@ -1,0 +1,91 @@
+package dev.steppe.agent.event;
+
+import static dev.steppe.agent.http.HttpStatus.GONE;
+import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
+
+import dev.steppe.agent.http.HttpServer.Exchange;
+import dev.steppe.agent.http.HttpServer.Response;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/**
+ * Sends the buffered events of one region to its subscribers, a piece to each in turn. Its methods may be called from
+ * any thread; the work is done on an executor that runs one task at a time, and only while there are subscribers.
+ */
+public final class EventPublisher {
+    private static final int STREAMS_MAX = 1_000;
+
+    private final EventRecorder recorder;
+    private final Executor executor;
+    private final EventEncoder encoder;
+    private final List<Subscriber> subscribers = new ArrayList<>();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+
+    /** {@code json} encodes an object of the API on one line. */
+    public EventPublisher(EventRecorder recorder, Executor executor, Function<Object, byte[]> json) {
+        this.recorder = recorder;
+        this.executor = executor;
+        encoder = new EventEncoder(recorder, json);
+    }
+
+    /** Streams the events from entry {@code firstIndex} on, or refuses if some of them are lost. */
+    public void subscribe(EventFilter filter, long firstIndex, Exchange exchange) {
+        executor.execute(() -> {
+            String loss = recorder.buffer().loss(firstIndex, filter.keys().keySet());
+            if (loss != null) {
+                exchange.respond(Response.text(GONE, loss));
+            } else if (subscribers.size() == STREAMS_MAX) {
+                exchange.respond(Response.text(UNAVAILABLE, STREAMS_MAX + " event streams are open already"));
+            } else {
+                add(new Subscriber(exchange.stream("application/json"), filter, firstIndex, this::schedule), exchange);
+            }
+        });
+    }
+
+    private void add(Subscriber subscriber, Exchange exchange) {
+        subscribers.add(subscriber);
+        subscriber.sendHeartbeat();
+        exchange.onClosed(() -> {
+            subscriber.onClosed();
+            schedule();
+        });
+        recorder.listen(this::schedule);
+        schedule();
+    }
+
+    /** Sends an empty object on each stream that is between two lines. */
+    public void sendHeartbeats() {
+        executor.execute(() -> {
+            subscribers.forEach(Subscriber::sendHeartbeat);
+            schedule(); // Forgets the streams that have failed.
+        });
+    }
+
+    private void schedule() {
+        if (isScheduled.compareAndSet(false, true)) {
+            executor.execute(this::publish);
+        }
+    }
+
+    private void publish() {
+        isScheduled.set(false);
+        boolean hasMore = false;
+        for (Subscriber subscriber : subscribers) {
+            hasMore |= !subscriber.hasEnded() && subscriber.advance(recorder.buffer(), encoder);
+        }
+        subscribers.removeIf(Subscriber::hasEnded);
+        long neededIndex = Long.MAX_VALUE;
+        for (Subscriber subscriber : subscribers) {
+            neededIndex = Math.min(neededIndex, subscriber.nextIndex());
+        }
+        encoder.dropBefore(neededIndex);
+        if (subscribers.isEmpty()) {
+            recorder.listen(null);
+        } else if (hasMore) {
+            schedule();
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package dev.steppe.agent.event;
+
+import dev.steppe.model.job.HeapSize;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.rollout.StagedSpec;
+import dev.steppe.state.DisplacedRows;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Accounts for the specifications of jobs and nodes that buffered changes refer to. A specification costs nothing while
+ * the state has it too. It is charged to the entry that drops it from the state, which leaves the buffer after all
+ * entries that refer to it. Used by one thread at a time.
+ */
+@SuppressWarnings("ReferenceEquality") // Memory is shared by identity.
+final class SharedSpecs {
+    private static final int MAP_ENTRY_BYTES = 72;
+
+    /** The last entry with a change that refers to a job, oldest first. */
+    private final Map<JobKey, Long> lastIndexes = new LinkedHashMap<>();
+
+    /** The bytes to charge to the entry of {@code view}, which has these changes. */
+    long charge(StateView before, StateView view, List<Change> changes) {
+        long bytes = 0;
+        Long index = view.index();
+        JobKey previous = null;
+        for (Change change : changes) {
+            JobKey job = change.job();
+            if (change instanceof Change.OfNode node) {
+                bytes += droppedNode(node.row().node().id(), before, view);
+            } else if (job != null && job != previous && !(change instanceof Removal)) {
+                lastIndexes.remove(job);
+                lastIndexes.put(job, index);
+                bytes += MAP_ENTRY_BYTES;
+                previous = job;
+            }
+        }
+        DisplacedRows displaced = view.journal().displaced();
+        for (String nodeId : displaced.removedNodes()) {
+            bytes += droppedNode(nodeId, before, view);
+        }
+        List<Job> dropped = new ArrayList<>();
+        displaced.overwrittenJobs().forEach(version -> dropped.add(version.spec()));
+        for (JobKey job : view.journal().jobs()) {
+            if (lastIndexes.containsKey(job)) {
+                addDropped(job, before, view, dropped);
+            }
+        }
+        return bytes + bytesOf(dropped);
+    }
+
+    /** The buffer has no entry up to {@code index} any more. */
+    void forgetUpTo(long index) {
+        for (Iterator<Long> each = lastIndexes.values().iterator(); each.hasNext() && each.next() <= index; ) {
+            each.remove();
+        }
+    }
+
+    private static long droppedNode(String nodeId, StateView before, StateView view) {
+        NodeRow old = before.node(nodeId);
+        NodeRow now = view.node(nodeId);
+        return old == null || (now != null && now.node() == old.node()) ? 0 : RecordSize.of(old.node());
+    }
+
+    private static void addDropped(JobKey job, StateView before, StateView view, List<Job> dropped) {
+        for (JobVersion old : before.storedVersions(job)) {
+            JobVersion now = view.jobVersion(job, old.indexes().createIndex(), old.version());
+            if (now == null || now.spec() != old.spec()) {
+                dropped.add(old.spec());
+            }
+        }
+        StagedSpec staged = before.staged(job);
+        if (staged != null && staged != view.staged(job)) {
+            dropped.add(staged.spec());
+        }
+    }
+
+    /** Jobs of one template count its groups once. */
+    private static long bytesOf(List<Job> jobs) {
+        Set<Object> groups = Collections.newSetFromMap(new IdentityHashMap<>(jobs.size())); // look-up only
+        long bytes = 0;
+        for (Job job : jobs) {
+            bytes += groups.add(job.groups()) ? HeapSize.of(job) : HeapSize.withoutGroups(job);
+        }
+        return bytes;
+    }
+}
