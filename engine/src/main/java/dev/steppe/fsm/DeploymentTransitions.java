@@ -325,7 +325,7 @@ final class DeploymentTransitions {
         long version = entry.nextVersion(deployment.job());
         JobVersion row = JobRows.next(current, spec, version, stable.specVersion(), hash, entry.index());
         Opaque source = JobRecords.sourceOf(entry, deployment.job(), stable.version());
-        entry.state().putJob(JobRows.submittedAt(row, stable.submitTimeMs()));
+        JobRecords.putCurrent(entry, JobRows.submittedAt(row, stable.submitTimeMs()));
         JobRecords.putSource(entry, deployment.job(), version, source);
         return "; rolling back to version " + stable.version();
     }

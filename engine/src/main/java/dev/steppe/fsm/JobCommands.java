@@ -106,7 +106,7 @@ final class JobCommands {
             row = JobRows.submittedAt(
                     JobRows.next(current, job, version, specVersion < 0 ? version : specVersion, hash, entry.index()),
                     submitTimeMs);
-            entry.state().putJob(row);
+            JobRecords.putCurrent(entry, row);
         }
         long evalId = entry.createEvaluation(row, trigger, 0, 0);
         return registered(entry, row, evalId);

@@ -5,6 +5,7 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.keyvalue.ScalingEvent;
 import dev.steppe.keyvalue.ScalingHistory;
+import dev.steppe.keyvalue.ScalingIndexes;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -164,6 +165,26 @@ final class JobRecords {
         }
     }
 
+    /** Stores a version whose specification becomes the current one, and the indexes of its scaling policies. */
+    static void putCurrent(EntryTx entry, JobVersion row) {
+        StateTx state = entry.state();
+        JobVersion before = state.follows(ApplyRule.KEEPS_SCALING_INDEXES) ? state.job(row.key()) : null;
+        if (before != null && (isScalable(before) || isScalable(row))) {
+            ScalingIndexes stored = ScalingIndexes.stored(state, row.key());
+            ScalingIndexes next =
+                    (stored == null ? ScalingIndexes.of(state.jobVersions(row.key())) : stored).next(before, row);
+            if (!next.equals(stored)) {
+                Opaque value = ScalingIndexes.TABLE.values().encode(next);
+                put(entry, ScalingIndexes.TABLE.storedKey(row.key()), value);
+            }
+        }
+        state.putJob(row);
+    }
+
+    private static boolean isScalable(JobVersion version) {
+        return !ScalingIndexes.scalable(version).isEmpty();
+    }
+
     /** Removes the rows of versions that are gone, and all rows of a job that is gone. */
     static void dropOrphans(EntryTx entry, JobKey job) {
         if (!commitsTogether(entry)) {
@@ -174,6 +195,9 @@ final class JobRecords {
             if (JobSource.TABLE.isOrphan(state, row)) {
                 state.dropKeyValue(row.key(), entry.index());
             }
+        }
+        if (state.follows(ApplyRule.KEEPS_SCALING_INDEXES) && state.job(job) == null) {
+            state.dropKeyValue(ScalingIndexes.TABLE.storedKey(job), entry.index());
         }
         if (ScalingHistory.storedFor(state, job) == null) {
             state.dropKeyValue(ScalingHistory.TABLE.storedKey(job), entry.index());

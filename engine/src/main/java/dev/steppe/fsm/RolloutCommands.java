@@ -242,7 +242,7 @@ final class RolloutCommands {
         Opaque source = JobRecords.sourceOf(entry, pending.job(), staged.version());
         DeploymentTransitions.setStaged(entry, pending.job(), newest.above(pending.id()));
         DeploymentTransitions.cancelPending(entry, staged.covered(), StatusReason.SUPERSEDED);
-        entry.state().putJob(JobRows.submittedAt(row, staged.submitTimeMs()));
+        JobRecords.putCurrent(entry, JobRows.submittedAt(row, staged.submitTimeMs()));
         JobRecords.putSource(entry, pending.job(), row.version(), source);
         DeploymentTransitions.cancelActive(entry, pending.job(), StatusReason.SUPERSEDED);
         Deployment running = DeploymentTransitions.move(

@@ -103,7 +103,7 @@ final class VersionCommands {
                 .indexes(new JobVersion.Indexes(
                         indexes.createIndex(), entry.index(), entry.index(), indexes.placementIndex()))
                 .build();
-        entry.state().putJob(row);
+        JobRecords.putCurrent(entry, row);
         if (active != null) {
             List<Deployment.GroupState> groups = new ArrayList<>();
             for (Deployment.GroupState state : active.groups()) {

@@ -79,7 +79,7 @@ public record ScalingHistory(SortedMap<String, List<ScalingEvent>> groups) {
     }
 
     /** A row that is older than its job was written for a purged job of the same name. */
-    private static boolean isOwned(StateReads state, JobKey key, KeyValue row) {
+    static boolean isOwned(StateReads state, JobKey key, KeyValue row) {
         JobVersion job = state.job(key);
         return job != null && row.modifyIndex() >= job.indexes().createIndex();
     }

@@ -71,6 +71,7 @@ public final class Tables {
             JobSource.TABLE,
             TagDetails.TABLE,
             ScalingHistory.TABLE,
+            ScalingIndexes.TABLE,
             AutopilotConfig.TABLE,
             SCHEDULER_CONFIGURED,
             QueueSettings.OF_REGION,

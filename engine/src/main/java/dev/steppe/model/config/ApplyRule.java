@@ -260,7 +260,9 @@ public enum ApplyRule {
      * Apply decides the writes that depend on stored values: variables and locks, preserved counts, scaling notes, and
      * rows that must exist. Before, a server reads the value and writes on condition that it is unchanged.
      */
-    DECIDES_DEPENDENT_WRITES(3);
+    DECIDES_DEPENDENT_WRITES(3),
+    /** The indexes of scaling policies are stored. Before, they follow only from the versions that are kept. */
+    KEEPS_SCALING_INDEXES(3);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 3;

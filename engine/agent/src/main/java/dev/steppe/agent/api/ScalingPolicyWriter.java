@@ -7,6 +7,7 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiScalingPolicy;
 import dev.steppe.agent.object.Indexes;
 import dev.steppe.jobspec.AutoscalerPolicy;
+import dev.steppe.keyvalue.ScalingIndexes;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
@@ -15,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Derives scaling policies from the versions of jobs; the state has no rows for them. */
+/** Derives scaling policies from the versions of jobs and their stored indexes. */
 public final class ScalingPolicyWriter {
     private final RegionRows rows;
 
@@ -70,11 +71,12 @@ public final class ScalingPolicyWriter {
                         written.createIndex(), isDisabledByStop ? written.modifyIndex() : written.jobModifyIndex()));
     }
 
-    /** When the policy appeared and last changed, as far as the versions that are kept tell. */
+    /** When the policy appeared and last changed: the earliest that the kept versions or the stored row prove. */
     private Indexes indexes(ApiScalingPolicy policy, JobVersion version) {
         long modifyIndex = policy.indexes().modifyIndex();
         long firstIndex = version.indexes().jobModifyIndex();
         boolean isUnchanged = true;
+        boolean isInAll = true;
         for (JobVersion older : rows.view().jobVersions(version.key())) {
             if (older.version() >= version.version()) {
                 continue;
@@ -84,12 +86,23 @@ public final class ScalingPolicyWriter {
                     .map(group -> policy(older, group))
                     .orElse(null);
             if (earlier == null) {
-                return new Indexes(firstIndex, modifyIndex);
+                isInAll = false;
+                break;
             }
             firstIndex = older.indexes().jobModifyIndex();
             isUnchanged &= earlier.hasContentOf(policy);
             modifyIndex = isUnchanged ? earlier.indexes().modifyIndex() : modifyIndex;
         }
-        return new Indexes(policy.indexes().createIndex(), modifyIndex);
+        JobVersion current = rows.view().job(version.key());
+        ScalingIndexes row = ScalingIndexes.stored(rows.view(), version.key());
+        ScalingIndexes.Indexes stored =
+                row == null ? null : row.groups().get(policy.target().group());
+        if (current == null || stored == null) {
+            return new Indexes(isInAll ? policy.indexes().createIndex() : firstIndex, modifyIndex);
+        }
+        boolean isAfterRow = modifyIndex > current.indexes().jobModifyIndex(); // by a stop or a staged version
+        return new Indexes(
+                Math.min(firstIndex, stored.createIndex()),
+                isAfterRow ? modifyIndex : Math.min(modifyIndex, stored.modifyIndex()));
     }
 }

@@ -3,7 +3,6 @@ package dev.steppe.agent.state;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.api.ScalingPolicyWriter;
 import dev.steppe.agent.object.ApiScalingPolicy;
-import dev.steppe.agent.object.Indexes;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.state.StateContent;
@@ -108,28 +107,17 @@ public final class ScalingPolicies {
         }
     }
 
-    /** Returns whether anything changed. An unchanged policy keeps its indexes, even once their versions are gone. */
+    /** Returns whether anything changed. */
     private boolean replace(List<String> oldIds, List<ApiScalingPolicy> policies) {
         Map<String, ApiScalingPolicy> removed = new HashMap<>(); // look-up only
         oldIds.forEach(id -> removed.put(id, byId.remove(id)));
         boolean isChanged = false;
         for (ApiScalingPolicy policy : policies) {
             ApiScalingPolicy old = removed.remove(policy.id());
-            ApiScalingPolicy next = successor(old, policy);
-            byId.put(policy.id(), next);
-            isChanged |= !next.equals(old);
+            byId.put(policy.id(), policy);
+            isChanged |= !policy.equals(old);
         }
         return isChanged || !removed.isEmpty();
-    }
-
-    private static ApiScalingPolicy successor(@Nullable ApiScalingPolicy old, ApiScalingPolicy policy) {
-        if (old == null || policy.indexes().createIndex() > old.indexes().createIndex()) {
-            return policy;
-        }
-        return old.hasContentOf(policy)
-                ? old
-                : policy.withIndexes(new Indexes(
-                        old.indexes().createIndex(), policy.indexes().modifyIndex()));
     }
 
     /** How many jobs were read so far; for tests. */

@@ -6,12 +6,15 @@ import dev.steppe.agent.api.EntryTimes;
 import dev.steppe.agent.api.RegionRows;
 import dev.steppe.agent.object.ApiScalingPolicy;
 import dev.steppe.agent.state.RegionState.Changes;
+import dev.steppe.command.Command;
+import dev.steppe.fsm.EngineFsm;
 import dev.steppe.jobspec.JobDocumentReader;
 import dev.steppe.jobspec.JobReading;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateStore;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -43,6 +46,24 @@ final class ScalingPoliciesTest {
                 .map(ApiScalingPolicy.Target::job)
                 .sorted()
                 .toList();
+    }
+
+    @Test
+    void aServerThatStartsAfterManyVersionsKnowsWhenThePolicyAppearedAndChanged() {
+        EngineFsm fsm = new EngineFsm(store, view -> {});
+        for (int entry = 1; entry <= 20; entry++) {
+            String scaling = entry < 3 ? "null" : "{\"Min\": 1, \"Max\": " + (entry < 5 ? 30 : 40) + "}";
+            String document = """
+                    {"ID": "a", "TaskGroups": [{"Name": "g", "Count": %d, "Scaling": %s,
+                     "Tasks": [{"Name": "t", "Driver": "exec"}]}]}""".formatted(entry, scaling);
+            Job job = ((JobReading.Accepted) JobDocumentReader.read(document.getBytes(StandardCharsets.UTF_8))).job();
+            fsm.apply(new EntryPosition().at(entry, 1, entry), new Command.SubmitJob(job, Command.ANY_INDEX, 1));
+            RegionState state = commit();
+            policies.onState(state);
+            assertEquals(policies.all(state), new ScalingPolicies().all(state));
+        }
+        var indexes = new ScalingPolicies().all(commit()).get(0).indexes();
+        assertEquals(List.of(3L, 5L), List.of(indexes.createIndex(), indexes.modifyIndex()));
     }
 
     @Test
