@@ -12,7 +12,7 @@ final class ArchitectureTest extends ArchitectureContract {
             model.acl model.job model.job.need model.job.policy model.keyvalue model.node model.placement model.quota
             model.refusal model.retention model.rollout model.time model.timetable model.volume pattern queue raft.api
             raft.log raft.node raft.quorum raft.recovery raft.storage raft.storage.file reconcile
-            replication runtime server state text transport transport.tcp transport.tls
+            replication runtime server state state.page text transport transport.tcp transport.tls
             """).packages("""
             agent.object   | IO |
             agent.api      | IO | agent.object

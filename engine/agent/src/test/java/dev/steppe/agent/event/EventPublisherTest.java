@@ -178,7 +178,7 @@ final class EventPublisherTest {
 
     @Test
     void chargesAJobOnceItIsPurgedAndRefusesOnlyTheTopicsThatLostEvents() {
-        String large = "x".repeat(BUFFER_BYTES / 16);
+        String large = "x".repeat(60_000);
         IntStream.range(0, 20).forEach(job -> apply(submit("job-" + job, large + job)));
         assertEquals(200, subscribe(Topic.JOB, "none", 1).status);
         IntStream.range(0, 20).forEach(job -> apply(new Command.PurgeJob(JobKey.of("job-" + job), 0)));
