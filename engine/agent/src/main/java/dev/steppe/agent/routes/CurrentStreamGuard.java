@@ -42,17 +42,18 @@ final class CurrentStreamGuard extends DelegatingExchange {
         return stream;
     }
 
-    /** Nothing follows the reason. The pieces are whole lines. */
+    /** Nothing follows the reason. It waits for the end of a line that is sent in several pieces. */
     private final class GuardedStream implements Stream {
         private final Stream stream;
+        private boolean isWithinLine;
 
         GuardedStream(Stream stream) {
             this.stream = stream;
         }
 
         synchronized void check() {
-            if (!barrier.isCurrent()) {
-                write(Content.of("{\"Err\":\"No cluster leader: this server is no longer current;"
+            if (!isWithinLine && !barrier.isCurrent()) {
+                send(Content.of("{\"Err\":\"No cluster leader: this server is no longer current;"
                         + " resume the stream at another server, or later\"}\n"));
                 end();
             }
@@ -65,6 +66,8 @@ final class CurrentStreamGuard extends DelegatingExchange {
 
         @Override
         public synchronized CompletionStage<Void> send(Content piece) {
+            byte[] bytes = piece.bytes();
+            isWithinLine = bytes[bytes.length - 1] != '\n';
             return closed.isDone() ? CompletableFuture.failedStage(new ClosedChannelException()) : stream.send(piece);
         }
 
