@@ -432,7 +432,12 @@ public sealed interface Command {
     }
 
     /** Starts the child of a periodic job for one launch time, Unix milliseconds; skipped if that child exists. */
-    record LaunchPeriodic(JobKey parent, long launchTimeMs) implements OfOperator {}
+    record LaunchPeriodic(JobKey parent, long launchTimeMs) implements OfOperator {
+        /** The key of the child: {@code PARENT/periodic-SECONDS}. */
+        public JobKey child() {
+            return new JobKey(parent.namespace(), parent.id() + "/periodic-" + launchTimeMs / 1_000);
+        }
+    }
 
     /** Marks allocations for a transition, and creates one evaluation for each of their jobs. */
     record MarkAllocations(List<AllocationId> ids, History.Transition transition, Evaluation.Trigger trigger)

@@ -27,8 +27,6 @@ final class ChildCommands {
     /** Largest payload: 16 KiB, the limit that operators know. */
     private static final int PAYLOAD_MAX_BYTES = 16 * 1024;
 
-    private static final String PERIODIC = "/periodic-";
-
     private final JobCommands jobs;
 
     /** @param jobs registers the children */
@@ -133,7 +131,7 @@ final class ChildCommands {
         if (parent.stopped()) {
             return entry.refused(RefusalCode.PARENT_STOPPED, command.parent());
         }
-        JobKey key = keyOf(parent, PERIODIC + command.launchTimeMs() / 1_000);
+        JobKey key = command.child();
         if (entry.state().job(key) != null) {
             return entry.doneForJob(key);
         }
@@ -182,10 +180,6 @@ final class ChildCommands {
     private static boolean isAnyRunning(EntryTx entry, JobVersion parent) {
         return entry.state().childrenOf(parent.key()).stream()
                 .anyMatch(child -> entry.state().isUnderWay(child.key()));
-    }
-
-    private static JobKey keyOf(JobVersion parent, String suffix) {
-        return new JobKey(parent.key().namespace(), parent.key().id() + suffix);
     }
 
     private static Job child(Job parent, JobKey key, SortedMap<String, String> meta, Opaque opaque, Lineage lineage) {

@@ -3,6 +3,7 @@ package dev.steppe.leader;
 import dev.steppe.base.Entropy;
 import dev.steppe.command.Command;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.time.Timeline;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -14,6 +15,8 @@ final class EpochStarter {
     private static final long CHECK_EVERY_MS = 60_000;
 
     private static final long DRIFT_MAX_MS = 1_000;
+    /** Jumps between two checks that begin an epoch at once: a wrong time, and its correction. */
+    private static final int JUMPS_MAX = 2;
 
     private final Proposals proposals;
     private final EpochClock wallClock;
@@ -21,6 +24,7 @@ final class EpochStarter {
     private boolean hasBegun;
     private long originMs;
     private long nextCheckMs;
+    private int jumpCount;
 
     /** Takes the salts of epochs from {@code entropy}. */
     EpochStarter(Proposals proposals, EpochClock wallClock, Entropy entropy) {
@@ -37,11 +41,18 @@ final class EpochStarter {
 
     /** {@code level}: at which a command that is proposed now will be applied. */
     int doWork(int level, long nowMs) {
-        if (!ApplyRule.KEEPS_TIMELINE.holdsAt(level) || (hasBegun && nowMs < nextCheckMs)) {
+        if (!ApplyRule.KEEPS_TIMELINE.holdsAt(level)) {
             return 0;
         }
-        nextCheckMs = nowMs + CHECK_EVERY_MS;
         long newOriginMs = wallClock.time() - nowMs;
+        if (!hasBegun || nowMs >= nextCheckMs) {
+            nextCheckMs = nowMs + CHECK_EVERY_MS;
+            jumpCount = 0;
+        } else if (Math.abs(newOriginMs - originMs) > Timeline.SKEW_MAX_MS && jumpCount < JUMPS_MAX) {
+            jumpCount++;
+        } else {
+            return 0;
+        }
         if (hasBegun && Math.abs(newOriginMs - originMs) <= DRIFT_MAX_MS) {
             return 0;
         }

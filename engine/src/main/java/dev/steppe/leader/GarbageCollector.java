@@ -282,7 +282,7 @@ final class GarbageCollector {
 
     /** Deletes the rows of typed tables whose owner is gone, and those that have expired; true when all was scanned. */
     private boolean scanKeyValues(StateView current, long nowMs, Consumer<Command> proposals) {
-        long wallMs = current.timeline().wallMs(nowMs);
+        long wallMs = current.timeline().confirmedWallMs(nowMs);
         long expiredBeforeMs = wallMs - (isPassForced ? 0 : EXPIRED_TOKEN_AGE_MS);
         List<KeyValue> page = current.keyValues("", lastKey, LOOKS_MAX_COUNT);
         List<Write> deletions = new ArrayList<>();

@@ -5,6 +5,7 @@ import dev.steppe.deadline.DeadlineQueue;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Lineage;
+import dev.steppe.model.time.Timeline;
 import dev.steppe.model.timetable.Timetable;
 import dev.steppe.state.StateView;
 import java.util.Collections;
@@ -22,6 +23,9 @@ import java.util.function.Consumer;
  * <p>If launch times passed without a leader, only the first one after the last child is made up for. A job whose
  * schedule this server cannot read, because its JDK does not know the time zone, starts no children here;
  * {@link #skipped()} names it.
+ *
+ * <p>A clock that is set back by up to {@link Timeline#SKEW_MAX_MS} repeats no launch time. After a larger step, jobs
+ * follow the new time, and only the names of the children prevent repetitions.
  */
 final class PeriodicDispatcher {
     private final Map<JobKey, Entry> entries = new TreeMap<>();
@@ -30,8 +34,25 @@ final class PeriodicDispatcher {
 
     private final DeadlineQueue<JobKey> launches = new DeadlineQueue<>();
 
-    /** A periodic job, and when its next child is due. */
-    private record Entry(long createIndex, long jobModifyIndex, Timetable times, long dueMs) {}
+    /** No entry is scheduled from a later time. */
+    private long latestSinceMs;
+    /** The wall clock of the last duty cycle. */
+    private long lastWallMs;
+
+    /**
+     * A periodic job, whose next child is due at its first launch time after {@code sinceMs}.
+     *
+     * @param reachedMs {@code sinceMs} before the clock was last set back; 0 if it never was
+     */
+    private record Entry(JobVersion.Indexes indexes, Timetable times, long sinceMs, long reachedMs) {
+        Entry since(long newSinceMs) {
+            return new Entry(indexes, times, newSinceMs, reachedMs);
+        }
+
+        long dueMs() {
+            return times.nextMs(sinceMs).orElse(DeadlineQueue.NEVER);
+        }
+    }
 
     /** Jobs that cannot start a child, each with the reason in a message. The map is immutable. */
     SortedMap<JobKey, String> skipped() {
@@ -41,15 +62,24 @@ final class PeriodicDispatcher {
     /** This server leads: reads every periodic job of {@code view}. */
     void start(StateView view) {
         stop();
-        view.forEachJob(
-                spec -> spec.lineage().periodic() != null,
-                row -> follow(row, Math.max(row.submitTimeMs(), view.lastLaunchMs(row.key()))));
+        view.forEachJob(spec -> spec.lineage().periodic() != null, row -> follow(row, handledUntilMs(row, view)));
+    }
+
+    /** The time of the job's submission or of its last launch, whichever the log has later. */
+    private static long handledUntilMs(JobVersion row, StateView view) {
+        long launchMs = view.lastLaunchMs(row.key());
+        JobVersion child = view.job(new Command.LaunchPeriodic(row.key(), launchMs).child());
+        boolean hasLaunchedSince =
+                child != null && child.indexes().createIndex() > row.indexes().jobModifyIndex();
+        return hasLaunchedSince ? launchMs : Math.max(row.submitTimeMs(), launchMs);
     }
 
     /** This server no longer leads: forgets everything. */
     void stop() {
         entries.clear();
         launches.clear();
+        latestSinceMs = 0;
+        lastWallMs = 0;
         skipped = Collections.emptySortedMap();
     }
 
@@ -66,26 +96,46 @@ final class PeriodicDispatcher {
             }
             boolean isKnown = row != null
                     && known != null
-                    && known.createIndex() == row.indexes().createIndex()
-                    && known.jobModifyIndex() == row.indexes().jobModifyIndex();
+                    && known.indexes().createIndex() == row.indexes().createIndex()
+                    && known.indexes().jobModifyIndex() == row.indexes().jobModifyIndex();
             if (row == null || row.stopped()) {
                 forget(key);
             } else if (!isKnown) {
-                follow(row, row.submitTimeMs());
+                // The submit time is by the clock of any server, which may be far behind.
+                long sinceMs = handledUntilMs(row, view);
+                follow(row, sinceMs < lastWallMs - Timeline.SKEW_MAX_MS ? lastWallMs : sinceMs);
             }
         }
     }
 
     /** Proposes a child for each job that is due at {@code wallMs}. */
     void onTime(long wallMs, Consumer<Command> proposals) {
+        lastWallMs = wallMs;
+        if (latestSinceMs > wallMs + Timeline.SKEW_MAX_MS) {
+            setBack(wallMs);
+        }
         if (wallMs < launches.nextMs()) {
             return;
         }
         for (JobKey key : launches.takeDue(wallMs)) {
             Entry entry = Objects.requireNonNull(entries.get(key));
-            proposals.accept(new Command.LaunchPeriodic(key, entry.dueMs()));
-            schedule(key, entry, wallMs);
+            long dueMs = entry.dueMs();
+            if (dueMs <= entry.reachedMs() && entry.reachedMs() <= wallMs) {
+                schedule(key, entry.since(entry.reachedMs())); // The clock was behind, so this time was not missed.
+            } else {
+                proposals.accept(new Command.LaunchPeriodic(key, dueMs));
+                schedule(key, entry.since(wallMs));
+            }
         }
+    }
+
+    /** Schedules the jobs from now that were scheduled from a time in the future. */
+    private void setBack(long wallMs) {
+        latestSinceMs = 0;
+        new TreeMap<>(entries).forEach((key, entry) -> {
+            boolean isAhead = entry.sinceMs() > wallMs + Timeline.SKEW_MAX_MS;
+            schedule(key, isAhead ? new Entry(entry.indexes(), entry.times(), wallMs, entry.sinceMs()) : entry);
+        });
     }
 
     private void follow(JobVersion row, long sinceMs) {
@@ -96,14 +146,13 @@ final class PeriodicDispatcher {
         }
         Timetable times = Timetable.read(periodic.crons(), periodic.timeZone());
         note(row.key(), times.problem());
-        Entry entry = new Entry(row.indexes().createIndex(), row.indexes().jobModifyIndex(), times, Long.MAX_VALUE);
-        schedule(row.key(), entry, sinceMs);
+        schedule(row.key(), new Entry(row.indexes(), times, sinceMs, 0));
     }
 
-    private void schedule(JobKey key, Entry entry, long afterMs) {
-        long dueMs = entry.times().nextMs(afterMs).orElse(DeadlineQueue.NEVER);
-        entries.put(key, new Entry(entry.createIndex(), entry.jobModifyIndex(), entry.times(), dueMs));
-        launches.set(key, dueMs);
+    private void schedule(JobKey key, Entry entry) {
+        entries.put(key, entry);
+        launches.set(key, entry.dueMs());
+        latestSinceMs = Math.max(latestSinceMs, entry.sinceMs());
     }
 
     private void forget(JobKey key) {

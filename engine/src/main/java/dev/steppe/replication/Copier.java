@@ -149,7 +149,7 @@ final class Copier {
             return status.at(Phase.DIVERGED, status.accepted(), offer.head());
         }
         Phase phase = status.phase() == Phase.FOLLOWING ? Phase.FOLLOWING : Phase.RESUMING;
-        fill(batch, phase, view, view.timeline().wallMs(nowMs));
+        fill(batch, phase, view, view.timeline().confirmedWallMs(nowMs));
         if (!suspects.isEmpty()) {
             hasWork = true;
             return status.at(phase, offer.head(), offer.head());

@@ -10,6 +10,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
+import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.keyvalue.NamespacedName;
 import dev.steppe.keyvalue.NodePoolDetails;
@@ -18,6 +19,8 @@ import dev.steppe.keyvalue.ScalingHistory;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.keyvalue.VariableLock;
 import dev.steppe.keyvalue.VolumeDetails;
+import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.acl.Secrets;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -117,7 +120,8 @@ final class GarbageCollectorTest {
             collector.published(view);
             passUntil(nowMs + 60_000);
         }
-        assertEquals(30, view.keyValues(Command.StageSnapshot.KEY_PREFIX, "", 100).size());
+        assertEquals(
+                30, view.keyValues(Command.StageSnapshot.KEY_PREFIX, "", 100).size());
 
         passUntil(nowMs + HOUR_MS / 4);
         assertEquals(List.of(), view.keyValues(Command.StageSnapshot.KEY_PREFIX, "", 100));
@@ -147,6 +151,22 @@ final class GarbageCollectorTest {
         passUntil(3 * HOUR_MS / 2);
         assertNull(view.keyValue(TaskStateKeys.of(ids.get(0))));
         assertNotNull(view.keyValue("namespace/web"));
+    }
+
+    @Test
+    void deletesATokenByAClockThatHasJumpedAheadOnlyIfItStaysThere() {
+        apply(new Command.BeginEpoch(1_000 * HOUR_MS, 1));
+        String id = "2b778dd9-f5f1-6f29-b4b4-9a5fa948757a";
+        AclToken token =
+                new AclToken(id, Secrets.hash("s"), AclToken.Spec.management(""), 1_000 * HOUR_MS, 1_010 * HOUR_MS);
+        apply(new Command.WriteKeyValues(List.of(AclTables.TOKENS.put(id, token, 0))));
+        apply(new Command.BeginEpoch(2_000 * HOUR_MS, 2));
+        collector.start(view, nowMs);
+        collector.force(nowMs);
+        passUntil(HOUR_MS / 2);
+        assertNotNull(AclTables.TOKENS.stored(view, id));
+        passUntil(2 * HOUR_MS);
+        assertNull(AclTables.TOKENS.stored(view, id));
     }
 
     @Test

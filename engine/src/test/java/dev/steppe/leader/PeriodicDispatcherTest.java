@@ -16,9 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class PeriodicDispatcherTest {
     private static final long MINUTE_MS = 60_000;
+    private static final long DAY_MS = 1_440 * MINUTE_MS;
     private static final JobKey KEY = JobKey.of("report");
 
     private final EngineWorld world = new EngineWorld();
@@ -102,6 +105,43 @@ final class PeriodicDispatcherTest {
         submit(odd, new Lineage.Periodic(true, List.of("* * * * *"), false, "UTC"), MINUTE_MS);
         assertEquals(Map.of(), dispatcher.skipped());
         assertEquals(List.of(2 * MINUTE_MS, 2 * MINUTE_MS), launches(2 * MINUTE_MS));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void launchesOnTimeAgainAfterTheClockWasAhead(boolean hasNewLeader) {
+        submit(true, false, 0);
+        assertEquals(List.of(MINUTE_MS), launches(DAY_MS));
+        assertEquals(List.of(DAY_MS + MINUTE_MS), launches(DAY_MS + MINUTE_MS));
+        if (hasNewLeader) {
+            dispatcher.start(world.view());
+        }
+        assertEquals(List.of(), launches(MINUTE_MS + 1));
+        assertEquals(List.of(2 * MINUTE_MS), launches(2 * MINUTE_MS));
+        dispatcher.start(world.view());
+        assertEquals(List.of(3 * MINUTE_MS), launches(3 * MINUTE_MS + 1), "missed during an election");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 2 * DAY_MS})
+    void launchesAJobOnTimeThatWasSubmittedByAWrongClock(long submitTimeMs) {
+        launches(DAY_MS);
+        submit(true, false, submitTimeMs);
+        assertEquals(List.of(), launches(DAY_MS + 1));
+        assertEquals(List.of(DAY_MS + MINUTE_MS), launches(DAY_MS + MINUTE_MS));
+        dispatcher.start(world.view());
+        assertEquals(List.of(DAY_MS + 2 * MINUTE_MS), launches(DAY_MS + 2 * MINUTE_MS + 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {30_000, DAY_MS})
+    void repeatsNoLaunchAfterTheClockWasBehind(long stepMs) {
+        long launchMs = 2 * DAY_MS;
+        submit(true, false, launchMs - 1);
+        assertEquals(List.of(launchMs), launches(launchMs));
+        assertEquals(List.of(), launches(launchMs - stepMs));
+        assertEquals(List.of(), launches(launchMs + 1));
+        assertEquals(List.of(launchMs + MINUTE_MS), launches(launchMs + MINUTE_MS));
     }
 
     private void submit(boolean enabled, boolean prohibitsOverlap, long submitTimeMs) {

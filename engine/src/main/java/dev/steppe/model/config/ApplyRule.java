@@ -262,7 +262,9 @@ public enum ApplyRule {
      */
     DECIDES_DEPENDENT_WRITES(3),
     /** The indexes of scaling policies are stored. Before, they follow only from the versions that are kept. */
-    KEEPS_SCALING_INDEXES(3);
+    KEEPS_SCALING_INDEXES(3),
+    /** The last launch of a periodic job follows a clock that was set back. Before, its time only grows. */
+    LAUNCHES_FOLLOW_THE_CLOCK(3);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 3;

@@ -24,6 +24,12 @@ public final class Timeline {
     /** An entry gets a mark of its own if the last mark is at least this old. */
     public static final long RESOLUTION_MS = 10;
 
+    /** Clocks of servers may differ so much. A stored time that is further ahead was read from a wrong clock. */
+    public static final long SKEW_MAX_MS = 60_000;
+
+    /** How long, in log time, a clock that has jumped ahead must stay there before anything is deleted by it. */
+    public static final long JUMP_CONFIRMATION_MS = 3_600_000;
+
     private static final int FIRST_CAPACITY = 64;
 
     private final List<Epoch> epochs;
@@ -76,6 +82,16 @@ public final class Timeline {
     /** Unix milliseconds of any log time, as it was expected when entry {@code index} was written. */
     public long wallMs(long logTimeMs, long index) {
         return wallMsIn(lastEpoch(Epoch::firstIndex, index), logTimeMs);
+    }
+
+    /** Unix milliseconds of the present log time, without the recent jumps of the clock; 0 if there are no epochs. */
+    public long steadyWallMs(long nowMs) {
+        return wallMsIn(lastEpoch(Epoch::logTimeMs, nowMs - JUMP_CONFIRMATION_MS), nowMs);
+    }
+
+    /** Unix milliseconds that have passed with and without the recent jumps: the time for what cannot be undone. */
+    public long confirmedWallMs(long nowMs) {
+        return Math.min(wallMsIn(epochs.size() - 1, nowMs), steadyWallMs(nowMs));
     }
 
     private long wallMsIn(int epochPosition, long logTimeMs) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param allocations row numbers in the allocation table
  * @param evaluations row numbers in the evaluation table
  * @param deployments row numbers in the deployment table
- * @param lastLaunchMs latest launch time of a periodic job that was launched or skipped, Unix milliseconds; 0 = none.
+ * @param lastLaunchMs last launch time of a periodic job that was launched or skipped, Unix milliseconds; 0 = none.
  *     Children are collected before their parent
  */
 public record JobSlot(

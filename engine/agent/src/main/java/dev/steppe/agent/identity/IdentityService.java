@@ -14,6 +14,7 @@ import dev.steppe.agent.state.Region;
 import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.agent.variable.VariablePath;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -182,7 +183,7 @@ public final class IdentityService implements IdentityIssuer, AutoCloseable {
     /** Rotates and collects the keys if this server leads. Called at the interval of the settings; returns at once. */
     public void maintainKeys() {
         if (region.access().status().role() == RaftStatus.Role.LEADER
-                && keyring(region.access().view()).active() != null) {
+                && !keyring(region.access().view()).entries().isEmpty()) {
             submit(this::maintain, thread).whenComplete((unused, fault) -> {
                 if (fault != null) {
                     LOG.log(System.Logger.Level.WARNING, "the signing keys were not rotated: {0}", fault.getMessage());
@@ -194,7 +195,10 @@ public final class IdentityService implements IdentityIssuer, AutoCloseable {
     private boolean maintain() throws OperatingFault {
         StateView view = await(region.newestState()).view();
         Keyring keyring = keyring(view);
-        List<Write> writes = rotation.collection(keyring, view);
+        List<Write> writes = rotation.correction(keyring);
+        if (writes.isEmpty()) {
+            writes = collection(keyring, view);
+        }
         if (!writes.isEmpty()) {
             await(region.write(writes.toArray(Write[]::new)));
         }
@@ -203,6 +207,18 @@ public final class IdentityService implements IdentityIssuer, AutoCloseable {
             add(region.access().view(), successorTimeMs.getAsLong());
         }
         return true;
+    }
+
+    private List<Write> collection(Keyring keyring, StateView view) throws OperatingFault {
+        List<Write> due = rotation.collection(keyring, keyring.nowMs(), view);
+        if (due.isEmpty() || view.timeline().current() == null) {
+            return due;
+        }
+        // An entry that changes nothing brings the time of the log up to date.
+        StateView now = await(region.write(Write.check(due.get(0).key(), Command.ANY_INDEX)))
+                .state()
+                .view();
+        return rotation.collection(keyring(now), now.timeline().steadyWallMs(now.logTimeMs()), now);
     }
 
     /** The stage fails with {@link RequestRefused}. */

@@ -6,6 +6,7 @@ import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.time.Timeline;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -28,10 +29,41 @@ record KeyRotation(IdentityConfig config, TaskClaims claims) {
     }
 
     /**
+     * Dates the keys that were created in the future, by a wrong clock, to now. The active key stays active, and its
+     * successors keep their order and their notice.
+     */
+    List<Write> correction(Keyring keyring) {
+        List<Write> writes = new ArrayList<>();
+        SigningKey active = keyring.active();
+        boolean isSuccessor = active == null;
+        long nowMs = keyring.nowMs();
+        long earliestMs = nowMs;
+        for (Keyring.Entry entry : keyring.entries()) {
+            SigningKey key = entry.key();
+            if (key.createTimeMs() > nowMs + Timeline.SKEW_MAX_MS && !key.isRetired()) {
+                long noticeMs = key.activationTimeMs() - key.createTimeMs();
+                SigningKey dated = isSuccessor
+                        ? key.withTimes(nowMs, Math.max(earliestMs, nowMs + noticeMs))
+                        : key.withTimes(earliestMs, 0);
+                writes.add(dated.put(entry.modifyIndex()));
+                earliestMs = dated.activationTimeMs() + 1;
+            } else if (key.publishTimeMs() <= nowMs && !key.isRetired()) {
+                earliestMs = Math.max(earliestMs, key.activationTimeMs() + 1);
+            }
+            isSuccessor |= key.equals(active);
+        }
+        return writes;
+    }
+
+    /**
      * Retires the keys that no server signs with any more, whatever its clock, and deletes retired keys that no live
      * allocation can have a valid token of.
+     *
+     * @param steadyMs the time without recent jumps of the clock; neither step can be undone, so both times must allow
+     *     it
      */
-    List<Write> collection(Keyring keyring, StateView view) {
+    List<Write> collection(Keyring present, long steadyMs, StateView view) {
+        Keyring keyring = new Keyring(present.entries(), Math.min(present.nowMs(), steadyMs));
         List<Write> writes = new ArrayList<>();
         for (Keyring.Entry entry : keyring.entries()) {
             SigningKey key = entry.key();
@@ -41,7 +73,7 @@ record KeyRotation(IdentityConfig config, TaskClaims claims) {
                 }
             } else if (keyring.stateOf(key) == Keyring.State.INACTIVE
                     && keyring.nowMs() - keyring.replacementTimeMs(key) >= config.gcThresholdMs()) {
-                writes.add(key.retiredAt(keyring.nowMs()).put(entry.modifyIndex()));
+                writes.add(key.retiredAt(Math.max(present.nowMs(), steadyMs)).put(entry.modifyIndex()));
             }
         }
         return writes;

@@ -63,7 +63,7 @@ public record Keyring(List<Entry> entries, long nowMs) {
         if (key.equals(active())) {
             return State.ACTIVE;
         }
-        return key.publishTimeMs() > nowMs ? State.PREPUBLISHED : State.INACTIVE;
+        return key.publishTimeMs() > nowMs && !key.isRetired() ? State.PREPUBLISHED : State.INACTIVE;
     }
 
     /** Null if there is no such key. */

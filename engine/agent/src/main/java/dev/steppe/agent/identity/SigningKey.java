@@ -109,6 +109,10 @@ public record SigningKey(
         return retireTimeMs != 0;
     }
 
+    SigningKey withTimes(long newCreateTimeMs, long newPublishTimeMs) {
+        return new SigningKey(id, newCreateTimeMs, newPublishTimeMs, retireTimeMs, publicKey, privateKey);
+    }
+
     SigningKey retiredAt(long nowMs) {
         return new SigningKey(id, createTimeMs, publishTimeMs, nowMs, publicKey, "");
     }

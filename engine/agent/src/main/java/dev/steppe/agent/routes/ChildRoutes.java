@@ -129,16 +129,14 @@ final class ChildRoutes {
 
     private CompletionStage<Written> launch(Call call) {
         JobWrites.existing(call, Operation.OTHER);
-        long launchMs = wallClock.getAsLong();
-        JobKey child = new JobKey(call.job().namespace(), call.job().id() + "/periodic-" + launchMs / 1_000);
-        return call.region()
-                .propose(new Command.LaunchPeriodic(call.job(), launchMs))
-                .thenApply(done -> {
-                    if (done.version() < 0 && JobResponses.subject(child, done).createIndex() == 0) {
-                        throw new RequestRefused(
-                                ERROR, "another child of " + call.job().id() + " runs, and it prohibits overlap");
-                    }
-                    return JobResponses.written(JobResponses.changed(child, done));
-                });
+        Command.LaunchPeriodic launch = new Command.LaunchPeriodic(call.job(), wallClock.getAsLong());
+        JobKey child = launch.child();
+        return call.region().propose(launch).thenApply(done -> {
+            if (done.version() < 0 && JobResponses.subject(child, done).createIndex() == 0) {
+                throw new RequestRefused(
+                        ERROR, "another child of " + call.job().id() + " runs, and it prohibits overlap");
+            }
+            return JobResponses.written(JobResponses.changed(child, done));
+        });
     }
 }

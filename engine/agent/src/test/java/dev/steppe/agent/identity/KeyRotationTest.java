@@ -47,11 +47,12 @@ final class KeyRotationTest {
     @Test
     void retiresAReplacedKeyAfterAnHourAndThenDeletesItIfNoAllocationLives() {
         long dueMs = 31 * DAY_MS + HOUR_MS;
-        assertEquals(List.of(), rotation.collection(at(dueMs - 1, FIRST, SECOND), view));
+        assertEquals(List.of(), rotation.collection(at(dueMs - 1, FIRST, SECOND), dueMs, view));
         SigningKey retired = FIRST.retiredAt(dueMs);
-        assertEquals(List.of(retired.put(7)), rotation.collection(at(dueMs, FIRST, SECOND), view));
+        assertEquals(List.of(retired.put(7)), rotation.collection(at(dueMs, FIRST, SECOND), dueMs, view));
         assertEquals(
-                List.of(Tables.SIGNING_KEYS.delete("first", 7)), rotation.collection(at(dueMs, retired, SECOND), view));
+                List.of(Tables.SIGNING_KEYS.delete("first", 7)),
+                rotation.collection(at(dueMs, retired, SECOND), dueMs, view));
     }
 
     /** Other builds read these bytes. */
@@ -62,5 +63,36 @@ final class KeyRotationTest {
         SigningKey key = new SigningKey("k", 1, 2, 3, "a", "b");
         assertEquals(stored, key.put(0).value().text());
         assertEquals(key, SigningKey.decode(new KeyValue("signing-key/k", Opaque.of(stored), 1, 1)));
+    }
+
+    @Test
+    void retiresNoKeyByAClockThatHasJustJumpedAhead() {
+        assertEquals(List.of(), rotation.collection(at(400 * DAY_MS, FIRST, SECOND), 17 * DAY_MS, view));
+    }
+
+    @Test
+    void aSuccessorFromTheFutureTakesOverAfterItsNotice() {
+        assertEquals(List.of(), rotation.correction(at(16 * DAY_MS - 1_000, FIRST, SECOND)));
+        assertEquals(
+                List.of(SECOND.withTimes(2 * DAY_MS, 17 * DAY_MS).put(7)),
+                rotation.correction(at(2 * DAY_MS, FIRST, SECOND)));
+    }
+
+    @Test
+    void aReplacedKeyFromTheFutureNeverSignsAgain() {
+        SigningKey third = new SigningKey("third", 32 * DAY_MS, 0, 0, "public", "private");
+        assertEquals(
+                List.of(
+                        FIRST.withTimes(5, 0).put(7),
+                        SECOND.withTimes(6, 0).put(7),
+                        third.withTimes(7, 0).put(7)),
+                rotation.correction(at(5, FIRST, SECOND, third)));
+    }
+
+    @Test
+    void aRetiredKeyFromTheFutureIsNoSuccessor() {
+        assertEquals(
+                OptionalLong.of(31 * DAY_MS),
+                rotation.successorTimeMs(at(16 * DAY_MS, FIRST, SECOND.retiredAt(40 * DAY_MS))));
     }
 }
