@@ -60,10 +60,7 @@ final class BudgetAdmission {
         }
         long reservedBytes = growth.bytes();
         inFlightBytes += reservedBytes;
-        return response -> {
-            inFlightBytes -= reservedBytes;
-            onResponse.accept(response);
-        };
+        return Responses.after(() -> inFlightBytes -= reservedBytes, onResponse);
     }
 
     /** Why the state has no room for a command that cannot be delayed; null if it has. Reserves nothing. */

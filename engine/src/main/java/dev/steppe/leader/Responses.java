@@ -21,7 +21,7 @@ final class Responses {
 
     private Responses() {}
 
-    /** Receives the response to a {@link GatewayMessage.WithEffect}. */
+    /** Receives the response to a {@link GatewayMessage.WithEffect}. Wrap it only with {@link #after}. */
     record EffectReceiver(Consumer<Answer> onResponse) implements Consumer<Answer> {
         @Override
         public void accept(Answer response) {
