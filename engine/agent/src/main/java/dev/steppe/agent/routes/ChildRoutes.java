@@ -61,7 +61,7 @@ final class ChildRoutes {
                                 "/v1/job/{job}/periodic/force",
                                 "starts a child of a periodic job now",
                                 ApiJob.Changed.class,
-                                JobWrites.onNewestState(this::launch))
+                                this::launch)
                         .needs(Capability.FORCE_PERIODIC_JOB));
     }
 

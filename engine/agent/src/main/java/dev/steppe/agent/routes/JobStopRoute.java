@@ -41,11 +41,7 @@ final class JobStopRoute {
 
     static Route route(LongSupplier wallClock) {
         return Route.write(
-                        "DELETE",
-                        "/v1/job/{job}",
-                        "stops a job",
-                        ApiJob.Changed.class,
-                        JobWrites.onNewestState(call -> stop(call, wallClock)))
+                        "DELETE", "/v1/job/{job}", "stops a job", ApiJob.Changed.class, call -> stop(call, wallClock))
                 .needs(RULE)
                 .with("purge", "global", "eval_priority", "no_shutdown_delay");
     }

@@ -54,7 +54,6 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -157,7 +156,7 @@ final class JobWrites {
                                 "/v1/job/{job}/revert",
                                 "submits an earlier version again",
                                 ApiJob.Changed.class,
-                                onNewestState(this::revert))
+                                this::revert)
                         .needs(Capability.REVERT_JOB)
                         .reading(JOB_ID, Field.number("JobVersion"), Field.number("EnforcePriorVersion"))
                         .reading(
@@ -489,11 +488,6 @@ final class JobWrites {
             throw new RequestRefused(BAD_REQUEST, "JobVersion is missing: name a version of the job");
         }
         return body.path("JobVersion").asLong();
-    }
-
-    /** For a write that reads the job first: a follower may not have applied a write that was just acknowledged. */
-    static Function<Call, CompletionStage<Written>> onNewestState(Function<Call, CompletionStage<Written>> write) {
-        return call -> call.region().newestState().thenCompose(unused -> write.apply(call));
     }
 
     /** The current version of the job that the path names. */

@@ -64,7 +64,7 @@ final class ScalingRoutes {
                                 "/v1/job/{job}/scale",
                                 "changes the count of a group; without Count, only records an event",
                                 ApiJob.Changed.class,
-                                JobWrites.onNewestState(this::scale))
+                                this::scale)
                         .needs(Rule.of(Capability.SCALE_JOB).or(Rule.of(Capability.SUBMIT_JOB)))
                         .reading(
                                 Field.number("Count"),

@@ -34,19 +34,14 @@ final class TagRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.write("PUT", PATH, "names a version", ApiJob.Tag.class, JobWrites.onNewestState(this::tag))
+                Route.write("PUT", PATH, "names a version", ApiJob.Tag.class, this::tag)
                         .needs(Capability.TAG_JOB_VERSION)
                         .reading(
                                 JobWrites.JOB_ID,
                                 Field.ofPath("Name", "tag"),
                                 Field.number("Version"),
                                 Field.text("Description")),
-                Route.write(
-                                "DELETE",
-                                PATH,
-                                "removes a name",
-                                ApiJob.Tag.class,
-                                JobWrites.onNewestState(TagRoutes::untag))
+                Route.write("DELETE", PATH, "removes a name", ApiJob.Tag.class, TagRoutes::untag)
                         .needs(Capability.TAG_JOB_VERSION));
     }
 
