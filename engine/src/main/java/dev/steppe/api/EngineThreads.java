@@ -6,6 +6,9 @@ public enum EngineThreads {
     DEDICATED,
     /** One thread that schedules, writes and applies, and two that wait for the disk; one more with history. */
     SHARED,
-    /** The caller's thread, through {@link Engine#doWork()}, which also waits for the disk; the engine starts none. */
+    /**
+     * The caller's thread, through {@link Engine#doWork()}, which also waits for the disk; the engine starts none. Give
+     * it a stack of 8 MiB, like the engine's own, if patterns in constraints repeat parts hundreds of times.
+     */
     INVOKED
 }

@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.re2j.Pattern;
 import dev.steppe.pattern.PatternLimits;
+import dev.steppe.runtime.HaltSwitch;
+import dev.steppe.runtime.NamedThreads;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -83,5 +87,14 @@ final class SearchPatternTest {
         assertTrue(SearchPattern.of(id, ConditionParser.NEWEST).accepts("01234567-89ab-cdef-0123-456789abcdef"));
         assertTrue(SearchPattern.of("\\x{1F600}|\\p{Greek}{2}", ConditionParser.NEWEST)
                 .accepts("\u03b1\u03b2"));
+    }
+
+    /** Apply matches patterns, so the result must not depend on the default stack of the process. */
+    @Test
+    void theDeepestPatternsMatchOnTheThreadsOfAServer() throws Exception {
+        FutureTask<Boolean> matches = new FutureTask<>(() -> Stream.of("(){1000}(){1000}", "a{0,1000}")
+                .allMatch(deep -> SearchPattern.of(deep, ConditionParser.NEWEST).accepts("x")));
+        new NamedThreads("apply", HaltSwitch.log()).newThread(matches).start();
+        assertTrue(matches.get());
     }
 }

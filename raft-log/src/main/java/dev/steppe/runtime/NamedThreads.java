@@ -12,6 +12,12 @@ public final class NamedThreads implements ThreadFactory {
     /** Every thread name begins with this. */
     static final String PREFIX = "steppe-";
 
+    /**
+     * Fixed, so that results do not depend on {@code -Xss} or the JIT compiler: the longest patterns overflow the
+     * default stack, and then match nothing. Only pages in use take memory.
+     */
+    private static final long STACK_BYTES = 8L << 20;
+
     private final String name;
     private final HaltSwitch haltSwitch;
     private final AtomicInteger madeCount = new AtomicInteger();
@@ -34,7 +40,7 @@ public final class NamedThreads implements ThreadFactory {
 
     private static final class UninterruptedThread extends Thread {
         UninterruptedThread(Runnable task, String name) {
-            super(task, name);
+            super(null, task, name, STACK_BYTES);
         }
 
         /** Does nothing; see the class comment. */
