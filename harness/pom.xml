@@ -23,6 +23,19 @@
     <nomad-sdk.jackson.version>2.10.3</nomad-sdk.jackson.version>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- chronicle-map -->
+      <dependency>
+        <groupId>dev.steppe</groupId>
+        <artifactId>bom</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <!-- The records of the API are read and described by their @Nullable, at run time. -->
@@ -82,6 +95,25 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-codegen-json</artifactId>
+    </dependency>
+    <dependency>
+      <!-- The archive of collected allocations; loaded only with server.archive_max_mb. -->
+      <groupId>net.openhft</groupId>
+      <artifactId>chronicle-map</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <!-- Reports usage over the network. -->
+          <groupId>net.openhft</groupId>
+          <artifactId>chronicle-analytics</artifactId>
+        </exclusion>
+        <exclusion>
+          <!-- Bindings for other systems than Linux. -->
+          <groupId>net.java.dev.jna</groupId>
+          <artifactId>jna-platform</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <!-- Silences the warning of slf4j-api (from cron-utils) about a missing provider. Not for benchmarks. -->
@@ -274,7 +306,8 @@
       <id>dist</id>
       <properties>
         <!-- jdeps cannot see jdk.crypto.ec, which TLS needs. jdk.jcmd is for whoever looks into a fault. -->
-        <steppe.dist.modules>java.base,java.instrument,java.logging,java.management,java.naming,java.net.http,java.xml,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.unsupported</steppe.dist.modules>
+        <!-- Chronicle Map compiles a class against the jar when it opens its first map: jdk.compiler, jdk.zipfs. -->
+        <steppe.dist.modules>java.base,java.instrument,java.logging,java.management,java.naming,java.net.http,java.xml,jdk.compiler,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.unsupported,jdk.zipfs</steppe.dist.modules>
         <steppe.dist.jdk>${java.home}</steppe.dist.jdk>
         <steppe.dist.name>steppe-${project.version}</steppe.dist.name>
         <steppe.dist.root>${project.build.directory}/dist/${steppe.dist.name}</steppe.dist.root>
@@ -323,8 +356,6 @@
                       <filterchain>
                         <tokenfilter>
                           <replacestring from="@flags@" to="${steppe.jvm.flags}"/>
-                          <!-- The runtime has no compiler, and would warn. -->
-                          <replacestring from=" --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED" to=""/>
                         </tokenfilter>
                       </filterchain>
                     </copy>

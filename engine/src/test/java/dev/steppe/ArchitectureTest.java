@@ -49,7 +49,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 verify           | DETERMINISTIC | model.* capacity feasible keyvalue reconcile state state.proposal
                 fsm              | DETERMINISTIC | model.* codec command keyvalue feasible raft.api.machine reconcile state state.table verify
                 applier          | DETERMINISTIC | model.* command state
-                archive          | IO            | codec fsm model.placement model.retention raft.api.machine runtime
+                archive          | IO            | codec fsm model.job model.keyvalue model.placement model.retention raft.api.machine runtime
                 gateway          | DETERMINISTIC | model.* codec command transport
                 access           | AGENT         | model.* command fsm gateway keyvalue state
                 rank.score       | DETERMINISTIC | model.* capacity state state.table

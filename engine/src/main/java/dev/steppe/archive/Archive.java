@@ -1,7 +1,9 @@
 package dev.steppe.archive;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.fsm.CollectedAllocation;
 import dev.steppe.fsm.HistorySink;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.retention.HistoryLimits;
@@ -9,11 +11,16 @@ import dev.steppe.raft.api.machine.SnapshotImage;
 import dev.steppe.raft.api.machine.SnapshotSource;
 import dev.steppe.runtime.BlockingAgent;
 import dev.steppe.runtime.Mailbox;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.agrona.concurrent.Agent;
 import org.jspecify.annotations.Nullable;
 
@@ -25,13 +32,15 @@ import org.jspecify.annotations.Nullable;
  * this server for good. Until {@link #agent()} is called, and always in a server without threads, the caller writes the
  * rows itself.
  *
- * <p>Access modes: {@code submittedPosition} is volatile, written by the apply agent before it publishes the view
- * without these rows; so a reader of such a view knows up to which row it must wait.
+ * <p>Access modes: {@code submittedCount} is atomic, written by the apply agent before it publishes the view
+ * without these rows; so a reader of such a view knows up to which request it must wait.
  */
 public final class Archive implements AutoCloseable {
     private static final int PIECES_MAX = 64;
     private static final int PIECES_AT_ONCE = 4;
     private static final long WAIT_NS = 50_000;
+    /** The heap of an allocation without its task states, roughly. */
+    private static final int ROW_HEAP_BYTES = 256;
 
     private final ArchiveWriter writer;
     private final Mailbox<ArchiveRequest> mailbox = new Mailbox<>(PIECES_MAX);
@@ -39,9 +48,11 @@ public final class Archive implements AutoCloseable {
     private final List<ArchiveRequest> left = new ArrayList<>();
 
     private final Recorder recorder = new Recorder();
+    private final AtomicLong submittedCount = new AtomicLong();
+    private final AtomicLong writtenCount = new AtomicLong();
+    private final boolean keepsDetails;
     private @Nullable WritingAgent agent;
-    private volatile @Nullable HistoryStore historyStore;
-    private volatile long submittedPosition;
+    private boolean isOpened;
 
     /**
      * An archive that is opened once the lock of the server's directory is held.
@@ -51,7 +62,29 @@ public final class Archive implements AutoCloseable {
      * @param limits how much is kept; not none
      */
     public Archive(Path folder, long clusterId, HistoryLimits limits) {
+        this(folder, clusterId, ArchiveLimits.of(limits));
+    }
+
+    /** An archive with details, whose files and whose part of all snapshots take at most {@code diskMaxBytes}. */
+    public Archive(Path folder, long clusterId, long diskMaxBytes) {
+        this(folder, clusterId, ArchiveLimits.ofDisk(diskMaxBytes));
+    }
+
+    private Archive(Path folder, long clusterId, ArchiveLimits limits) {
         writer = new ArchiveWriter(folder, clusterId, limits);
+        keepsDetails = limits.isInBytes();
+    }
+
+    /** Deletes the files of an archive that is not open, if there are any; needs no library. Only logs a failure. */
+    public static void delete(Path folder) {
+        try {
+            if (Files.isDirectory(folder)) {
+                ArchiveFiles.delete(folder);
+            }
+        } catch (IOException e) {
+            System.getLogger("dev.steppe")
+                    .log(System.Logger.Level.WARNING, "the unused archive cannot be deleted: remove " + folder, e);
+        }
     }
 
     /** Receives collected rows from the state machine. */
@@ -61,10 +94,13 @@ public final class Archive implements AutoCloseable {
 
     /**
      * Opens the files, if a snapshot has not opened them: cleanly closed files, or new ones. This process must hold the
-     * server's directory.
+     * server's directory. Refuses only a JVM that cannot run the library; unusable files are a {@link #fault()}.
      */
     public void open() throws OperatingFault {
-        historyStore = Uninterruptibles.call(writer::open);
+        if (!isOpened) {
+            isOpened = true;
+            writer.open();
+        }
     }
 
     /** The agent that writes from now on; must be started before the server is used. */
@@ -82,21 +118,34 @@ public final class Archive implements AutoCloseable {
      * @param nowMs log time; an allocation that is too old by then is not returned, though only a collection deletes it
      */
     public Optional<Allocation> find(AllocationId id, long nowMs) {
-        long submitted = submittedPosition;
+        return findWithDetails(id, nowMs).map(CollectedAllocation::row);
+    }
+
+    /** The same with the details, if this archive keeps them. */
+    public Optional<CollectedAllocation> findWithDetails(AllocationId id, long nowMs) {
+        long submitted = submittedCount.get();
         // Read first: otherwise the row might be written after a failed lookup.
-        boolean isAllWritten = writer.nextPosition() >= submitted;
-        byte[] row = read(id);
-        if (row == null && !isAllWritten) {
-            awaitRowsBefore(submitted);
-            row = read(id);
+        boolean isAllWritten = writtenCount.get() >= submitted;
+        // The check of the files is nothing beside a request to an agent, but would double an embedder's lookup.
+        HistoryStore store = keepsDetails ? writer.checkedStore() : writer.store();
+        Optional<byte[]> row = read(store, open -> open.row(id));
+        if (row.isEmpty() && !isAllWritten) {
+            awaitRequests(submitted);
+            row = read(writer.store(), open -> open.row(id));
         }
-        return row == null || writer.isTooOld(row, nowMs) ? Optional.empty() : Optional.of(RowCodec.decode(row));
+        return row.filter(bytes -> !writer.isTooOld(bytes, nowMs)).map(RowCodec::decode);
+    }
+
+    /** The wanted ids, in the order of collection. Tests every id, but reads no row. Any thread. */
+    public List<AllocationId> ids(Predicate<AllocationId> isWanted) {
+        awaitRequests(submittedCount.get());
+        return read(writer.checkedStore(), open -> open.ids(writer.firstPosition(), writer.nextPosition(), isWanted))
+                .orElse(List.of());
     }
 
     /** Number of allocations kept; 0 once the server has ended. */
     public long rowCount() {
-        HistoryStore open = historyStore;
-        return open == null || writer.fault() != null ? 0 : open.rowCount();
+        return read(writer.checkedStore(), HistoryStore::rowCount).orElse(0L);
     }
 
     /** Number of allocations since this server started that were too large for the files and are not kept. */
@@ -137,61 +186,94 @@ public final class Archive implements AutoCloseable {
         return writer.firstPosition();
     }
 
-    byte @Nullable [] rowAt(long position) {
-        HistoryStore open = historyStore;
-        return open == null || writer.fault() != null ? null : open.rowAt(position);
+    boolean isReadable() {
+        return writer.checkedStore() != null;
     }
 
-    /** Returns once these rows are written, or never will be. */
-    void awaitRowsBefore(long position) {
+    byte @Nullable [] rowAt(long position) {
+        return read(writer.store(), open -> open.rowAt(position)).orElse(null);
+    }
+
+    /** Returns once this many requests are written, or never will be. */
+    void awaitRequests(long count) {
         WritingAgent writing = agent;
-        while (writing != null
-                && !writing.hasEnded
-                && writer.fault() == null
-                // The target is lower if positions were counted from the start again.
-                && writer.nextPosition() < Math.min(position, submittedPosition)) {
+        while (writing != null && !writing.hasEnded && writer.fault() == null && writtenCount.get() < count) {
             LockSupport.parkNanos(WAIT_NS);
         }
     }
 
-    private byte @Nullable [] read(AllocationId id) {
-        HistoryStore open = historyStore;
-        return open == null || writer.fault() != null ? null : open.row(id);
+    private <T> Optional<T> read(@Nullable HistoryStore open, Function<HistoryStore, @Nullable T> lookup) {
+        try {
+            return open == null ? Optional.empty() : Optional.ofNullable(lookup.apply(open));
+        } catch (RuntimeException | InternalError e) {
+            writer.giveUp(e.toString());
+            return Optional.empty();
+        }
+    }
+
+    private void write(ArchiveRequest request) {
+        writer.write(request);
+        writtenCount.incrementAndGet();
     }
 
     /** Owned by the apply agent, and before that by the thread that opens the server. */
     private final class Recorder implements HistorySink {
         private long nextPosition;
+        private boolean exceedsSnapshot;
+        private boolean isAligned;
 
         @Override
-        public void collected(List<Allocation> rows, long logTimeMs) {
-            submit(new ArchiveRequest.Collected(nextPosition, logTimeMs, rows));
-            nextPosition += rows.size();
-            submittedPosition = nextPosition;
+        public void collected(List<CollectedAllocation> rows, long logTimeMs) {
+            int end = 0;
+            do {
+                int start = end;
+                int heldBytes = 0;
+                while (end < rows.size() && heldBytes < ArchiveRequest.FULL_BYTES) {
+                    KeyValue tasks = rows.get(end++).taskStates();
+                    int tasksBytes = tasks == null ? 0 : tasks.value().lengthBytes();
+                    heldBytes += ROW_HEAP_BYTES + tasksBytes;
+                }
+                submit(new ArchiveRequest.Collected(nextPosition, logTimeMs, List.copyOf(rows.subList(start, end))));
+                nextPosition += end - start;
+            } while (end < rows.size());
+        }
+
+        @Override
+        public boolean keepsDetails() {
+            return keepsDetails;
+        }
+
+        @Override
+        public boolean exceedsSnapshot() {
+            return exceedsSnapshot;
         }
 
         @Override
         public SnapshotImage capture() {
-            return new HistorySection(Archive.this, nextPosition);
+            return new HistorySection(Archive.this, nextPosition, submittedCount.get());
         }
 
         @Override
         public void restore(SnapshotSource section) throws OperatingFault {
+            // The snapshot with which a server starts counts as its files do.
+            isAligned = !isOpened;
+            exceedsSnapshot = writtenCount.get() < submittedCount.get() || rowCount() > 0;
             open();
-            long position = HistorySection.readNextPosition(section);
-            if (position < nextPosition) {
-                // The snapshot is of a server without an archive, or of one that started from such a snapshot.
-                submit(new ArchiveRequest.PositionsReset());
-            }
-            nextPosition = Math.max(0, position);
-            HistorySection.readRows(section, nextPosition, this::submit);
-            submittedPosition = nextPosition;
+            nextPosition = HistorySection.readNextPosition(section);
+            HistorySection.readRows(section, nextPosition, restored -> {
+                if (!isAligned) {
+                    submit(new ArchiveRequest.Aligned(restored));
+                    isAligned = true;
+                }
+                submit(restored);
+            });
         }
 
         private void submit(ArchiveRequest archiveRequest) {
+            submittedCount.incrementAndGet();
             WritingAgent writing = agent;
             if (writing == null) {
-                writer.write(archiveRequest);
+                write(archiveRequest);
                 return;
             }
             while (!mailbox.offer(archiveRequest)) {
@@ -209,7 +291,7 @@ public final class Archive implements AutoCloseable {
 
         @Override
         public int doWork() {
-            return mailbox.drain(writer::write, PIECES_AT_ONCE);
+            return mailbox.drain(Archive.this::write, PIECES_AT_ONCE);
         }
 
         @Override

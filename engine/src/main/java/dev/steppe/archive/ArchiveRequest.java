@@ -1,30 +1,37 @@
 package dev.steppe.archive;
 
 import dev.steppe.codec.MalformedBytes;
-import dev.steppe.model.placement.Allocation;
+import dev.steppe.fsm.CollectedAllocation;
 import java.util.List;
 
 /**
- * A request to the archive. The position of an allocation is the number of allocations collected before it, so it is
- * the same on every server.
+ * A request to the archive. The position of an allocation is the number of allocations archived before it. Servers
+ * count alike if they began their archives at the same entry.
  */
 sealed interface ArchiveRequest {
+    /** A request gets no further row once it holds this much, so that a full mailbox takes little heap. */
+    int FULL_BYTES = 128 << 10;
+
     /** Calls the method that handles this request. On the thread that writes. */
     void deliver(ArchiveWriter writer, HistoryStore open) throws MalformedBytes;
 
     /** A collection at {@code logTimeMs} removed these rows, maybe none; the first one has {@code position}. */
-    record Collected(long position, long logTimeMs, List<Allocation> rows) implements ArchiveRequest {
+    record Collected(long position, long logTimeMs, List<CollectedAllocation> rows) implements ArchiveRequest {
         @Override
         public void deliver(ArchiveWriter writer, HistoryStore open) {
             writer.onCollected(open, this);
         }
     }
 
-    /** A snapshot follows that counts positions from the start again: the rows kept so far do not match it. */
-    record PositionsReset() implements ArchiveRequest {
+    /**
+     * The snapshot of another server follows, which may count positions differently, or have no archive at all.
+     *
+     * @param start its first rows
+     */
+    record Aligned(Restored start) implements ArchiveRequest {
         @Override
-        public void deliver(ArchiveWriter writer, HistoryStore open) {
-            writer.onPositionsReset(open);
+        public void deliver(ArchiveWriter writer, HistoryStore open) throws MalformedBytes {
+            writer.onAligned(open, start);
         }
     }
 

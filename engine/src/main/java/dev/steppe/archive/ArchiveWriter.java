@@ -1,10 +1,10 @@
 package dev.steppe.archive;
 
+import dev.steppe.archive.HistoryStore.PutResult;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.codec.MalformedBytes;
-import dev.steppe.model.placement.Allocation;
+import dev.steppe.fsm.CollectedAllocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.retention.HistoryLimits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +12,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -35,45 +36,74 @@ final class ArchiveWriter {
 
     private final Path folder;
     private final long clusterId;
-    private final HistoryLimits limits;
+    private final ArchiveLimits limits;
     private final RowCodec codec = new RowCodec();
     private final AtomicLong refusedCount = new AtomicLong();
-    private @Nullable HistoryStore historyStore;
+    private long sectionBytes;
+    private volatile @Nullable HistoryStore historyStore;
     private volatile long firstPosition;
     private volatile long nextPosition;
     private volatile @Nullable String fault;
 
-    ArchiveWriter(Path folder, long clusterId, HistoryLimits limits) {
+    ArchiveWriter(Path folder, long clusterId, ArchiveLimits limits) {
         this.folder = folder;
         this.clusterId = clusterId;
         this.limits = limits;
     }
 
     /** Opens cleanly closed files, or creates new ones. This process must hold the directory. */
-    HistoryStore open() throws OperatingFault {
-        HistoryStore known = historyStore;
-        if (known != null) {
-            return known;
-        }
+    void open() throws OperatingFault {
         try {
-            Files.createDirectories(folder, OWNER_ONLY);
-            CleanShutdownFile file = CleanShutdownFile.readAndDelete(folder);
-            boolean isOurs =
-                    file != null && file.clusterId() == clusterId && file.rowCountMax() == limits.rowCountMax();
-            if (file != null && isOurs) {
-                firstPosition = file.firstPosition();
-                nextPosition = file.nextPosition();
-            } else {
-                delete();
-            }
-            HistoryStore opened = HistoryStore.open(folder, limits.rowCountMax());
-            historyStore = opened;
-            return opened;
-        } catch (IOException e) {
-            throw new OperatingFault("the archive in " + folder + " cannot be opened: " + e.getMessage());
-        } catch (LinkageError e) {
+            historyStore = Uninterruptibles.call(this::openFiles);
+        } catch (IOException | RuntimeException | InternalError e) {
+            giveUp(e.toString());
+            Archive.delete(folder); // A file that did not fit must not take the space of the log.
+        } catch (LinkageError | AssertionError e) {
             throw new OperatingFault("history is to be kept, and the library for that is not on the class path or lacks"
-                    + " its flags: add net.openhft:chronicle-map, or keep no history (" + e + ")");
+                    + " its flags or a JDK: add net.openhft:chronicle-map, or keep no history (" + e + ")");
+        }
+    }
+
+    private HistoryStore openFiles() throws IOException {
+        Files.createDirectories(folder, OWNER_ONLY);
+        CleanShutdownFile file = CleanShutdownFile.readAndDelete(folder);
+        if (file == null
+                || file.clusterId() != clusterId
+                || file.capacity() != limits.capacity()
+                || file.filesChecksum() != ArchiveFiles.checksum(folder)) {
+            ArchiveFiles.delete(folder);
+            return HistoryStore.open(folder, limits);
+        }
+        HistoryStore opened = HistoryStore.open(folder, limits);
+        opened.shiftTo(file.shift());
+        firstPosition = file.firstPosition();
+        nextPosition = file.nextPosition();
+        sectionBytes = file.sectionBytes();
+        return opened;
+    }
+
+    /** Null before the start, after the end and after a fault. Any thread. */
+    @Nullable
+    HistoryStore store() {
+        return fault == null ? historyStore : null;
+    }
+
+    /** The same after a check of its files. Any thread. */
+    @Nullable
+    HistoryStore checkedStore() {
+        HistoryStore open = store();
+        if (open != null && !open.isIntact() && historyStore != null) {
+            giveUp("its files were truncated or overwritten");
+        }
+        return store();
+    }
+
+    /** Ends the archive, and logs the first reason. Any thread. */
+    synchronized void giveUp(String reason) {
+        if (fault == null) {
+            String message = "the archive in " + folder + " is given up until the next start: " + reason;
+            fault = message;
+            System.getLogger("dev.steppe").log(System.Logger.Level.WARNING, message);
         }
     }
 
@@ -99,15 +129,15 @@ final class ArchiveWriter {
     }
 
     void write(ArchiveRequest archiveRequest) {
-        HistoryStore open = historyStore;
-        if (fault != null || open == null) {
+        HistoryStore open = checkedStore();
+        if (open == null) {
             return;
         }
         try {
             archiveRequest.deliver(this, open);
         } catch (MalformedBytes | RuntimeException | InternalError e) {
             // InternalError: the disk is full or gone under a mapped page.
-            fault = "the archive in " + folder + " is given up until the next start: " + e;
+            giveUp(e.toString());
         }
     }
 
@@ -116,10 +146,54 @@ final class ArchiveWriter {
         dropTooOld(open, collected.logTimeMs());
     }
 
-    void onPositionsReset(HistoryStore open) {
-        truncateFrom(open, firstPosition);
-        firstPosition = 0;
-        nextPosition = 0;
+    /** Keeps the rows that are older than those of the snapshot, at the positions just before them. */
+    void onAligned(HistoryStore open, ArchiveRequest.Restored start) throws MalformedBytes {
+        if (start.rows().isEmpty()) {
+            moveEndTo(open, start.nextPosition());
+            return;
+        }
+        ArchiveRequest.Row first = start.rows().get(0);
+        OptionalLong own = open.positionOf(RowCodec.id(first.bytes));
+        if (own.isEmpty()) {
+            truncateFrom(open, positionSince(open, RowCodec.collectedAtMs(first.bytes)));
+        }
+        moveEndTo(open, first.position + nextPosition - own.orElse(nextPosition));
+    }
+
+    /** The position after the last row that was collected before {@code timeMs}. */
+    private long positionSince(HistoryStore open, long timeMs) {
+        for (long position = nextPosition; position > firstPosition; position--) {
+            byte[] row = open.rowAt(position - 1);
+            if (row != null && RowCodec.collectedAtMs(row) < timeMs) {
+                return position;
+            }
+        }
+        return firstPosition;
+    }
+
+    private void moveEndTo(HistoryStore open, long endPosition) {
+        long distance = endPosition - nextPosition;
+        long startPosition = firstPosition + distance;
+        open.shiftTo(open.shift() + distance);
+        firstPosition = startPosition;
+        nextPosition = endPosition;
+    }
+
+    /**
+     * A row before the oldest one was deleted already, unless it is younger. Then the files are from before a time in
+     * which the server ran without an archive, and lost count.
+     */
+    private void recount(HistoryStore open, long position, long collectedAtMs) {
+        if (position >= firstPosition) {
+            return;
+        }
+        byte[] oldest = null;
+        for (long at = firstPosition; oldest == null && at < nextPosition; at++) {
+            oldest = open.rowAt(at);
+        }
+        if (oldest == null || RowCodec.collectedAtMs(oldest) < collectedAtMs) {
+            moveEndTo(open, position);
+        }
     }
 
     void onRestored(HistoryStore open, ArchiveRequest.Restored restored) throws MalformedBytes {
@@ -128,18 +202,19 @@ final class ArchiveWriter {
     }
 
     private void addCollected(HistoryStore open, ArchiveRequest.Collected collected) {
-        List<Allocation> rows = collected.rows();
+        List<CollectedAllocation> rows = collected.rows();
         int count = rows.size();
         if (count == 0
                 || isKnown(
                         open,
                         collected.position() + count - 1,
-                        rows.get(count - 1).id())) {
+                        rows.get(count - 1).row().id())) {
             return;
         }
+        recount(open, collected.position(), collected.logTimeMs());
         for (int i = 0; i < count; i++) {
-            Allocation row = rows.get(i);
-            add(open, collected.position() + i, row.id(), codec.encode(row, collected.logTimeMs()));
+            CollectedAllocation row = rows.get(i);
+            add(open, collected.position() + i, row.row().id(), codec.encode(row, collected.logTimeMs()));
         }
     }
 
@@ -148,6 +223,7 @@ final class ArchiveWriter {
         if (last == null || isKnown(open, last.position, RowCodec.id(last.bytes))) {
             return;
         }
+        recount(open, rows.get(0).position, RowCodec.collectedAtMs(rows.get(0).bytes));
         for (ArchiveRequest.Row row : rows) {
             add(open, row.position, RowCodec.id(row.bytes), row.bytes);
         }
@@ -164,18 +240,33 @@ final class ArchiveWriter {
         }
         if (position < nextPosition) {
             AllocationId known = open.idAt(position);
-            if (id.equals(known)) {
+            if (known == null || id.equals(known)) {
                 return;
             }
-            if (known != null) {
-                truncateFrom(open, position);
-            }
+            truncateFrom(open, position);
         }
+        // A restored backup brings collected allocations back, and they are collected again.
+        open.positionOf(id).ifPresent(earlier -> remove(open, earlier));
         makeSpace(open, position);
-        if (!open.put(position, id, row)) {
+        PutResult result = open.put(position, id, row);
+        while (result == PutResult.FULL && firstPosition < nextPosition) {
+            dropFirst(open);
+            result = open.put(position, id, row);
+        }
+        if (result == PutResult.STORED) {
+            sectionBytes += HistorySection.HEAD_BYTES + row.length;
+        } else {
             refusedCount.incrementAndGet();
         }
-        nextPosition = Math.max(nextPosition, position + 1);
+        while (sectionBytes > limits.sectionMaxBytes() && firstPosition < nextPosition) {
+            dropFirst(open);
+        }
+        nextPosition = position + 1;
+    }
+
+    private void remove(HistoryStore open, long position) {
+        int rowBytes = open.remove(position);
+        sectionBytes -= rowBytes == 0 ? 0 : HistorySection.HEAD_BYTES + rowBytes;
     }
 
     /** Leaves the positions before {@code endPosition} empty for which no row came. */
@@ -201,7 +292,7 @@ final class ArchiveWriter {
         long endPosition = nextPosition;
         nextPosition = position;
         for (long cut = position; cut < endPosition; cut++) {
-            open.remove(cut);
+            remove(open, cut);
         }
     }
 
@@ -224,15 +315,19 @@ final class ArchiveWriter {
     private void dropFirst(HistoryStore open) {
         long position = firstPosition;
         firstPosition = position + 1;
-        open.remove(position);
+        remove(open, position);
     }
 
     /** Leaves files that the next start deletes. */
     void abandon() {
         HistoryStore open = historyStore;
         historyStore = null;
-        if (open != null) {
-            open.close();
+        try {
+            if (open != null) {
+                open.close();
+            }
+        } catch (IOException e) {
+            giveUp(e.toString());
         }
     }
 
@@ -246,24 +341,24 @@ final class ArchiveWriter {
         try {
             if (open.isReplaced()) {
                 open.close();
-            } else if (fault == null) {
+            } else if (fault == null && open.isIntact()) {
                 open.closeForced();
-                new CleanShutdownFile(clusterId, limits.rowCountMax(), firstPosition, nextPosition).write(folder);
+                CleanShutdownFile marker = new CleanShutdownFile(
+                        clusterId,
+                        limits.capacity(),
+                        firstPosition,
+                        nextPosition,
+                        open.shift(),
+                        sectionBytes,
+                        ArchiveFiles.checksum(folder));
+                marker.write(folder);
             } else {
                 open.close();
-                delete();
+                ArchiveFiles.delete(folder);
             }
         } catch (IOException e) {
             // Without the marker the next start deletes and rebuilds the archive; a broken disk will be reported then.
             fault = "the archive in " + folder + " was not closed cleanly: " + e;
-        }
-    }
-
-    private void delete() throws IOException {
-        firstPosition = 0;
-        nextPosition = 0;
-        for (String name : HistoryStore.files()) {
-            Files.deleteIfExists(folder.resolve(name));
         }
     }
 }

@@ -12,17 +12,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * The marker of a cleanly closed archive, with the range of its rows. Exists only while the archive is closed.
  *
- * <pre>i64 format, cluster id, rows at most, first position, next position, CRC32C of these</pre>
+ * <pre>i64 format, the components in their order, CRC32C of these</pre>
  *
  * @param clusterId cluster of the rows
- * @param rowCountMax number of rows for which the files were created
+ * @param capacity the limit for which the files were created: rows, or bytes as a negative number
  * @param firstPosition position of the oldest row
  * @param nextPosition position after the newest row
+ * @param shift see {@link HistoryStore#shiftTo}
+ * @param sectionBytes of all rows as a snapshot contains them
+ * @param filesChecksum see {@link ArchiveFiles#checksum}
  */
-record CleanShutdownFile(long clusterId, long rowCountMax, long firstPosition, long nextPosition) {
+record CleanShutdownFile(
+        long clusterId,
+        long capacity,
+        long firstPosition,
+        long nextPosition,
+        long shift,
+        long sectionBytes,
+        long filesChecksum) {
     private static final String NAME = "closed";
-    private static final long FORMAT = 0;
-    private static final int LONGS = 6;
+    private static final long FORMAT = 1;
+    private static final int LONGS = 9;
 
     /**
      * Reads and deletes the marker, so that it is missing until the archive is closed again; null if there is no valid
@@ -33,14 +43,21 @@ record CleanShutdownFile(long clusterId, long rowCountMax, long firstPosition, l
         if (!Files.exists(path)) {
             return null;
         }
-        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(path));
+        boolean isWhole = Files.isRegularFile(path) && Files.size(path) == LONGS * Long.BYTES;
+        ByteBuffer bytes = ByteBuffer.wrap(isWhole ? Files.readAllBytes(path) : new byte[0]);
         Files.delete(path);
         force(folder);
         if (bytes.capacity() != LONGS * Long.BYTES || bytes.getLong() != FORMAT) {
             return null;
         }
-        CleanShutdownFile file =
-                new CleanShutdownFile(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong());
+        CleanShutdownFile file = new CleanShutdownFile(
+                bytes.getLong(),
+                bytes.getLong(),
+                bytes.getLong(),
+                bytes.getLong(),
+                bytes.getLong(),
+                bytes.getLong(),
+                bytes.getLong());
         return bytes.getLong() == file.checksum() ? file : null;
     }
 
@@ -66,9 +83,12 @@ record CleanShutdownFile(long clusterId, long rowCountMax, long firstPosition, l
     private ByteBuffer fill(ByteBuffer bytes) {
         return bytes.putLong(FORMAT)
                 .putLong(clusterId)
-                .putLong(rowCountMax)
+                .putLong(capacity)
                 .putLong(firstPosition)
-                .putLong(nextPosition);
+                .putLong(nextPosition)
+                .putLong(shift)
+                .putLong(sectionBytes)
+                .putLong(filesChecksum);
     }
 
     private long checksum() {

@@ -19,27 +19,29 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  section  i32 format, i64 next position, rows
  *  row      i32 length of the bytes, i64 position, bytes as {@link RowCodec} writes them
  * </pre>
+ *
+ * <p>Only rows of format 1 have details. Only agents write it, and agents of releases that lack it skip the section.
  */
 final class HistorySection implements SnapshotImage {
-    /** The next position of a server without an archive, which does not count positions. */
-    static final long NO_POSITION = -1;
+    static final int HEAD_BYTES = Integer.BYTES + Long.BYTES;
 
-    private static final int FORMAT = 0;
-    private static final int HEAD_BYTES = Integer.BYTES + Long.BYTES;
+    private static final int PLAIN_FORMAT = 0;
+    private static final int FORMAT = 1;
     private static final int PIECE_BYTES = 64 << 10;
     private static final int ROW_MAX_BYTES = 64 << 20;
-    private static final int ROWS_AT_ONCE = 1_024;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
 
     private final Archive archive;
     private final long endPosition;
+    private final long requestCount;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1_024);
     private int lengthBytes;
     private boolean hasBegun;
-    private long position;
+    private long position = Long.MIN_VALUE;
 
-    /** Contains all rows before {@code endPosition}, some of which may still be in the archive's mailbox. */
-    HistorySection(Archive archive, long endPosition) {
+    /** Contains all rows before {@code endPosition}, which the first {@code requestCount} requests write. */
+    HistorySection(Archive archive, long endPosition, long requestCount) {
+        this.requestCount = requestCount;
         this.archive = archive;
         this.endPosition = endPosition;
     }
@@ -48,11 +50,11 @@ final class HistorySection implements SnapshotImage {
     public boolean writeTo(SnapshotSink sink) throws OperatingFault {
         lengthBytes = 0;
         if (!hasBegun) {
-            archive.awaitRowsBefore(endPosition);
+            archive.awaitRequests(requestCount);
             hasBegun = true;
-            begin(FORMAT, endPosition);
+            begin(archive.recorder().keepsDetails() ? FORMAT : PLAIN_FORMAT, endPosition);
         }
-        position = Math.max(position, archive.firstPosition());
+        position = archive.isReadable() ? Math.max(position, archive.firstPosition()) : endPosition;
         while (position < endPosition && lengthBytes < PIECE_BYTES) {
             byte[] row = archive.rowAt(position);
             if (row != null) {
@@ -72,24 +74,25 @@ final class HistorySection implements SnapshotImage {
         lengthBytes += HEAD_BYTES;
     }
 
-    /** Reads the header of the section: the next position, or {@link #NO_POSITION} if there is no section. */
+    /** Reads the header of the section: the next position, or 0 if there is no section. */
     static long readNextPosition(SnapshotSource source) throws OperatingFault {
         UnsafeBuffer head = new UnsafeBuffer(new byte[HEAD_BYTES]);
         if (!fill(source, head)) {
-            return NO_POSITION;
+            return 0;
         }
-        if (head.getInt(0, ORDER) != FORMAT) {
+        if (head.getInt(0, ORDER) != FORMAT && head.getInt(0, ORDER) != PLAIN_FORMAT) {
             throw new OperatingFault("the history in the snapshot has format " + head.getInt(0, ORDER)
-                    + ", this program reads format " + FORMAT);
+                    + ", this program reads formats up to " + FORMAT);
         }
         return head.getLong(Integer.BYTES, ORDER);
     }
 
     /** Reads the rows after the header and passes them on in batches; the last batch ends at the next position. */
-    static void readRows(SnapshotSource source, long nextPosition, Consumer<ArchiveRequest> pieces)
+    static void readRows(SnapshotSource source, long nextPosition, Consumer<ArchiveRequest.Restored> pieces)
             throws OperatingFault {
         UnsafeBuffer head = new UnsafeBuffer(new byte[HEAD_BYTES]);
         List<ArchiveRequest.Row> some = new ArrayList<>();
+        int heldBytes = 0;
         while (fill(source, head)) {
             int rowBytes = head.getInt(0, ORDER);
             if (rowBytes <= 0 || rowBytes > ROW_MAX_BYTES) {
@@ -101,9 +104,11 @@ final class HistorySection implements SnapshotImage {
             }
             long rowPlace = head.getLong(Integer.BYTES, ORDER);
             some.add(new ArchiveRequest.Row(rowPlace, row));
-            if (some.size() == ROWS_AT_ONCE) {
+            heldBytes += rowBytes;
+            if (heldBytes >= ArchiveRequest.FULL_BYTES) {
                 pieces.accept(new ArchiveRequest.Restored(List.copyOf(some), rowPlace + 1));
                 some.clear();
+                heldBytes = 0;
             }
         }
         pieces.accept(new ArchiveRequest.Restored(List.copyOf(some), nextPosition));

@@ -8,8 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
 import net.openhft.chronicle.hash.ChronicleHashClosedException;
 import net.openhft.chronicle.map.ChronicleMap;
 import net.openhft.chronicle.map.ChronicleMapBuilder;
@@ -17,13 +22,21 @@ import net.openhft.compiler.CompilerUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two maps in files: rows by id, and ids by position. The only class that uses the library. One thread writes, any
+ * Two maps in files: rows by id, and pages of ids by position. The only class that uses the library. One thread writes, any
  * thread reads; the library locks the affected part of a map. After the store is closed, readers find nothing.
  */
 final class HistoryStore implements AutoCloseable {
-    private static final String ROWS = "rows";
-    private static final String ORDER = "order";
+    /** Ids share entries, so that a search for the beginning of an id reads few. An empty position has zeros. */
+    private static final int PAGE_IDS = 32;
+    /** After each row: its stored position, and a checksum of both. */
+    private static final int TRAILER_BYTES = Long.BYTES + Integer.BYTES;
+
+    private static final int CHUNK_BYTES = 32;
+    /** Twice the longest task states. */
+    private static final int ROW_CHUNKS_MAX = 2_048;
+
     private static final int ID_BYTES = 2 * Long.BYTES;
+    private static final byte[] EMPTY_PAGE = new byte[PAGE_IDS * ID_BYTES];
     /** A typical allocation: few events, names of usual length. */
     private static final int ROW_TYPICAL_BYTES = 160;
     /** How much larger than typical rows the files can hold before the library refuses. */
@@ -33,6 +46,16 @@ final class HistoryStore implements AutoCloseable {
     private final ChronicleMap<byte[], byte[]> rows;
     private final ChronicleMap<Long, byte[]> order;
     private final @Nullable Object fileKey;
+    private final List<ArchiveFiles.Guard> guards = new ArrayList<>();
+    /** A position minus the one under which it is stored. */
+    private volatile long shift;
+
+    /** The outcome of {@link #put}; nothing has changed unless the row is stored. */
+    enum PutResult {
+        STORED,
+        TOO_LARGE,
+        FULL
+    }
 
     private HistoryStore(Path folder, ChronicleMap<byte[], byte[]> rows, ChronicleMap<Long, byte[]> order)
             throws IOException {
@@ -40,98 +63,196 @@ final class HistoryStore implements AutoCloseable {
         fileKey = fileKey(folder);
         this.rows = rows;
         this.order = order;
-    }
-
-    /** Names of the files. */
-    static List<String> files() {
-        return List.of(ROWS, ORDER);
+        for (String name : ArchiveFiles.NAMES) {
+            guards.add(new ArchiveFiles.Guard(folder.resolve(name)));
+        }
     }
 
     /**
-     * Opens or creates files for {@code rowCountMax} rows, whose space is reserved at once. Synchronized because all
+     * Opens or creates the files, whose space is reserved at once. Synchronized because all
      * stores share the library's compiler.
      */
-    static synchronized HistoryStore open(Path folder, long rowCountMax) throws IOException {
-        HistoryStore opened = openMaps(folder, rowCountMax);
+    static synchronized HistoryStore open(Path folder, ArchiveLimits limits) throws IOException {
+        // Also for java -jar, whose manifest cannot carry these flags.
+        System.getProperties().putIfAbsent("chronicle.analytics.disable", "true");
+        System.getProperties().putIfAbsent("chronicle.announcer.disable", "true");
+        HistoryStore opened = openMaps(folder, limits);
         // To open its first map the library compiles classes, and then keeps the index of every jar on the class path:
         // some ten megabytes. It opens them again if needed.
         CompilerUtils.CACHED_COMPILER.close();
         return opened;
     }
 
-    private static HistoryStore openMaps(Path folder, long rowCountMax) throws IOException {
-        // A map that is completely full takes two to three times as long to replace a row.
-        long spaceCount = rowCountMax + rowCountMax / 4;
-        ChronicleMap<byte[], byte[]> rows = ChronicleMapBuilder.of(byte[].class, byte[].class)
-                .name("steppe-archive-" + ROWS)
-                .entries(spaceCount)
-                .constantKeySizeBySample(new byte[ID_BYTES])
-                .averageValueSize(ROW_TYPICAL_BYTES)
-                .maxBloatFactor(GROWTH_MAX)
-                .putReturnsNull(true)
-                .removeReturnsNull(true)
-                .checksumEntries(false)
-                .createPersistedTo(folder.resolve(ROWS).toFile());
+    private static HistoryStore openMaps(Path folder, ArchiveLimits limits) throws IOException {
+        ChronicleMap<byte[], byte[]> rows = persisted(rowsBuilder(limits), folder, ArchiveFiles.ROWS);
         try {
-            ChronicleMap<Long, byte[]> order = ChronicleMapBuilder.of(Long.class, byte[].class)
-                    .name("steppe-archive-" + ORDER)
-                    .entries(spaceCount)
-                    .constantValueSizeBySample(new byte[ID_BYTES])
-                    .maxBloatFactor(GROWTH_MAX)
-                    .putReturnsNull(true)
-                    .removeReturnsNull(true)
-                    .checksumEntries(false)
-                    .createPersistedTo(folder.resolve(ORDER).toFile());
-            return new HistoryStore(folder, rows, order);
+            long pageCount = limits.rowCountMax() / PAGE_IDS + 3;
+            ChronicleMapBuilder<Long, byte[]> order = ChronicleMapBuilder.of(Long.class, byte[].class)
+                    .constantValueSizeBySample(new byte[PAGE_IDS * ID_BYTES])
+                    .entries(pageCount)
+                    .actualSegments(1)
+                    .entriesPerSegment(pageCount)
+                    .allowSegmentTiering(false);
+            return new HistoryStore(folder, rows, persisted(order, folder, ArchiveFiles.ORDER));
         } catch (IOException | RuntimeException fault) {
             rows.close();
             throw fault;
         }
     }
 
-    /** False if the row is too large for the files, whose limit depends on their capacity; then nothing changed. */
-    boolean put(long position, AllocationId id, byte[] row) {
-        byte[] key = key(id);
-        try {
-            rows.put(key, row);
-        } catch (IllegalArgumentException e) {
-            return false;
+    private static ChronicleMapBuilder<byte[], byte[]> rowsBuilder(ArchiveLimits limits) {
+        ChronicleMapBuilder<byte[], byte[]> builder =
+                ChronicleMapBuilder.of(byte[].class, byte[].class).constantKeySizeBySample(new byte[ID_BYTES]);
+        long rowCount = limits.rowCountMax();
+        if (!limits.isInBytes()) {
+            // A map that is completely full takes two to three times as long to replace a row.
+            return builder.entries(rowCount + rowCount / 4)
+                    .averageValueSize(ROW_TYPICAL_BYTES)
+                    .maxBloatFactor(GROWTH_MAX);
         }
-        order.put(position, key);
-        return true;
+        // One segment without further tiers never grows. Half as much again holds keys, trailers and partial chunks.
+        return builder.entries(rowCount)
+                .actualSegments(1)
+                .entriesPerSegment(rowCount)
+                .actualChunkSize(CHUNK_BYTES)
+                .actualChunksPerSegmentTier(limits.sectionMaxBytes() * 3 / 2 / CHUNK_BYTES)
+                .maxChunksPerEntry(ROW_CHUNKS_MAX)
+                .allowSegmentTiering(false);
     }
 
-    void remove(long position) {
-        byte[] key = order.get(position);
-        if (key != null) {
-            rows.remove(key);
-            order.remove(position);
+    private static <K> ChronicleMap<K, byte[]> persisted(
+            ChronicleMapBuilder<K, byte[]> builder, Path folder, String name) throws IOException {
+        return builder.name("steppe-archive-" + name)
+                .putReturnsNull(true)
+                .removeReturnsNull(true)
+                .checksumEntries(false)
+                .skipCloseOnExitHook(true) // The server may still write rows or a snapshot while the JVM ends.
+                .createPersistedTo(folder.resolve(name).toFile());
+    }
+
+    /** Whether the files still look as they did when they were opened; costs some system calls. */
+    boolean isIntact() {
+        return guards.stream().allMatch(ArchiveFiles.Guard::isIntact);
+    }
+
+    long shift() {
+        return shift;
+    }
+
+    /** From now on, each row has a position that is {@code newShift} above its stored one. */
+    void shiftTo(long newShift) {
+        shift = newShift;
+    }
+
+    /** Stores a row whose id and position are both unused. */
+    PutResult put(long position, AllocationId id, byte[] row) {
+        byte[] key = key(id);
+        ByteBuffer value = ByteBuffer.allocate(row.length + TRAILER_BYTES);
+        value.put(row).putLong(position - shift).putInt(checksum(value.array()));
+        try {
+            rows.put(key, value.array());
+        } catch (IllegalArgumentException e) {
+            return PutResult.TOO_LARGE;
+        } catch (IllegalStateException e) {
+            return PutResult.FULL;
         }
+        putKey(position, key);
+        return PutResult.STORED;
+    }
+
+    /** Returns the length of the removed row; 0 if the position was empty. */
+    int remove(long position) {
+        AllocationId id = idAt(position);
+        byte[] value = id == null ? null : value(id);
+        if (id != null) {
+            rows.remove(key(id));
+            putKey(position, new byte[ID_BYTES]);
+        }
+        return value == null ? 0 : value.length - TRAILER_BYTES;
+    }
+
+    private void putKey(long position, byte[] key) {
+        long number = pageOf(position);
+        byte[] page = Objects.requireNonNullElseGet(order.get(number), EMPTY_PAGE::clone);
+        System.arraycopy(key, 0, page, slotOf(position) * ID_BYTES, ID_BYTES);
+        if (Arrays.equals(page, EMPTY_PAGE)) {
+            order.remove(number);
+        } else {
+            order.put(number, page);
+        }
+    }
+
+    private long pageOf(long position) {
+        return Math.floorDiv(position - shift, PAGE_IDS);
+    }
+
+    private int slotOf(long position) {
+        return Math.floorMod(position - shift, PAGE_IDS);
     }
 
     byte @Nullable [] row(AllocationId id) {
-        return read(rows, key(id));
+        byte[] value = value(id);
+        return value == null ? null : Arrays.copyOf(value, value.length - TRAILER_BYTES);
+    }
+
+    OptionalLong positionOf(AllocationId id) {
+        byte[] value = value(id);
+        return value == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(ByteBuffer.wrap(value).getLong(value.length - TRAILER_BYTES) + shift);
+    }
+
+    private byte @Nullable [] value(AllocationId id) {
+        byte[] value = read(rows, key(id));
+        if (value != null && ByteBuffer.wrap(value).getInt(value.length - Integer.BYTES) != checksum(value)) {
+            throw new IllegalStateException("the row of allocation " + id + " is damaged");
+        }
+        return value;
+    }
+
+    private static int checksum(byte[] value) {
+        CRC32C crc = new CRC32C();
+        crc.update(value, 0, value.length - Integer.BYTES);
+        return (int) crc.getValue();
     }
 
     /** Null if nothing is kept there. */
     byte @Nullable [] rowAt(long position) {
-        byte[] key = read(order, position);
-        return key == null ? null : read(rows, key);
+        AllocationId id = idAt(position);
+        return id == null ? null : row(id);
     }
 
     @Nullable
     AllocationId idAt(long position) {
-        byte[] key = read(order, position);
-        if (key == null) {
-            return null;
+        byte[] page = read(order, pageOf(position));
+        return page == null ? null : idIn(ByteBuffer.wrap(page), slotOf(position));
+    }
+
+    /** The wanted ids in the pages of these positions. */
+    List<AllocationId> ids(long firstPosition, long lastPosition, Predicate<AllocationId> isWanted) {
+        List<AllocationId> ids = new ArrayList<>();
+        long lastPage = pageOf(lastPosition);
+        for (long number = pageOf(firstPosition); number <= lastPage; number++) {
+            ByteBuffer page = ByteBuffer.wrap(Objects.requireNonNullElse(read(order, number), EMPTY_PAGE));
+            for (int slot = 0; slot < PAGE_IDS; slot++) {
+                AllocationId id = idIn(page, slot);
+                if (id != null && isWanted.test(id)) {
+                    ids.add(id);
+                }
+            }
         }
-        ByteBuffer bytes = ByteBuffer.wrap(key);
-        return new AllocationId(bytes.getLong(), bytes.getLong());
+        return ids;
+    }
+
+    private static @Nullable AllocationId idIn(ByteBuffer page, int slot) {
+        long term = page.getLong(slot * ID_BYTES);
+        long sequence = page.getLong(slot * ID_BYTES + Long.BYTES);
+        return term == 0 && sequence == 0 ? null : new AllocationId(term, sequence);
     }
 
     long rowCount() {
         try {
-            return order.longSize();
+            return rows.longSize();
         } catch (ChronicleHashClosedException e) {
             return 0;
         }
@@ -158,7 +279,7 @@ final class HistoryStore implements AutoCloseable {
     }
 
     private static @Nullable Object fileKey(Path folder) throws IOException {
-        Path file = folder.resolve(ROWS);
+        Path file = folder.resolve(ArchiveFiles.ROWS);
         return Files.exists(file)
                 ? Files.readAttributes(file, BasicFileAttributes.class).fileKey()
                 : null;
@@ -167,7 +288,7 @@ final class HistoryStore implements AutoCloseable {
     /** Closes the files; returns when they are on the disk. */
     void closeForced() throws IOException {
         close();
-        for (String name : files()) {
+        for (String name : ArchiveFiles.NAMES) {
             try (FileChannel file = FileChannel.open(folder.resolve(name), StandardOpenOption.WRITE)) {
                 file.force(true);
             }
@@ -175,8 +296,11 @@ final class HistoryStore implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         rows.close();
         order.close();
+        for (ArchiveFiles.Guard guard : guards) {
+            guard.close();
+        }
     }
 }

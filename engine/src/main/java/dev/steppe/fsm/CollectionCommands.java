@@ -11,12 +11,15 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.StateTx;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -50,7 +53,7 @@ final class CollectionCommands {
         List<Allocation> allocations = chosen(command.allocations(), state::allocation, rules::isCollectable);
         state.removeAllocations(allocations);
         VolumeClaims.forget(entry, allocations);
-        history.collected(allocations, entry.nowMs());
+        history.collected(withDetails(state, allocations), entry.nowMs());
         List<Evaluation> evaluations = chosen(command.evaluations(), state::evaluation, rules::isCollectable);
         state.removeEvaluations(evaluations);
         List<Deployment> deployments = chosen(command.deployments(), state::deployment, rules::isCollectable);
@@ -66,6 +69,25 @@ final class CollectionCommands {
         }
         state.mark(entry.index(), entry.nowMs());
         return entry.done();
+    }
+
+    private List<CollectedAllocation> withDetails(StateTx state, List<Allocation> rows) {
+        if (!history.keepsDetails()) {
+            return rows.stream().map(CollectedAllocation::of).toList();
+        }
+        Map<JobKey, PlacingEvaluations> byJob = new TreeMap<>();
+        List<CollectedAllocation> collected = new ArrayList<>();
+        for (Allocation row : rows) {
+            NodeRow node = state.node(row.nodeId());
+            PlacingEvaluations evaluations =
+                    byJob.computeIfAbsent(row.slot().job(), key -> new PlacingEvaluations(state.evaluationsOfJob(key)));
+            collected.add(new CollectedAllocation(
+                    row,
+                    node == null ? "" : node.node().name(),
+                    evaluations.of(row),
+                    state.keyValue(TaskStateKeys.of(row.id()))));
+        }
+        return collected;
     }
 
     private static GarbageCollectionRules rules(EntryTx entry, Command.Collect command) {

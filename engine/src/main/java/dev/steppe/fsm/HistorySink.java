@@ -1,7 +1,6 @@
 package dev.steppe.fsm;
 
 import dev.steppe.base.OperatingFault;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.raft.api.machine.SnapshotImage;
 import dev.steppe.raft.api.machine.SnapshotSource;
 import java.util.List;
@@ -15,7 +14,7 @@ public interface HistorySink {
     /** Discards them. */
     HistorySink NONE = new HistorySink() {
         @Override
-        public void collected(List<Allocation> rows, long logTimeMs) {
+        public void collected(List<CollectedAllocation> rows, long logTimeMs) {
             // No archive is configured.
         }
 
@@ -35,7 +34,17 @@ public interface HistorySink {
      * same order; calls after the last snapshot are repeated after a restart. The view without the rows is published
      * afterwards. May block until there is space.
      */
-    void collected(List<Allocation> rows, long logTimeMs);
+    void collected(List<CollectedAllocation> rows, long logTimeMs);
+
+    /** Whether the details of collected allocations are kept; otherwise apply does not look them up. */
+    default boolean keepsDetails() {
+        return false;
+    }
+
+    /** Whether the last {@link #restore} has left rows here that its snapshot may lack. */
+    default boolean exceedsSnapshot() {
+        return false;
+    }
 
     /** Everything archived so far, as the second section of a snapshot; null = no archive. O(1). */
     @Nullable

@@ -44,6 +44,10 @@ public final class Tables {
             RowCodec.json(1, bytes -> new JsonFields().put("Bytes", bytes), fields -> fields.number("Bytes")),
             KeyValueTable.Owner.none());
 
+    /** The servers that keep an archive of collected allocations, in the form of {@link #NON_VOTERS}. */
+    public static final KeyValueTable<Integer, Opaque> ARCHIVING_SERVERS = new KeyValueTable<>(
+            "operator/archiving/", SERVER_ADDRESSES.keys(), RowCodec.BYTES, KeyValueTable.Owner.none());
+
     /** The states of an allocation's tasks, in the JSON of the HTTP API. The allocation owns the row. */
     public static final KeyValueTable<AllocationId, String> TASK_STATES = new KeyValueTable<>(
             TaskStateKeys.PREFIX,
@@ -84,6 +88,7 @@ public final class Tables {
             Receipts.TABLE,
             NON_VOTERS,
             STATE_BUDGETS,
+            ARCHIVING_SERVERS,
             TASK_STATES,
             RolloutGrant.TABLE,
             StopIntent.TABLE,

@@ -55,6 +55,7 @@ final class Autopilot {
         }
         nextCheckMs = nowMs + PERIOD_MS;
         List<MemberState> members = group.members(0).members();
+        dropFormerRows(Tables.ARCHIVING_SERVERS, view, members);
         dropFormerRows(Tables.SERVER_ADDRESSES, view, members);
         dropFormerRows(Tables.STATE_BUDGETS, view, members);
         if (joiningCount == 0) {

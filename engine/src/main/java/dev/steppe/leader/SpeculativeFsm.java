@@ -3,11 +3,11 @@ package dev.steppe.leader;
 import dev.steppe.base.Invariant;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.fsm.CollectedAllocation;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.fsm.ReplayAudit;
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.raft.api.machine.SnapshotImage;
 import dev.steppe.raft.api.machine.SnapshotSource;
@@ -48,11 +48,15 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
 
     private long reloadCount;
     private boolean isSnapshotDue;
+    /** Whether the history has rows that the restored snapshot lacks; the next entry then requests a snapshot. */
+    private boolean isHistoryUnsaved;
+
+    private boolean hasAppliedSinceRestore;
 
     /** {@code index} is that of the log, without the shift of the view. */
     private record Batch(long index, AppendedView view, boolean isSnapshotRequested) {}
 
-    private record Collected(long index, List<Allocation> rows, long logTimeMs) {}
+    private record Collected(long index, List<CollectedAllocation> rows, long logTimeMs) {}
 
     /** The state machine for a log from its first entry. */
     SpeculativeFsm(Consumer<AppendedView> onAppended, Consumer<StateView> onCommitted, HistorySink history) {
@@ -163,6 +167,8 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
             discardUncommitted();
         }
         fsm.restore(source);
+        isHistoryUnsaved = history.exceedsSnapshot();
+        hasAppliedSinceRestore = false;
     }
 
     private void discardUncommitted() {
@@ -200,12 +206,17 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     /** Holds back the allocations that uncommitted entries collect. */
     private final class DeferredHistory implements HistorySink {
         @Override
-        public void collected(List<Allocation> rows, long logTimeMs) {
+        public void collected(List<CollectedAllocation> rows, long logTimeMs) {
             if (applyingIndex == 0) {
                 history.collected(rows, logTimeMs);
             } else {
                 uncommittedHistory.add(new Collected(applyingIndex, rows, logTimeMs));
             }
+        }
+
+        @Override
+        public boolean keepsDetails() {
+            return history.keepsDetails();
         }
 
         @Override

@@ -315,6 +315,12 @@ public final class RegionServer implements AutoCloseable {
         return tuning;
     }
 
+    /** For lookups only; null if this server keeps no history. */
+    @Internal
+    public @Nullable Archive archive() {
+        return parts.archive();
+    }
+
     /** Why no history is kept although it is configured; null if it is kept or not configured. */
     public @Nullable String archiveFault() {
         Archive archive = parts.archive();

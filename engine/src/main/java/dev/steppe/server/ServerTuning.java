@@ -8,11 +8,12 @@ import org.jspecify.annotations.Nullable;
  * The settings of an agent's server that {@link ServerConfig} does not offer to embedders.
  *
  * @param heartbeats null = they follow from {@link ServerConfig.Work#heartbeatMs()}
+ * @param archiveMaxBytes the disk space for collected allocations, from 1 MiB; 0 = as {@link ServerConfig.Work} has it
  */
 @Internal
-public record ServerTuning(@Nullable Heartbeats heartbeats) {
+public record ServerTuning(@Nullable Heartbeats heartbeats, long archiveMaxBytes) {
     /** Changes nothing. */
-    public static final ServerTuning NONE = new ServerTuning(null);
+    public static final ServerTuning NONE = new ServerTuning(null, 0);
 
     /**
      * How long nodes may be silent ({@code engine/docs/operate/nodes.md#heartbeats}).

@@ -34,6 +34,7 @@ import dev.steppe.state.StateView;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.PeerRole;
 import dev.steppe.transport.Transport;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -106,6 +107,8 @@ final class ServerWiring {
         try {
             if (archive != null) {
                 archive.open();
+            } else {
+                Archive.delete(config.directory().resolve(ARCHIVE_FOLDER));
             }
             return wire(raft, archive);
         } catch (OperatingFault | RuntimeException | Error fault) {
@@ -131,13 +134,13 @@ final class ServerWiring {
 
     /** Null if no history is kept; its library is then not needed. */
     private @Nullable Archive archive() {
+        Path folder = config.directory().resolve(ARCHIVE_FOLDER);
+        long clusterId = config.raft().clusterId();
+        if (tuning.archiveMaxBytes() > 0) {
+            return new Archive(folder, clusterId, tuning.archiveMaxBytes());
+        }
         HistoryLimits limits = config.work().history();
-        return limits.isNone()
-                ? null
-                : new Archive(
-                        config.directory().resolve(ARCHIVE_FOLDER),
-                        config.raft().clusterId(),
-                        limits);
+        return limits.isNone() ? null : new Archive(folder, clusterId, limits);
     }
 
     private boolean stopsAtLoss(String loss) {

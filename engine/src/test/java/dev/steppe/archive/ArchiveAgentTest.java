@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import dev.steppe.fsm.CollectedAllocation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -39,7 +40,7 @@ final class ArchiveAgentTest {
 
     private static void tellAll(Archive archive) {
         for (int i = 0; i < ROWS; i++) {
-            archive.recorder().collected(List.of(row(i)), i);
+            archive.recorder().collected(List.of(CollectedAllocation.of(row(i))), i);
         }
     }
 
@@ -51,7 +52,7 @@ final class ArchiveAgentTest {
             CompletableFuture<Void> told = CompletableFuture.runAsync(() -> {
                 for (int i = 0; i < LOOKS; i++) {
                     Allocation row = row(i);
-                    archive.recorder().collected(List.of(row), i);
+                    archive.recorder().collected(List.of(CollectedAllocation.of(row)), i);
                     assertEquals(Optional.of(row), archive.find(row.id(), 0));
                 }
             });

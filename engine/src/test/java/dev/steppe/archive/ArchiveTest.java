@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.fsm.CollectedAllocation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -114,7 +115,7 @@ final class ArchiveTest {
         tell(killed, 0, 5);
         Path copy = directory.resolve("b");
         Files.createDirectory(copy);
-        for (String file : HistoryStore.files()) {
+        for (String file : ArchiveFiles.NAMES) {
             Files.copy(directory.resolve("a").resolve(file), copy.resolve(file));
         }
         killed.close();
@@ -143,13 +144,13 @@ final class ArchiveTest {
     void leavesTheFilesOfWhoeverTookTheDirectoryAlone() throws Exception {
         Archive older = open("a", YOUNG);
         tell(older, 0, 5);
-        for (String file : HistoryStore.files()) {
+        for (String file : ArchiveFiles.NAMES) {
             Files.delete(directory.resolve("a").resolve(file));
             Files.writeString(directory.resolve("a").resolve(file), "of the newer one");
         }
         older.close();
         assertFalse(Files.exists(directory.resolve("a").resolve("closed")), "the newer one has it open");
-        for (String file : HistoryStore.files()) {
+        for (String file : ArchiveFiles.NAMES) {
             assertEquals(
                     "of the newer one", Files.readString(directory.resolve("a").resolve(file)));
         }
@@ -192,7 +193,7 @@ final class ArchiveTest {
         try (Archive archive = open("a", YOUNG)) {
             tell(archive, 0, 4);
             Allocation other = row(100, 0);
-            archive.recorder().collected(List.of(other), 4_000);
+            collect(archive, List.of(other), 4_000);
             assertEquals(Optional.of(other), archive.find(other.id(), 0));
             assertEquals(Optional.of(row(3, 2)), archive.find(row(3, 2).id(), 0));
             assertEquals(Optional.empty(), archive.find(row(4, 0).id(), 0));
@@ -217,13 +218,15 @@ final class ArchiveTest {
                 assertEquals(
                         Optional.of(row(ENTRIES, 0)),
                         archive.find(row(ENTRIES, 0).id(), 0));
-                assertEquals(Optional.empty(), archive.find(row(ENTRIES - 1, 0).id(), 0));
-                assertEquals(snapshot.length == 0 ? ROWS_EACH : 2 * ROWS_EACH, archive.rowCount());
+                assertEquals(
+                        snapshot.length == 0,
+                        archive.find(row(ENTRIES - 1, 0).id(), 0).isPresent());
+                assertEquals(snapshot.length == 0 ? FEW.rowCountMax() : 2 * ROWS_EACH, archive.rowCount());
             }
         }
     }
 
-    /** The other server's archive had failed; rows kept here before are still found, with the same positions. */
+    /** The other server's archive had failed; rows kept here before are still found. */
     @Test
     void keepsItsOwnRowsWhenASnapshotHasNone() throws Exception {
         byte[] empty = new byte[Integer.BYTES + Long.BYTES];
@@ -231,11 +234,11 @@ final class ArchiveTest {
         try (Archive archive = open("a", FEW)) {
             tell(archive, 0, 40);
             archive.recorder().restore(ImageBytes.source(empty, 777));
-            assertEquals(70, archive.rowCount()); // Of the last 100 positions, 30 are empty.
+            assertEquals(100, archive.rowCount());
             tell(archive, 50, ENTRIES);
             assertEquals(Optional.of(row(39, 2)), archive.find(row(39, 2).id(), 0));
-            assertEquals(Optional.empty(), archive.find(row(26, 1).id(), 0));
-            assertEquals(Optional.of(row(26, 2)), archive.find(row(26, 2).id(), 0));
+            assertEquals(Optional.empty(), archive.find(row(16, 1).id(), 0));
+            assertEquals(Optional.of(row(16, 2)), archive.find(row(16, 2).id(), 0));
         }
     }
 
@@ -245,8 +248,8 @@ final class ArchiveTest {
         byte[] snapshot;
         try (Archive archive = open("a", limits)) {
             tell(archive, 0, 1);
-            archive.recorder().collected(List.of(large(row(1, 0), 4 << 20), row(1, 1)), 1_000);
-            archive.recorder().collected(List.of(large(row(2, 0), 4 << 20)), 2_000);
+            collect(archive, List.of(large(row(1, 0), 4 << 20), row(1, 1)), 1_000);
+            collect(archive, List.of(large(row(2, 0), 4 << 20)), 2_000);
             assertNull(archive.fault());
             assertEquals(2, archive.refusedCount());
             snapshot = bytes(archive);
@@ -269,19 +272,15 @@ final class ArchiveTest {
     }
 
     @Test
-    void endsOnlyTheArchiveWhenItsFilesAreFull() throws Exception {
+    void dropsTheOldestWhenItsFilesAreFull() throws Exception {
         try (Archive archive = open("a", new HistoryLimits(10, 0))) {
             assertNull(archive.fault());
             for (int i = 0; i < 10; i++) {
-                archive.recorder().collected(List.of(large(row(i, 0), 1_500)), 1_000);
+                collect(archive, List.of(large(row(i, 0), 1_500)), 1_000);
             }
-            assertTrue(String.valueOf(archive.fault()).contains("given up until the next start"), archive::fault);
-            tell(archive, 10, 13);
-            assertEquals(0, archive.rowCount());
-        }
-        try (Archive archive = open("a", new HistoryLimits(10, 0))) {
-            tell(archive, 0, 1);
-            assertEquals(ROWS_EACH, archive.rowCount());
+            assertNull(archive.fault());
+            assertTrue(archive.find(row(0, 0).id(), 0).isEmpty());
+            assertTrue(archive.find(row(9, 0).id(), 0).isPresent());
         }
     }
 
@@ -313,8 +312,12 @@ final class ArchiveTest {
             for (int i = 0; i < ROWS_EACH; i++) {
                 rows.add(row(entry, i));
             }
-            archive.recorder().collected(rows, entry * 1_000L);
+            collect(archive, rows, entry * 1_000L);
         }
+    }
+
+    private static void collect(Archive archive, List<Allocation> rows, long timeMs) {
+        archive.recorder().collected(rows.stream().map(CollectedAllocation::of).toList(), timeMs);
     }
 
     private static Allocation row(int entry, int position) {

@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
+import dev.steppe.fsm.CollectedAllocation;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.raft.api.machine.SnapshotImage;
@@ -38,7 +38,7 @@ final class SpeculativeFsmTest {
 
     private final class History implements HistorySink {
         @Override
-        public void collected(List<Allocation> rows, long logTimeMs) {
+        public void collected(List<CollectedAllocation> rows, long logTimeMs) {
             collectedAtMs.add(logTimeMs);
         }
 

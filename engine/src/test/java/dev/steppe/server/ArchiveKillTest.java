@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.Engine;
 import dev.steppe.archive.Archive;
+import dev.steppe.fsm.CollectedAllocation;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.processes.JavaCommand;
@@ -45,8 +46,8 @@ final class ArchiveKillTest {
             for (int i = 0; i < ROWS_AFTER; i++) {
                 archive.recorder()
                         .collected(
-                                List.of(StateSamples.allocation(
-                                        AllocationId.of(2, i, 0), StateSamples.job("j", 1, 10), 0, "n", i)),
+                                List.of(CollectedAllocation.of(StateSamples.allocation(
+                                        AllocationId.of(2, i, 0), StateSamples.job("j", 1, 10), 0, "n", i))),
                                 i);
             }
             assertNull(archive.fault());

@@ -4,6 +4,7 @@ import dev.steppe.api.Engine;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.archive.Archive;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.fsm.CollectedAllocation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
@@ -55,7 +56,8 @@ public final class ArchivingProcess {
             for (int i = 0; i < ROWS_EACH; i++) {
                 rows.add(StateSamples.allocation(AllocationId.of(1, round, i), job, i, "node", round));
             }
-            archive.recorder().collected(rows, round);
+            archive.recorder()
+                    .collected(rows.stream().map(CollectedAllocation::of).toList(), round);
             out.println("round " + round);
         }
         out.println("fault " + archive.fault());

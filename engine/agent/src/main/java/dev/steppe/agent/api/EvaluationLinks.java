@@ -1,5 +1,6 @@
 package dev.steppe.agent.api;
 
+import dev.steppe.fsm.PlacingEvaluations;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;

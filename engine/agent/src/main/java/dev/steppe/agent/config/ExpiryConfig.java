@@ -9,17 +9,22 @@ import dev.steppe.text.DurationText;
 import java.math.BigDecimal;
 import java.util.concurrent.TimeUnit;
 
-/** When ended rows and silent nodes expire. The settings of the server that leads apply. */
-public record ExpiryConfig(Retention retention, Heartbeats heartbeats) {
+/**
+ * When ended rows and silent nodes expire. The retention and the heartbeats of the server that leads apply.
+ *
+ * @param archiveMaxMb this server's disk space for collected allocations; 0 = it keeps none
+ */
+public record ExpiryConfig(Retention retention, Heartbeats heartbeats, int archiveMaxMb) {
     /** Without any of the settings. */
-    public static final ExpiryConfig DEFAULT =
-            new ExpiryConfig(Retention.DEFAULT, new Heartbeats(ServerDefaults.NODE_HEARTBEAT_MS, 50, 10_000, 300_000));
+    public static final ExpiryConfig DEFAULT = new ExpiryConfig(
+            Retention.DEFAULT, new Heartbeats(ServerDefaults.NODE_HEARTBEAT_MS, 50, 10_000, 300_000), 0);
 
     /** Several times the sleep of an idle leader agent. */
     private static final long PERIOD_MIN_MS = 100;
 
     private static final double RATE_MIN = 0.01;
     private static final int RATE_MAX = 1_000_000;
+    private static final int ARCHIVE_MAX_MB = 16_384;
 
     /** The work of a server with these settings and {@code planners} planners. */
     public ServerConfig.Work work(int planners) {
@@ -28,11 +33,12 @@ public record ExpiryConfig(Retention retention, Heartbeats heartbeats) {
 
     /** The settings that {@link #work} cannot hold. */
     public ServerTuning tuning() {
-        return new ServerTuning(heartbeats);
+        return new ServerTuning(heartbeats, (long) archiveMaxMb << 20);
     }
 
     static ExpiryConfig read(ConfigSection server) {
-        return new ExpiryConfig(readRetention(server), readHeartbeats(server));
+        return new ExpiryConfig(
+                readRetention(server), readHeartbeats(server), server.whole("archive_max_mb", 0, ARCHIVE_MAX_MB, 0));
     }
 
     private static Retention readRetention(ConfigSection server) {

@@ -48,7 +48,7 @@ public record AgentSelf(
             int numSchedulers,
             @JsonUnwrapped Expiry expiry) {}
 
-    /** The retention and the heartbeats that apply while the server leads. */
+    /** The retention and the heartbeats that apply while the server leads, and the limit of its archive. */
     public record Expiry(
             @JsonProperty("JobGCInterval") String interval,
             @JsonProperty("JobGCThreshold") String jobThreshold,
@@ -59,9 +59,10 @@ public record AgentSelf(
             @JsonProperty("MinHeartbeatTTL") long ttlMinNs,
             double maxHeartbeatsPerSecond,
             @JsonProperty("HeartbeatGrace") long graceNs,
-            @JsonProperty("FailoverHeartbeatTTL") long failoverTtlNs) {
+            @JsonProperty("FailoverHeartbeatTTL") long failoverTtlNs,
+            long archiveMaxMb) {
         /** Of an agent without a server. */
-        public static final Expiry NONE = new Expiry("", "", "", "", "", "", 0, 0, 0, 0);
+        public static final Expiry NONE = new Expiry("", "", "", "", "", "", 0, 0, 0, 0, 0);
 
         /** As in Nomad, 0 stands for a setting of heartbeats that is not set. */
         public static Expiry of(Retention retention, ServerTuning tuning) {
@@ -77,7 +78,8 @@ public record AgentSelf(
                     TimeUnit.MILLISECONDS.toNanos(heartbeats.ttlMinMs()),
                     heartbeats.perSecondMax(),
                     TimeUnit.MILLISECONDS.toNanos(heartbeats.graceMs()),
-                    TimeUnit.MILLISECONDS.toNanos(heartbeats.failoverTtlMs()));
+                    TimeUnit.MILLISECONDS.toNanos(heartbeats.failoverTtlMs()),
+                    tuning.archiveMaxBytes() >> 20);
         }
     }
 

@@ -9,6 +9,7 @@ import dev.steppe.agent.state.RegionAccess.Places;
 import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.api.DryRun;
+import dev.steppe.archive.Archive;
 import dev.steppe.gateway.CatalogReader;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
@@ -176,6 +177,11 @@ public final class ServerAccess implements RegionAccess {
     @Override
     public ServerMeter meter() {
         return server.meter();
+    }
+
+    @Override
+    public @Nullable Archive archive() {
+        return server.archive();
     }
 
     @Override

@@ -32,6 +32,7 @@ import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Endpoint;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.RouteTable;
+import dev.steppe.agent.state.ArchivingServers;
 import dev.steppe.agent.state.BlockingQueries;
 import dev.steppe.agent.state.FeedExecutor;
 import dev.steppe.agent.state.ReadBarrier;
@@ -152,6 +153,7 @@ public final class ApiServer implements AutoCloseable {
         regions = new Regions(followed, forwarder, tls != null);
         for (Region region : followed) {
             if (region.access().isServer()) {
+                repeat(new ArchivingServers(region)::publish, ServerAddresses.PERIOD_SECONDS);
                 repeat(new ServerAddresses(region)::publish, ServerAddresses.PERIOD_SECONDS);
                 ScheduledFuture<?> unused = feeds.scheduleWithFixedDelay(
                         () -> checkCurrent(region), 0, ReadBarrier.TICK_MS, TimeUnit.MILLISECONDS);

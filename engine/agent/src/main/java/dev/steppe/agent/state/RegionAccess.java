@@ -7,6 +7,7 @@ import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.AgentSelf;
 import dev.steppe.agent.variable.VariableCipher;
 import dev.steppe.api.DryRun;
+import dev.steppe.archive.Archive;
 import dev.steppe.gateway.CatalogReader;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
@@ -172,6 +173,11 @@ public interface RegionAccess {
     /** How many planners this server runs while it leads; 0 if this agent is no server. */
     default int planners() {
         return 0;
+    }
+
+    /** The collected allocations of this server; null if it keeps none. */
+    default @Nullable Archive archive() {
+        return null;
     }
 
     /** The server's settings of retention and heartbeats. */

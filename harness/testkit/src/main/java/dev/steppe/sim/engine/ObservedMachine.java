@@ -2,6 +2,7 @@ package dev.steppe.sim.engine;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.fsm.CollectedAllocation;
 import dev.steppe.fsm.HistorySink;
 import dev.steppe.leader.AgentWiring;
 import dev.steppe.model.placement.Allocation;
@@ -141,8 +142,8 @@ final class ObservedMachine implements SpeculativeStateMachine<CommandOutcome> {
 
     private final class History implements HistorySink {
         @Override
-        public void collected(List<Allocation> rows, long logTimeMs) {
-            collected.addAll(rows);
+        public void collected(List<CollectedAllocation> rows, long logTimeMs) {
+            rows.forEach(row -> collected.add(row.row()));
         }
 
         @Override

@@ -1,0 +1,28 @@
+package dev.steppe.fsm;
+
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.placement.Allocation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An allocation that has left the state, with the details that other rows held about it.
+ *
+ * @param nodeName empty if the node was gone already
+ * @param evaluationId the evaluation that placed it; 0 if that was gone already
+ * @param taskStates as its client stored them; null if it stored none
+ */
+public record CollectedAllocation(
+        Allocation row,
+        String nodeName,
+        long evaluationId,
+        @Nullable KeyValue taskStates) {
+    /** Without details. */
+    public static CollectedAllocation of(Allocation row) {
+        return new CollectedAllocation(row, "", 0, null);
+    }
+
+    /** Whether anything but the allocation is known. */
+    public boolean hasDetails() {
+        return !nodeName.isEmpty() || evaluationId != 0 || taskStates != null;
+    }
+}

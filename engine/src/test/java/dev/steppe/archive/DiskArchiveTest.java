@@ -1,0 +1,203 @@
+package dev.steppe.archive;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.base.OperatingFault;
+import dev.steppe.fsm.CollectedAllocation;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.state.ImageBytes;
+import dev.steppe.state.StateSamples;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The archive of an agent: bounded in bytes, with details. */
+final class DiskArchiveTest {
+    private static final Job JOB = StateSamples.job("j", 1, 10);
+    private static final long MIB = 1 << 20;
+    /** A section of format 1 with {@code row(3, 20)}. */
+    private static final String GOLDEN = "0100000001000000000000005b0000000000000000000000030000000000000002808080040e64"
+            + "656661756c74026a026700086e6f6465020000001414d80400c0843d00000000080800000e6d61"
+            + "6368696e659a01010a0c227801f399acb67b06ebaffed60e1da157cf55ce7d000048bc08e5";
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 600, TaskStateKeys.VALUE_MAX_BYTES})
+    void keepsTheNewestRowsWithinItsBytes(int tasksMaxBytes) throws Exception {
+        int count = (int) (4 * MIB / (tasksMaxBytes + 1_000));
+        try (Archive archive = start("a", MIB, new byte[0])) {
+            for (int i = 0; i < count; i++) {
+                archive.recorder().collected(List.of(row(i, tasksMaxBytes)), i);
+            }
+            long sectionBytes = snapshot(archive).length;
+            long filesBytes = Files.size(directory.resolve("a/rows")) + Files.size(directory.resolve("a/order"));
+            assertTrue(filesBytes + 4 * sectionBytes <= MIB, filesBytes + " and " + sectionBytes);
+            assertTrue(sectionBytes > MIB / 10, "the space is used: " + sectionBytes);
+            int first = count - (int) archive.rowCount();
+            assertEquals(ids(first, count), archive.ids(id -> true));
+            for (int i = first; i < count; i++) {
+                assertEquals(Optional.of(row(i, tasksMaxBytes)), archive.findWithDetails(id(i), 0));
+            }
+        }
+    }
+
+    @Test
+    void readsTheRecordedSection() throws Exception {
+        try (Archive archive = start("a", MIB, HexFormat.of().parseHex(GOLDEN))) {
+            assertEquals(Optional.of(row(3, 20)), archive.findWithDetails(id(3), 0));
+        }
+    }
+
+    @Test
+    void keepsTheNewestRowsAtAnotherSize() throws Exception {
+        byte[] snapshot = closedWith("a", 0, 600);
+        try (Archive smaller = start("a", MIB, snapshot)) {
+            assertTrue(smaller.find(id(0), 0).isEmpty());
+            assertTrue(smaller.find(id(599), 0).isPresent());
+        }
+        try (Archive larger = start("a", 4 * MIB, snapshot)) {
+            assertEquals(ids(0, 600), larger.ids(id -> true));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rows", "order", "closed"})
+    void rebuildsAFileThatIsDamagedOrMissing(String name) throws Exception {
+        byte[] snapshot = closedWith("a", 0, 600);
+        Path file = directory.resolve("a").resolve(name);
+        byte[] damaged = Files.readAllBytes(file);
+        for (int i = damaged.length / 4; i < damaged.length; i += 7) {
+            damaged[i]++;
+        }
+        Files.write(file, damaged);
+        assertRebuilt(snapshot);
+        Files.write(file, new byte[0]);
+        assertRebuilt(snapshot);
+        Files.delete(file);
+        assertRebuilt(snapshot);
+    }
+
+    private void assertRebuilt(byte[] snapshot) throws OperatingFault {
+        try (Archive archive = start("a", 2 * MIB, snapshot)) {
+            assertArrayEquals(snapshot, snapshot(archive));
+        }
+    }
+
+    @Test
+    void endsOnlyItselfWhenItsFilesAreUnusable() throws Exception {
+        Files.writeString(directory.resolve("file"), "not a folder");
+        try (Archive unopened = start("file", MIB, new byte[0]);
+                Archive truncated = start("a", MIB, new byte[0]);
+                Archive overwritten = start("b", MIB, new byte[0])) {
+            Files.write(directory.resolve("a/rows"), new byte[0]);
+            Files.write(directory.resolve("b/order"), new byte[8_192], StandardOpenOption.WRITE);
+            for (Archive archive : List.of(unopened, truncated, overwritten)) {
+                collect(archive, 0, 3);
+                assertEquals(Optional.empty(), archive.find(id(0), 0));
+                assertEquals(HistorySection.HEAD_BYTES, snapshot(archive).length);
+                assertNotNull(archive.fault());
+            }
+        }
+    }
+
+    /** The other server began its archive at row {@code first}. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10, 30, 50})
+    void mergesTheSnapshotOfAServerThatCountsDifferently(int first) throws Exception {
+        byte[] others = closedWith("other", first, 80);
+        List<AllocationId> all = ids(Math.min(first, 10), 90);
+        byte[] own;
+        try (Archive archive = start("a", MIB, new byte[0])) {
+            collect(archive, 10, 50);
+            archive.recorder().restore(ImageBytes.source(others, 777));
+            assertTrue(archive.recorder().exceedsSnapshot());
+            collect(archive, 80, 90);
+            own = snapshot(archive);
+        }
+        try (Archive kept = start("a", MIB, others);
+                Archive rebuilt = start("b", MIB, own)) {
+            collect(kept, 80, 90);
+            assertEquals(all, kept.ids(id -> true));
+            assertEquals(all, rebuilt.ids(id -> true));
+        }
+    }
+
+    @Test
+    void archivesAgainAfterAReleaseWithoutAnArchiveTookASnapshot() throws Exception {
+        closedWith("a", 0, 2_000);
+        try (Archive archive = start("a", 2 * MIB, new byte[0])) {
+            collect(archive, 3_000, 3_001);
+            assertTrue(archive.find(id(3_000), 0).isPresent());
+        }
+    }
+
+    @Test
+    void keepsTheLaterEndOfAnAllocationThatIsCollectedTwice() throws Exception {
+        try (Archive archive = start("a", MIB, new byte[0])) {
+            collect(archive, 0, 2);
+            archive.recorder().collected(List.of(row(0, 5)), 2);
+            assertEquals(List.of(id(1), id(0)), archive.ids(id -> true));
+            assertEquals(Optional.of(row(0, 5)), archive.findWithDetails(id(0), 0));
+        }
+    }
+
+    private byte[] closedWith(String name, int from, int to) throws OperatingFault {
+        try (Archive archive = start(name, 2 * MIB, new byte[0])) {
+            collect(archive, from, to);
+            return snapshot(archive);
+        }
+    }
+
+    private Archive start(String name, long maxBytes, byte[] snapshot) throws OperatingFault {
+        Archive archive = new Archive(directory.resolve(name), 1, maxBytes);
+        archive.recorder().restore(ImageBytes.source(snapshot, 777));
+        return archive;
+    }
+
+    private static byte[] snapshot(Archive archive) throws OperatingFault {
+        return ImageBytes.of(archive.recorder().capture());
+    }
+
+    private static void collect(Archive archive, int from, int to) {
+        for (int i = from; i < to; i++) {
+            archive.recorder().collected(List.of(row(i, 600)), i);
+        }
+    }
+
+    private static List<AllocationId> ids(int from, int to) {
+        return IntStream.range(from, to).mapToObj(DiskArchiveTest::id).toList();
+    }
+
+    private static AllocationId id(int number) {
+        return AllocationId.of(1, number + 1, 0);
+    }
+
+    /** With task states that cannot be compressed. */
+    private static CollectedAllocation row(int number, int tasksMaxBytes) {
+        byte[] tasks = new byte[number * 7_919 % tasksMaxBytes];
+        new Random(number).nextBytes(tasks);
+        return new CollectedAllocation(
+                StateSamples.allocation(id(number), JOB, 0, "node", number + 1),
+                "machine",
+                77,
+                new KeyValue(TaskStateKeys.of(id(number)), Opaque.of(tasks), 5, 6));
+    }
+}
