@@ -3,6 +3,7 @@ package dev.steppe.fsm;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Status;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -16,10 +17,9 @@ public final class PlacingEvaluations {
 
     /** For the allocations of the job that has these evaluations. */
     public PlacingEvaluations(List<Evaluation> evaluations) {
-        byEnd = evaluations.stream()
-                .filter(other -> other.status() != Status.CANCELED)
-                .sorted(Comparator.comparingLong(PlacingEvaluations::endOf))
-                .toList();
+        byEnd = new ArrayList<>(evaluations);
+        byEnd.removeIf(other -> other.status() == Status.CANCELED);
+        byEnd.sort(Comparator.comparingLong(PlacingEvaluations::endOf));
     }
 
     /** The evaluation that placed the allocation; 0 if it was collected. */

@@ -51,8 +51,6 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     /** Whether the history has rows that the restored snapshot lacks; the next entry then requests a snapshot. */
     private boolean isHistoryUnsaved;
 
-    private boolean hasAppliedSinceRestore;
-
     /** {@code index} is that of the log, without the shift of the view. */
     private record Batch(long index, AppendedView view, boolean isSnapshotRequested) {}
 
@@ -97,6 +95,8 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
 
     @Override
     public CommandOutcome apply(EntryPosition at, DirectBuffer buffer, int offset, int length) {
+        isSnapshotDue |= isHistoryUnsaved;
+        isHistoryUnsaved = false;
         CommandOutcome outcome = fsm.apply(at, buffer, offset, length);
         if (needsEveryEntry.getAsBoolean()) {
             createView(at.index(), at.logTimeMs());
@@ -168,7 +168,6 @@ final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
         }
         fsm.restore(source);
         isHistoryUnsaved = history.exceedsSnapshot();
-        hasAppliedSinceRestore = false;
     }
 
     private void discardUncommitted() {

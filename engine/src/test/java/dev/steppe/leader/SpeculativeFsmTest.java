@@ -43,6 +43,11 @@ final class SpeculativeFsmTest {
         }
 
         @Override
+        public boolean exceedsSnapshot() {
+            return true;
+        }
+
+        @Override
         public @Nullable SnapshotImage capture() {
             return null;
         }
@@ -132,6 +137,18 @@ final class SpeculativeFsmTest {
         fsm.applied(1, 1);
         assertEquals(committed.get(0).stateHash(), committed.get(1).stateHash());
         assertTrue(appended.get(2).isNewerThan(appended.get(1)));
+    }
+
+    @Test
+    void requestsOneSnapshotForHistoryThatARestoredSnapshotLacks() throws OperatingFault {
+        List<Integer> requestedAtViews = new ArrayList<>();
+        fsm.onSnapshotRequested(() -> requestedAtViews.add(committed.size()));
+        commit(1, submit("a"));
+        fsm.restore(ImageBytes.source(ImageBytes.of(fsm.capture()), 4_096));
+        fsm.applied(1, 1);
+        commit(2, submit("b"));
+        commit(3, submit("c"));
+        assertEquals(List.of(3), requestedAtViews);
     }
 
     private static Command submit(String id) {

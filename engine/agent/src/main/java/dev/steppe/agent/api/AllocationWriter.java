@@ -1,12 +1,14 @@
 package dev.steppe.agent.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.object.AllocatedResources;
 import dev.steppe.agent.object.ApiAllocation;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiTaskState;
+import dev.steppe.fsm.CollectedAllocation;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.jobspec.Times;
 import dev.steppe.model.job.Job;
@@ -50,6 +52,7 @@ public final class AllocationWriter {
      *
      * @param job null if its version is not kept
      * @param node null if that was removed
+     * @param nodeName empty if it is not known
      * @param tasks the states that its client has stored; null if none
      * @param evalId 0 if the evaluation was collected
      */
@@ -57,6 +60,7 @@ public final class AllocationWriter {
             Allocation row,
             @Nullable Job job,
             @Nullable Node node,
+            String nodeName,
             @Nullable KeyValue tasks,
             long evalId) {
         private @Nullable TaskGroup group() {
@@ -88,8 +92,21 @@ public final class AllocationWriter {
                 row,
                 version == null ? null : version.spec(),
                 node == null ? null : node.node(),
+                node == null ? "" : node.node().name(),
                 mayHaveTasks ? ReportedTasks.stored(rows.view(), row.id()) : null,
                 evaluationOf(row));
+    }
+
+    /** Takes the other rows from the archive; only the version of the job may still be in the view. */
+    public Joined join(CollectedAllocation collected) {
+        JobVersion version = version(collected.row());
+        return new Joined(
+                collected.row(),
+                version == null ? null : version.spec(),
+                /* node= */ null,
+                collected.nodeName(),
+                collected.taskStates(),
+                collected.evaluationId());
     }
 
     /** The row of an allocation in a list. */
@@ -116,7 +133,6 @@ public final class AllocationWriter {
         PublicIds ids = rows.ids();
         Allocation row = joined.row();
         History history = row.history();
-        Node node = joined.node();
         ClientStatus status = ReportedTasks.status(row.status().client(), joined.tasks());
         return new ApiAllocation.Summary(
                 ids.text(row.id()),
@@ -124,7 +140,7 @@ public final class AllocationWriter {
                 row.slot().name(),
                 row.slot().job().namespace(),
                 ids.nodeText(row.nodeId()),
-                node == null ? "" : node.name(),
+                joined.nodeName(),
                 row.slot().job().id(),
                 row.slot().group(),
                 words(row.status().desired()),
@@ -252,15 +268,22 @@ public final class AllocationWriter {
 
     /** An allocation with its job, resources and score. */
     public ApiAllocation allocation(Allocation row) {
-        Joined joined = join(row);
+        return allocation(join(row));
+    }
+
+    /** The same with other rows that were looked up already. */
+    public ApiAllocation allocation(Joined joined) {
+        Allocation row = joined.row();
         AllocatedResources allocated = AllocatedResources.of(row, joined.group());
         Map<String, ApiAllocation.TaskResources> byTask = new LinkedHashMap<>();
         tasksOf(joined).forEach(task -> byTask.put(task.name(), ApiAllocation.TaskResources.of(task)));
         ApiAllocation.Score score =
                 new ApiAllocation.Score(rows.ids().nodeText(row.nodeId()), Map.of(), row.score() / MILLIONTHS);
+        ApiAllocation.Summary summary = summary(joined, true);
+        JobVersion version = version(row);
         return new ApiAllocation(
-                summary(joined, true),
-                job(row),
+                summary,
+                version == null ? forgotten(row, summary.taskStates()) : job(row, version),
                 new ApiAllocation.Resources(
                         row.resources().cpuMhz(),
                         row.resources().memoryMb(),
@@ -268,19 +291,15 @@ public final class AllocationWriter {
                         allocated.shared().networks()),
                 byTask,
                 allocated,
-                ApiAllocation.Address.of(ReportedTasks.network(rows.view(), row)),
+                ApiAllocation.Address.of(ReportedTasks.network(joined.tasks())),
                 new ApiAllocation.Metrics(List.of(score)),
                 row.modifyIndex());
     }
 
-    private ObjectNode job(Allocation row) {
+    private ObjectNode job(Allocation row, JobVersion version) {
         VersionKey key = new VersionKey(
                 row.slot().job(), row.origin().jobCreateIndex(), row.origin().jobVersion());
         return jobs.computeIfAbsent(key, unused -> {
-            JobVersion version = version(row);
-            if (version == null) {
-                return forgotten(row);
-            }
             ObjectNode job = new JobWriter(rows).job(version);
             job.path("TaskGroups").forEach(group -> group.path("Tasks").forEach(AllocationWriter::completeMounts));
             return job;
@@ -300,15 +319,19 @@ public final class AllocationWriter {
         }
     }
 
-    /** Stands in for a version that is no longer kept: clients expect a job with the group of the allocation. */
-    private static ObjectNode forgotten(Allocation row) {
+    /** Stands in for a version that is no longer kept: clients expect a job with the allocation's group and tasks. */
+    private static ObjectNode forgotten(Allocation row, @Nullable Map<String, JsonNode> taskStates) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.put("ID", row.slot().job().id());
         node.put("Name", row.slot().job().id());
         node.put("Namespace", row.slot().job().namespace());
         node.put("Type", "");
         node.put("Version", row.origin().jobVersion());
-        node.putArray("TaskGroups").addObject().put("Name", row.slot().group()).putArray("Tasks");
+        ObjectNode group = node.putArray("TaskGroups").addObject();
+        ArrayNode tasks = group.put("Name", row.slot().group()).putArray("Tasks");
+        if (taskStates != null) {
+            taskStates.keySet().forEach(name -> tasks.addObject().put("Name", name));
+        }
         return node;
     }
 }

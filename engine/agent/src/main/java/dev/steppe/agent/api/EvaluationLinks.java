@@ -10,8 +10,6 @@ import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.state.StateView;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +21,8 @@ public final class EvaluationLinks {
     private final StateView view;
     private final JobKey job;
     private final List<Evaluation> evaluations;
-    /** Those that may have placed something, in the order in which they ended; null until needed. */
-    private @Nullable List<Evaluation> sortedByEnd;
+    /** Null until needed. */
+    private @Nullable PlacingEvaluations placing;
 
     public EvaluationLinks(StateView view, JobKey job) {
         this.view = view;
@@ -32,36 +30,12 @@ public final class EvaluationLinks {
         evaluations = view.evaluationsOnDemand(job);
     }
 
-    private List<Evaluation> byEnd() {
-        if (sortedByEnd == null) {
-            sortedByEnd = new ArrayList<>(evaluations);
-            sortedByEnd.removeIf(other -> other.status() == Status.CANCELED);
-            sortedByEnd.sort(Comparator.comparingLong(EvaluationLinks::endOf));
-        }
-        return sortedByEnd;
-    }
-
     /** The evaluation that placed the allocation; 0 if it was collected. */
     public long of(Allocation allocation) {
-        List<Evaluation> byEnd = byEnd();
-        long placedIndex = allocation.createIndex();
-        int low = 0;
-        for (int high = byEnd.size(); low < high; ) {
-            int middle = (low + high) >>> 1;
-            if (endOf(byEnd.get(middle)) < placedIndex) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
+        if (placing == null) {
+            placing = new PlacingEvaluations(evaluations);
         }
-        while (low < byEnd.size() && byEnd.get(low).createIndex() >= placedIndex) {
-            low++;
-        }
-        return low == byEnd.size() ? 0 : byEnd.get(low).id();
-    }
-
-    private static long endOf(Evaluation other) {
-        return other.status() == Status.PENDING ? Long.MAX_VALUE : other.modifyIndex();
+        return placing.of(allocation);
     }
 
     /** The deployment that the evaluation moves on; 0 if there is none, or the evaluation is not planned yet. */

@@ -46,6 +46,10 @@ public final class IdPrefix {
         return count == 0 ? 0 : -1L << (64 - count);
     }
 
+    public int digitCount() {
+        return digits.length();
+    }
+
     public boolean matches(AllocationId id) {
         return matches(ids.bits(id));
     }

@@ -91,8 +91,7 @@ public final class ReportedTasks {
     }
 
     /** The address that the client has stored; {@link NetworkStatus#NONE} if none, or if it cannot be read. */
-    static NetworkStatus network(StateView view, Allocation row) {
-        KeyValue stored = stored(view, row.id());
+    static NetworkStatus network(@Nullable KeyValue stored) {
         try {
             return stored == null
                     ? NetworkStatus.NONE

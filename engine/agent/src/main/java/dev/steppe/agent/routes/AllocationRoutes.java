@@ -18,6 +18,7 @@ import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
+import dev.steppe.fsm.CollectedAllocation;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -26,6 +27,7 @@ import dev.steppe.model.placement.History;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateContent;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -49,9 +51,18 @@ final class AllocationRoutes {
                 Route.read("/v1/allocations", "lists allocations", ApiAllocation.Stub[].class, AllocationRoutes::list)
                         .needs(Rule.listing(Capability.READ_JOB))
                         .shared()
-                        .with("prefix", "resources", "task_states", "filter", "per_page", "next_token", "reverse"),
+                        .with(
+                                "prefix",
+                                "resources",
+                                "task_states",
+                                "filter",
+                                "per_page",
+                                "next_token",
+                                "reverse",
+                                ArchiveReads.LOCAL),
                 Route.read("/v1/allocation/{id}", "shows an allocation", ApiAllocation.class, AllocationRoutes::show)
-                        .needs(READ),
+                        .needs(READ)
+                        .with(ArchiveReads.LOCAL),
                 Route.write(
                                 "PUT",
                                 "/v1/allocation/{id}/stop",
@@ -68,29 +79,63 @@ final class AllocationRoutes {
         IdPrefix prefix = Prefixes.of(call);
         boolean hasResources = call.query().flag("resources");
         boolean hasTaskStates = !call.query().has("task_states") || call.query().flag("task_states");
-        return Found.list(
+        Found found = Found.list(
                 state,
                 () -> {
-                    Predicate<String> namespaces = call.namespaces(Capability.READ_JOB);
-                    StateContent content = state.view().content();
-                    Stream<Allocation> rows = IntStream.iterate(
-                                    content.allocationFrom(0),
-                                    at -> at != StateContent.NONE,
-                                    at -> content.allocationFrom(at + 1))
-                            .mapToObj(content::allocationCursorAt)
-                            .filter(row -> namespaces.test(row.job().namespace()))
-                            .filter(row -> prefix.matches(row.id()))
-                            .map(AllocationCursor::record);
                     AllocationWriter writer = new AllocationWriter(state.rows());
-                    return new Listing<Allocation>(
+                    Stream<Listed> rows = stored(call, state, prefix).map(row -> new Listed(row, null));
+                    if (ArchiveReads.searches(call, prefix) && isEmpty(stored(call, state, prefix))) {
+                        rows = ArchiveReads.matching(call, state.view(), prefix)
+                                .map(collected -> new Listed(collected.row(), collected));
+                    }
+                    return new Listing<Listed>(
                                     ApiAllocation.class,
-                                    row -> Listing.place(row.id().term())
-                                            + Listing.place(row.id().sequence()),
-                                    row -> writer.stub(row, hasResources, hasTaskStates),
-                                    writer::allocation)
+                                    Listed::place,
+                                    row -> writer.stub(row.join(writer), hasResources, hasTaskStates),
+                                    row -> writer.allocation(row.join(writer)))
                             .write(rows, call.query());
                 },
                 Table.ALLOCATIONS);
+        List<Destination> others =
+                prefix.digitCount() < ArchiveReads.DIGITS_MIN ? List.of() : ArchiveReads.others(call);
+        if (others.isEmpty()) {
+            return found;
+        }
+        return found.with(own -> {
+            boolean isUnknown =
+                    isEmpty(stored(call, state, prefix)) && isEmpty(ArchiveReads.matching(call, state.view(), prefix));
+            // The body is computed first, since it refuses a malformed filter or page.
+            Found computed = own.withBody(own.body().get());
+            return isUnknown
+                    ? ArchiveReads.query(others, "/v1/allocations", call, computed)
+                    : CompletableFuture.completedFuture(computed);
+        });
+    }
+
+    /** A row of the state, or of the archive. */
+    private record Listed(Allocation row, @Nullable CollectedAllocation collected) {
+        String place() {
+            return Listing.place(row.id().term()) + Listing.place(row.id().sequence());
+        }
+
+        AllocationWriter.Joined join(AllocationWriter writer) {
+            return collected == null ? writer.join(row) : writer.join(collected);
+        }
+    }
+
+    private static boolean isEmpty(Stream<?> rows) {
+        return rows.findAny().isEmpty();
+    }
+
+    private static Stream<Allocation> stored(Call call, RegionState state, IdPrefix prefix) {
+        Predicate<String> namespaces = call.namespaces(Capability.READ_JOB);
+        StateContent content = state.view().content();
+        return IntStream.iterate(
+                        content.allocationFrom(0), at -> at != StateContent.NONE, at -> content.allocationFrom(at + 1))
+                .mapToObj(content::allocationCursorAt)
+                .filter(row -> namespaces.test(row.job().namespace()))
+                .filter(row -> prefix.matches(row.id()))
+                .map(AllocationCursor::record);
     }
 
     static @Nullable Allocation named(Call call, RegionState state) {
@@ -101,15 +146,19 @@ final class AllocationRoutes {
     private static Found show(Call call, RegionState state) {
         Allocation row = named(call, state);
         if (row == null) {
-            return Found.nothing(state, Table.ALLOCATIONS, NO_ALLOCATION);
+            return ArchiveReads.show(call, state);
         }
         AllocationWriter writer = new AllocationWriter(state.rows());
         Found found = Found.ofJob(row.slot().job(), writer.modifyIndex(row), () -> writer.allocation(row));
         // A client of an earlier release stores the states of its tasks only after a failure, but answers for them.
         Destination client = ReportedTasks.exist(state.view(), row) ? null : TaskRoutes.destination(call);
-        return client == null
-                ? found
-                : found.with(new Found.Remote("TaskStates", client, TaskRoutes.statesPath(call.path("id"))));
+        if (client == null) {
+            return found;
+        }
+        String path = TaskRoutes.statesPath(call.path("id"));
+        return found.with(own -> call.regions()
+                .read(client, path, call.caller().secret())
+                .thenApply(states -> states.isMissingNode() ? own : own.with("TaskStates", states)));
     }
 
     private static Allocation existing(Call call) {

@@ -186,10 +186,8 @@ public final class ReadDispatcher {
             exchange.respond(forRequest(response, found.index(), call, state));
             return;
         }
-        call.regions()
-                .read(remote.agent(), remote.path(), call.caller().secret())
-                .thenAccept(value -> workers.accept(List.of(exchange), () -> {
-                    Found whole = value.isMissingNode() ? found : found.with(remote.name(), value);
+        remote.complete(found)
+                .thenAccept(whole -> workers.accept(List.of(exchange), () -> {
                     Response response = Responses.found(whole, call.query(), hasLeader);
                     exchange.respond(forRequest(response, whole.index(), call, state));
                 }));

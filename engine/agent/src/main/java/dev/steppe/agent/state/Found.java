@@ -7,12 +7,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.catalog.CatalogService;
 import dev.steppe.agent.catalog.ServiceKey;
-import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.model.job.JobKey;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param status 200, or 404 if the object does not exist; the body is then a message
  * @param index the last change of what was read, from 1
  * @param interest what must change before the result can
- * @param remote a field that another agent knows better; null if there is none
+ * @param remote null unless other agents may know more
  */
 public record Found(
         int status,
@@ -34,8 +34,12 @@ public record Found(
     /** A result; {@code nextToken} is where the next page of a list begins, empty if there is none. */
     public record Body(Object json, String nextToken) {}
 
-    /** The field {@code name} of the result stands at {@code path} of another agent. */
-    public record Remote(String name, Destination agent, String path) {}
+    /** Queries other agents once the result is to be sent. */
+    @FunctionalInterface
+    public interface Remote {
+        /** The result with what they know. Completes soon, with {@code own} if none responds, and never fails. */
+        CompletionStage<Found> complete(Found own);
+    }
 
     private Found(int status, long index, Interest interest, Supplier<Body> body) {
         this(status, index, interest, body, null);
@@ -109,9 +113,14 @@ public record Found(
         return new Found(NOT_FOUND, state.changes().of(tables), new Tables(tables), () -> new Body(message, ""));
     }
 
-    /** The same, of which another agent knows a field better. */
+    /** The same, of which other agents may know more. */
     public Found with(Remote newRemote) {
         return new Found(status, index, interest, body, newRemote);
+    }
+
+    /** The same with the result that another server has found. */
+    public Found withBody(Body other) {
+        return new Found(OK, index, interest, () -> other);
     }
 
     /** The same with this value for the field {@code name}. */
