@@ -72,7 +72,6 @@ final class VariableWrites {
     private VariableWrites(Call call, VariablePath path, Operation operation, JsonNode body, LongSupplier wallClock) {
         this.call = call;
         this.path = path;
-
         this.wallClock = wallClock;
         items = operation == Operation.PUT || operation == Operation.ACQUIRE
                 ? items(path, body, operation == Operation.ACQUIRE)
