@@ -56,6 +56,7 @@ public final class AgentWiring implements RoleListener {
     private final ViewSink<AppendedView> appendedViews;
     private @Nullable Agents agents;
     private @Nullable RaftServer<CommandOutcome> log;
+    private volatile long requestedSnapshotIndex;
     private LogShift shift = LogShift.NONE;
     /** Raft's term if this server leads; 0 otherwise. */
     private long ledTerm;
@@ -200,8 +201,15 @@ public final class AgentWiring implements RoleListener {
     /** Makes this server take a snapshot of its committed state; ignored before {@link #wire}. */
     private void requestSnapshot() {
         if (log != null) {
+            StateView view = published.get();
+            requestedSnapshotIndex = view.index() - view.shift().index();
             log.snapshotNow();
         }
+    }
+
+    /** The index of the log at which a snapshot was last requested; 0 if never. Any thread. */
+    public long requestedSnapshotIndex() {
+        return requestedSnapshotIndex;
     }
 
     /** The newest committed view. */

@@ -531,6 +531,8 @@ public final class RegionServer implements AutoCloseable {
      * all have ended. A leader first transfers its leadership, which takes a few milliseconds and at most one election
      * time-out; in the invoked layout only if the calling thread drives the server. Idempotent. Refused with
      * {@code IllegalStateException} on an agent of this server: no thread can wait for its own end.
+     *
+     * <p>The snapshot after a raised level gets up to five seconds to finish; otherwise the next start takes it.
      */
     @Override
     public void close() {
@@ -546,6 +548,7 @@ public final class RegionServer implements AutoCloseable {
     private synchronized void release() {
         if (!isReleased) {
             isReleased = true;
+            closeAnyway(() -> parts.awaitRequestedSnapshot(host));
             closeAnyway(() -> parts.raft().handOver(host));
             closeAnyway(parts::closeLinks);
             host.close();

@@ -7,10 +7,14 @@ import dev.steppe.leader.LeaderAgent;
 import dev.steppe.leader.PendingRegistrations;
 import dev.steppe.metrics.ServerMeter;
 import dev.steppe.raft.node.RaftNode;
+import dev.steppe.runtime.AgentHost;
 import dev.steppe.runtime.FailStop;
 import dev.steppe.runtime.Published;
+import dev.steppe.runtime.SystemClocks;
 import dev.steppe.state.StateView;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.agrona.concurrent.Agent;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +28,19 @@ record ServerParts(
         @Nullable ExternalLinks forward,
         @Nullable Archive archive,
         ServerMeter meter,
+        LongSupplier requestedSnapshotIndex,
         List<Agent> agents) {
+    private static final long SNAPSHOT_WAIT_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Lets a requested snapshot finish; a program that runs only briefly would otherwise never get one. */
+    void awaitRequestedSnapshot(AgentHost host) {
+        long index = requestedSnapshotIndex.getAsLong();
+        host.workUntil(
+                () -> raft.status().group().snapshotIndex() >= index,
+                () -> {},
+                new AgentHost.Limit(SystemClocks.nano(), SNAPSHOT_WAIT_NS));
+    }
+
     /** Closes the links first: a server that is closing takes no requests. */
     void closeLinks() {
         if (forward != null) {

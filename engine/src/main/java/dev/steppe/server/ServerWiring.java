@@ -239,6 +239,7 @@ final class ServerWiring {
                 forward,
                 archive,
                 meter,
+                agentWiring::requestedSnapshotIndex,
                 agents);
     }
 
