@@ -18,11 +18,19 @@ import org.jspecify.annotations.Nullable;
  * Since evaluations of the same job are planned one after the other, the order of log entries tells it.
  */
 public final class EvaluationLinks {
+    /** So many evaluations before a placement are searched for the one that it has concluded. */
+    private static final int NEIGHBOURS_MAX = 16;
+
     private final StateView view;
     private final JobKey job;
     private final List<Evaluation> evaluations;
     /** Null until needed. */
     private @Nullable PlacingEvaluations placing;
+
+    /** The last look-up of an allocation: neighbours are mostly of one plan. */
+    private long lastPlacedIndex;
+
+    private long lastEvalId;
 
     public EvaluationLinks(StateView view, JobKey job) {
         this.view = view;
@@ -32,6 +40,41 @@ public final class EvaluationLinks {
 
     /** The evaluation that placed the allocation; 0 if it was collected. */
     public long of(Allocation allocation) {
+        if (allocation.createIndex() != lastPlacedIndex) {
+            lastPlacedIndex = allocation.createIndex();
+            long concluded = concludedAt(lastPlacedIndex);
+            lastEvalId = concluded == 0 ? firstToEndAfter(allocation) : concluded;
+        }
+        return lastEvalId;
+    }
+
+    /** Most plans conclude a recent evaluation, which spares a job with thousands the sorting; 0 if none is found. */
+    private long concludedAt(long placedIndex) {
+        int end = countBefore(placedIndex);
+        for (int position = Math.max(0, end - NEIGHBOURS_MAX); position < end; position++) {
+            Evaluation other = evaluations.get(position);
+            if (other.status() == Status.COMPLETE && other.modifyIndex() == placedIndex) {
+                return other.id();
+            }
+        }
+        return 0;
+    }
+
+    /** The number of evaluations that were created before entry {@code index}; their ids ascend with the log. */
+    private int countBefore(long index) {
+        int low = 0;
+        for (int high = evaluations.size(); low < high; ) {
+            int middle = (low + high) >>> 1;
+            if (evaluations.get(middle).createIndex() < index) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    private long firstToEndAfter(Allocation allocation) {
         if (placing == null) {
             placing = new PlacingEvaluations(evaluations);
         }
@@ -75,16 +118,7 @@ public final class EvaluationLinks {
 
     /** The evaluation that waits for what this one could not place; 0 if there is none. */
     long blockedBy(Evaluation evaluation) {
-        int low = 0;
-        for (int high = evaluations.size(); low < high; ) { // Ids ascend with the log.
-            int middle = (low + high) >>> 1;
-            if (evaluations.get(middle).createIndex() < evaluation.modifyIndex()) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        for (Evaluation other : evaluations.subList(low, evaluations.size())) {
+        for (Evaluation other : evaluations.subList(countBefore(evaluation.modifyIndex()), evaluations.size())) {
             if (other.createIndex() != evaluation.modifyIndex()) {
                 break;
             } else if (other.id() != evaluation.id() && other.trigger() == Trigger.QUEUED_ALLOCS) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.state.FeedExecutor;
+import dev.steppe.client.Registration;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
@@ -14,12 +15,14 @@ import dev.steppe.jobspec.JobReading;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateTx;
@@ -156,6 +159,27 @@ final class EventPublisherTest {
         assertEquals(
                 List.of("2 NodeRegistration 2", "4 NodeDeregistration 2"),
                 subscribe(Topic.NODE, 1).events("CreateIndex"));
+    }
+
+    @Test
+    void aServiceHasItsEventsAtTheEntriesOfItsTasksItsNodeAndItsAllocation() throws IOException {
+        AllocationId id = place();
+        String serviceId = Registration.ID_PREFIX + new PublicIds("east").text(id);
+        String states = "{\"t\":{\"Registrations\":[{\"ID\":\"" + serviceId + "\",\"Name\":\"shop\"}]}}";
+        store.tx().putKeyValue(TaskStateKeys.of(id), Opaque.of(states), 2);
+        commit();
+        for (NodeStatus status : List.of(NodeStatus.DISCONNECTED, NodeStatus.READY)) {
+            store.tx().putNode(NODE, status, index + 1);
+            commit();
+        }
+        apply(report(id, ClientStatus.COMPLETE));
+        assertEquals(
+                List.of(
+                        "2 ServiceRegistration 2",
+                        "3 ServiceDeregistration 2",
+                        "4 ServiceRegistration 2",
+                        "5 ServiceDeregistration 2"),
+                subscribe(Topic.SERVICE, "shop", 1).events("CreateIndex"));
     }
 
     @Test
