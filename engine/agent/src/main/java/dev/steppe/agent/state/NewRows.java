@@ -14,11 +14,6 @@ public final class NewRows {
                 rows::allocationFrom, at -> rows.allocationCursorAt(at).createIndex(), index);
     }
 
-    /** The same for evaluations. */
-    public static int firstEvaluationAfter(StateContent rows, long index) {
-        return firstAfter(rows::evaluationFrom, at -> rows.evaluationAt(at).createIndex(), index);
-    }
-
     private static int firstAfter(IntUnaryOperator rowFrom, IntToLongFunction createIndex, long index) {
         int low = 0;
         int high = Integer.MAX_VALUE;
