@@ -32,7 +32,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -59,7 +58,6 @@ public final class RegionFeed {
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final List<Consumer<StateView>> followers = new ArrayList<>();
     private final Queue<Awaited> awaited = new ConcurrentLinkedQueue<>();
-    private final AtomicLong writtenIndex = new AtomicLong();
     private final NodeAllocations nodeAllocations = new NodeAllocations();
     private final ScalingPolicies scalingPolicies = new ScalingPolicies();
     private final ServiceCatalog catalog;
@@ -99,11 +97,6 @@ public final class RegionFeed {
         return scalingPolicies;
     }
 
-    /** The newest entry that somebody has written here and may expect to read. Any thread. */
-    public long writtenIndex() {
-        return writtenIndex.get();
-    }
-
     /** The services, as of {@link #state} or later. Any thread. */
     public ServiceCatalog catalog() {
         return catalog;
@@ -139,7 +132,6 @@ public final class RegionFeed {
 
     /** The state as soon as it contains entry {@code index}: whoever wrote something reads it from there. */
     public CompletableFuture<RegionState> reached(long index) {
-        writtenIndex.accumulateAndGet(index, Math::max);
         RegionState now = state;
         if (now.view().index() >= index) {
             return CompletableFuture.completedFuture(now);
@@ -154,7 +146,6 @@ public final class RegionFeed {
      * action must be quick, and must not throw.
      */
     void whenReached(long index, Consumer<RegionState> action) {
-        writtenIndex.accumulateAndGet(index, Math::max);
         awaited.add(new Awaited(index, action));
         schedule();
     }
