@@ -64,6 +64,7 @@ public final class LeaderAgent implements WakeableAgent {
     private final DeferredResponses deferredResponses = new DeferredResponses();
     private final NodeWatches nodeWatches = new NodeWatches();
     private final GroupRequests group;
+    private final LeadershipCheck leadership;
     private final Autopilot autopilot;
     private final StateBudget budget;
     private final DiskReclaimer disk;
@@ -127,6 +128,7 @@ public final class LeaderAgent implements WakeableAgent {
         disk = new DiskReclaimer(raft::snapshotNow, leaderTasks::proposeEmptyEntry);
         handler = parts.handler();
         group = new GroupRequests(raft, inbox, published);
+        leadership = new LeadershipCheck(this::holdsLease, group::read, this::serveIfLeading);
         // The other requests of this server have ids from 1.
         registration = new NonVoterRegistration(
                 raft, null, (request, onResponse) -> toLeader.ask(request.apply(0), onResponse));
@@ -290,11 +292,26 @@ public final class LeaderAgent implements WakeableAgent {
         LeaderMessage.Request request = received.message() instanceof GatewayMessage.ViaFollower envelope
                 ? new LeaderMessage.Request(envelope.request(), received.principal(), received.onResponse())
                 : received;
-        if (leading || needsNoLeader(request.message())) {
+        if (needsNoLeader(request.message())) {
             serve(request);
+        } else if (leading) {
+            leadership.serve(request);
         } else if (!(isDetour || isProxy()) || !relay.relay(request, isDetour)) {
             request.onResponse()
                     .accept(new GatewayMessage.NotLeader(request.message().requestId(), leaderId));
+        }
+    }
+
+    private boolean holdsLease() {
+        return raft.leaseIndex() >= 0 && isStillElected();
+    }
+
+    /** The leadership may have ended since it was confirmed. */
+    private void serveIfLeading(LeaderMessage.Request request) {
+        if (leading) {
+            serve(request);
+        } else {
+            onRequest(request);
         }
     }
 
@@ -332,7 +349,7 @@ public final class LeaderAgent implements WakeableAgent {
         } else if (message instanceof GatewayMessage.Relayed relayed) {
             onRequest(ClientRelay.unwrap(relayed, onResponse));
         } else if (message instanceof GatewayMessage.WithEffect write) {
-            onRequest(new LeaderMessage.Request(
+            serve(new LeaderMessage.Request(
                     write.request(), request.principal(), new Responses.EffectReceiver(onResponse)));
         } else if (message instanceof GatewayMessage.ChangeMembers change) {
             if (change.change() == GatewayMessage.MemberChange.ADD_NON_VOTING) {

@@ -200,7 +200,7 @@ final class ClusterTest {
         must(engine.configure(SchedulerConfig.DEFAULT));
         assertEquals(0, must(engine.submit(job, 0)).version());
         assertEquals(3, engine.settled(key).join().running().size());
-        assertTrue(engine.explain(job).join().refusal().isEmpty());
+        assertEquals("", engine.explain(job).join().refusal());
         Allocation first = engine.view().allocations(key).get(0);
         must(engine.report(
                 first.nodeId(),
