@@ -22,8 +22,8 @@ import net.openhft.compiler.CompilerUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two maps in files: rows by id, and pages of ids by position. The only class that uses the library. One thread writes, any
- * thread reads; the library locks the affected part of a map. After the store is closed, readers find nothing.
+ * Two maps in files: rows by id, pages of ids by position. The only class that uses the library. One thread writes,
+ * any thread reads; the library locks the affected part of a map. After the store is closed, readers find nothing.
  */
 final class HistoryStore implements AutoCloseable {
     /** Ids share entries, so that a search for the beginning of an id reads few. An empty position has zeros. */
