@@ -72,6 +72,7 @@ final class SnapshotCommands extends CommandGroup {
             if (!response.headers().allValues("Digest").contains(SnapshotWriter.digestHeader(digest))) {
                 throw new OperatingFault("the snapshot does not match the digest that the agent sent: try again");
             }
+            response.headers().allValues("X-Nomad-Warnings").forEach(warning -> output().warn("warning: " + warning));
             return response.headers().firstValueAsLong(INDEX).orElse(0);
         }
     }

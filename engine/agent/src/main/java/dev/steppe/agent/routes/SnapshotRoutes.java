@@ -34,6 +34,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -122,8 +123,15 @@ final class SnapshotRoutes {
                 : region.feed().state().view();
         long term = region.access().status().term() + view.shift().term();
         SnapshotWriter writer = new SnapshotWriter(region.name(), view, term, wallClock.getAsLong());
-        HttpServer.Stream stream = exchange.stream(
-                "application/x-gzip", Map.of("Digest", writer.digest(), "X-Nomad-Index", Long.toString(view.index())));
+        Map<String, String> headers =
+                new TreeMap<>(Map.of("Digest", writer.digest(), "X-Nomad-Index", Long.toString(view.index())));
+        if (view.sizeBytes() > usageOf(region).budgetBytes()) {
+            String warning = "the saved state exceeds the budget of this region: restoring it may need servers with"
+                    + " -Xmx" + ((view.sizeBytes() >> 20) + 1) * RestoreRoom.HEAP_IN_BUDGETS + "m";
+            log(System.Logger.Level.WARNING, warning);
+            headers.put("X-Nomad-Warnings", warning);
+        }
+        HttpServer.Stream stream = exchange.stream("application/x-gzip", headers);
         try {
             writer.writeTo(BlockingStreams.of(stream));
             return stream::end;
@@ -185,8 +193,7 @@ final class SnapshotRoutes {
 
     private static Preview preview(Region region, SnapshotUpload upload, long imageBytes)
             throws OperatingFault, IOException {
-        StateUsage usage = Objects.requireNonNull(region.access().meter()).stateUsage();
-        RestoreRoom room = RestoreRoom.beside(region.access().view(), usage, imageBytes);
+        RestoreRoom room = RestoreRoom.beside(region.access().view(), usageOf(region), imageBytes);
         StateView state = upload.load(room.restoredMaxBytes());
         if (state == null) {
             throw room.tooSmall();
@@ -198,6 +205,10 @@ final class SnapshotRoutes {
             return new Preview(
                     state.index(), List.of("the restored variables cannot be read yet: " + fault.getMessage()));
         }
+    }
+
+    private static StateUsage usageOf(Region region) {
+        return Objects.requireNonNull(region.access().meter()).stateUsage();
     }
 
     private static void log(System.Logger.Level level, String message) {
