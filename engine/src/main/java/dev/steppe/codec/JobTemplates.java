@@ -22,8 +22,8 @@ final class JobTemplates {
 
     private static final int TEMPLATES_MAX = 1 << 10;
 
-    /** A limit that is never reached. */
-    static final int ALL_BYTES = TEMPLATES_MAX * BYTES_MAX;
+    /** The limit for the codecs of a log. A server has several, which also keep jobs that were purged. */
+    static final int LOG_KEPT_BYTES = 1 << 20;
 
     private static final int HINTS_MAX = 4 * TEMPLATES_MAX;
 

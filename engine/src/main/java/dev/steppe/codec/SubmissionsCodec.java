@@ -29,7 +29,7 @@ final class SubmissionsCodec {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final JobEncoder encoder = new JobEncoder();
     private final WordTable names = new WordTable();
-    private final JobTemplates templates = new JobTemplates(JobTemplates.ALL_BYTES);
+    private final JobTemplates templates = new JobTemplates(JobTemplates.LOG_KEPT_BYTES);
     private final WireWriter writer = new WireWriter(new UnsafeBuffer(new byte[0]));
     private final WireReader reader = new WireReader(new UnsafeBuffer(new byte[0]));
     private final WireWriter jobWriter = new WireWriter(new UnsafeBuffer(new byte[0]));

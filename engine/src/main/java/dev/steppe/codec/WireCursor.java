@@ -36,7 +36,7 @@ final class WireCursor {
     private final WireReader values = new WireReader(buffer);
     private byte[] scratch = new byte[256];
     private int endOffset;
-    private final JobTemplates jobs = new JobTemplates(JobTemplates.ALL_BYTES);
+    private final JobTemplates jobs = new JobTemplates(JobTemplates.LOG_KEPT_BYTES);
     private final ExpandableArrayBuffer latestBytes = new ExpandableArrayBuffer();
     private int latestLengthBytes;
     private @Nullable Job latestJob;

@@ -60,6 +60,7 @@ final class PlannerAgent implements WakeableAgent {
     /** Written by the leader agent; empty while no job waits. */
     private final Published<Optional<ClaimedView>> queueView = new Published<>(Optional.empty());
 
+    private final PlannerTurnover turnover = new PlannerTurnover();
     private Planner planner;
     /** The newest view that the planner has planned on. */
     private long plannedIndex;
@@ -183,10 +184,15 @@ final class PlannerAgent implements WakeableAgent {
             return false;
         }
         forgetAll();
-        planner = planner.renewed();
         lineage = view.lineage();
-        plannedIndex = 0;
+        renew();
         return true;
+    }
+
+    private void renew() {
+        planner = planner.renewed();
+        plannedIndex = 0;
+        turnover.onRenewal();
     }
 
     private void forgetAll() {
@@ -203,6 +209,12 @@ final class PlannerAgent implements WakeableAgent {
 
     @Override
     public int doWork() {
+        StateView newest = appended.get().uncommitted();
+        turnover.onSize(newest.sizeBytes());
+        boolean isIdle = isDormant() && submitted.isEmpty();
+        if (isIdle && plannedIndex > 0 && turnover.isRenewalDue(newest.index() - plannedIndex)) {
+            renew();
+        }
         int workCount = inbox.drain(delivery, 2 * LEASES_MAX);
         Work work = queue.isEmpty() ? begin() : queue.getFirst();
         if (work == null) {

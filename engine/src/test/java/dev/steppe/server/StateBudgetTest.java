@@ -33,7 +33,9 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.runtime.ThreadLayout;
+import dev.steppe.waiting.Eventually;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -211,6 +213,21 @@ final class StateBudgetTest {
             long diskBytes = files.mapToLong(file -> file.toFile().length()).sum();
             assertTrue(diskBytes < diskMaxBytes, "bytes on disk: " + diskBytes);
         }
+    }
+
+    @Test
+    void keepsNoCollectedJobOnTheHeap() {
+        server.limitState(12 << 20);
+        List<JobKey> jobs = fill(200_000);
+        WeakReference<Job> first = new WeakReference<>(server.view().job(jobs.get(0)).spec());
+        jobs.forEach(job -> report(job, ClientStatus.COMPLETE));
+        assertTrue(engine.collect());
+        pass(30_000);
+
+        Eventually.holds("the job is unreachable", () -> {
+            System.gc();
+            return first.refersTo(null);
+        });
     }
 
     private static Node node(String id) {

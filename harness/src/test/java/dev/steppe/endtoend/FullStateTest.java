@@ -45,9 +45,10 @@ final class FullStateTest {
                       members = { "1" = "127.0.0.1:%d", "2" = "127.0.0.1:%d", "3" = "%s:%d" }
                     }
                     """.formatted(port, port + 2, processes.host(), port + 4);
+            RunningAgent small = processes.start("small", server.formatted(3));
             agents.start("first", server.formatted(1));
             ApiClient api = LocalAgents.ready(agents.start("second", server.formatted(2)));
-            RunningAgent small = processes.start("small", server.formatted(3)).ready();
+            small.ready();
             Eventually.equal(budgetLine(small.api()), () -> budgetLine(api));
 
             int number = 0;
