@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * this server for good. Until {@link #agent()} is called, and always in a server without threads, the caller writes the
  * rows itself.
  *
- * <p>Access modes: {@code submittedCount} is atomic, written by the apply agent before it publishes the view
- * without these rows; so a reader of such a view knows up to which request it must wait.
+ * <p>Access modes: {@code submittedCount} is atomic, written by the apply agent before it publishes the view without
+ * these rows; so a reader of such a view knows up to which request it must wait.
  */
 public final class Archive implements AutoCloseable {
     private static final int PIECES_MAX = 64;

@@ -22,8 +22,8 @@ import net.openhft.compiler.CompilerUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two maps in files: rows by id, pages of ids by position. The only class that uses the library. One thread writes,
- * any thread reads; the library locks the affected part of a map. After the store is closed, readers find nothing.
+ * Two maps in files: rows by id, pages of ids by position. The only class that uses the library. One thread writes, any
+ * thread reads; the library locks the affected part of a map. After the store is closed, readers find nothing.
  */
 final class HistoryStore implements AutoCloseable {
     /** Ids share entries, so that a search for the beginning of an id reads few. An empty position has zeros. */
@@ -69,8 +69,8 @@ final class HistoryStore implements AutoCloseable {
     }
 
     /**
-     * Opens or creates the files, whose space is reserved at once. Synchronized because all
-     * stores share the library's compiler.
+     * Opens or creates the files, whose space is reserved at once. Synchronized because all stores share the library's
+     * compiler.
      */
     static synchronized HistoryStore open(Path folder, ArchiveLimits limits) throws IOException {
         // Also for java -jar, whose manifest cannot carry these flags.

@@ -198,7 +198,8 @@ record PlanDetailCodec(
                 plan.evictions(),
                 plan.followUps(),
                 plan.deployment().adjust(),
-                unlessAll(0L, plan.updates().stream().map(InPlace::nodeSpecIndex).toList()));
+                unlessAll(
+                        0L, plan.updates().stream().map(InPlace::nodeSpecIndex).toList()));
     }
 
     private static <T> List<T> unlessAll(T defaultValue, List<T> rows) {

@@ -48,10 +48,12 @@ final class BudgetAdmission {
         }
         long roomBytes = roomBytes(growth, view);
         long unplannedBytes = unplannedCount.getAsInt()
-                * (RowSize.QUEUED_BYTES + (long) RowSize.CLASS_VERDICT_BYTES * view.content().nodeClassCount());
+                * (RowSize.QUEUED_BYTES
+                        + (long) RowSize.CLASS_VERDICT_BYTES * view.content().nodeClassCount());
         if (inFlightBytes + (growth.isNewWork() ? unplannedBytes : 0) > roomBytes) {
             // With this much room, only the backlog is in the way.
-            boolean isTransient = roomBytes > budget.bytes() / 8 && !view.config().pausesPlanning();
+            boolean isTransient =
+                    roomBytes > budget.bytes() / 8 && !view.config().pausesPlanning();
             onResponse.accept(
                     isTransient
                             ? new GatewayMessage.Busy(requestId)

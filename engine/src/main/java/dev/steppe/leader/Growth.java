@@ -76,7 +76,8 @@ record Growth(long bytes, boolean isNewWork) {
 
     private static Growth ofVersion(Command command, StateView view) {
         if (command instanceof Command.SubmitWithPriority submit) {
-            return of(submit.submission().submission().job(), submit.submission().source(), view);
+            return of(
+                    submit.submission().submission().job(), submit.submission().source(), view);
         } else if (command instanceof Command.SubmitPreserving submit) {
             Job given = submit.submission().submission().job();
             JobVersion current = view.job(given.key());

@@ -14,7 +14,6 @@ import dev.steppe.state.DisplacedRows;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
-import dev.steppe.transport.Link;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes equal groups of an image's jobs once, so that the children of one parent take no more room in an image than
- * on the heap. A version begins with a number. After 0 it has its own groups, which get the next number from 1 on; after
+ * Writes equal groups of an image's jobs once, so that the children of one parent take no more room in an image than on
+ * the heap. A version begins with a number. After 0 it has its own groups, which get the next number from 1 on; after
  * any other number it has none, and refers to the groups of that number. Numbering begins again after
  * {@value #NUMBERS_MAX} groups, which bounds the memory of both sides. Equal states have equal bytes.
  */

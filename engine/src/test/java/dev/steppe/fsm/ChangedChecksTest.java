@@ -121,8 +121,8 @@ final class ChangedChecksTest {
         long evalId = world.submit(WEB);
         assertEquals(0, world.commit(planOn(evalId, "n1")).placedCount());
         assertTrue(audit.isInDoubt());
-        world.commit(world.plan(
-                evalId, WEB.key(), world.freshPlaces(WEB, "n1"), List.of(), Plan.DeploymentChange.NONE));
+        world.commit(
+                world.plan(evalId, WEB.key(), world.freshPlaces(WEB, "n1"), List.of(), Plan.DeploymentChange.NONE));
         assertEquals(List.of(), lossesAtTheEnd());
     }
 

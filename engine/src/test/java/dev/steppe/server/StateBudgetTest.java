@@ -122,7 +122,9 @@ final class StateBudgetTest {
         fill(SCRIPT_BYTES);
         Job job = Job.of("web", group(1, "x".repeat(2 * SCRIPT_BYTES)).withUpdate(Update.DEFAULT))
                 .withMultiregion(new Multiregion(
-                        1, OnFailure.DEFAULT, List.of(new Multiregion.RegionSpec("local", 1, List.of(), new TreeMap<>()))));
+                        1,
+                        OnFailure.DEFAULT,
+                        List.of(new Multiregion.RegionSpec("local", 1, List.of(), new TreeMap<>()))));
 
         refused(engine.submit(job));
         assertNull(server.view().staged(job.key()));
@@ -149,7 +151,9 @@ final class StateBudgetTest {
         assertTrue(isWritten(Tables.TASK_STATES.put(running(web).get(0).id(), "{}", Command.ANY_INDEX)));
         accepted(engine.register(node("n2")));
         accepted(engine.down("n1"));
-        assertEquals(List.of("n2", "n2"), running(web).stream().map(Allocation::nodeId).toList());
+        assertEquals(
+                List.of("n2", "n2"),
+                running(web).stream().map(Allocation::nodeId).toList());
         accepted(engine.submit(service(2, "v2")));
         accepted(engine.revert(web, 0));
         accepted(engine.scale(web, "g", 1));
@@ -160,8 +164,8 @@ final class StateBudgetTest {
     @Test
     void countsSubmissionsThatAreStillOnTheirWay() {
         List<CompletableFuture<GatewayMessage.Answer>> responses = IntStream.range(0, 200)
-                .mapToObj(number -> server.request(
-                        id -> new GatewayMessage.Submit(id, batch("job-" + number, SCRIPT_BYTES), Command.ANY_INDEX, 0)))
+                .mapToObj(number -> server.request(id ->
+                        new GatewayMessage.Submit(id, batch("job-" + number, SCRIPT_BYTES), Command.ANY_INDEX, 0)))
                 .toList();
         responses.forEach(this::drive);
 
@@ -219,7 +223,8 @@ final class StateBudgetTest {
     void keepsNoCollectedJobOnTheHeap() {
         server.limitState(12 << 20);
         List<JobKey> jobs = fill(200_000);
-        WeakReference<Job> first = new WeakReference<>(server.view().job(jobs.get(0)).spec());
+        WeakReference<Job> first =
+                new WeakReference<>(server.view().job(jobs.get(0)).spec());
         jobs.forEach(job -> report(job, ClientStatus.COMPLETE));
         assertTrue(engine.collect());
         pass(30_000);
@@ -235,7 +240,9 @@ final class StateBudgetTest {
     }
 
     private static TaskGroup group(int count, String script) {
-        Task task = Task.of("t", "exec", 10, 16).toBuilder().opaque(Opaque.of(script)).build();
+        Task task = Task.of("t", "exec", 10, 16).toBuilder()
+                .opaque(Opaque.of(script))
+                .build();
         return TaskGroup.of("g", count, task).withUpdate(Update.NONE);
     }
 
@@ -266,7 +273,8 @@ final class StateBudgetTest {
     }
 
     private String refused(CompletableFuture<EngineAnswer> response) {
-        String message = assertInstanceOf(EngineAnswer.Refused.class, drive(response)).sentence();
+        String message =
+                assertInstanceOf(EngineAnswer.Refused.class, drive(response)).sentence();
         assertTrue(message.contains("leaves no room"), message);
         return message;
     }
@@ -277,7 +285,11 @@ final class StateBudgetTest {
     }
 
     private double gauge(String name) {
-        return engine.metrics().stream().filter(gauge -> gauge.name().equals(name)).findFirst().orElseThrow().value();
+        return engine.metrics().stream()
+                .filter(gauge -> gauge.name().equals(name))
+                .findFirst()
+                .orElseThrow()
+                .value();
     }
 
     private List<Allocation> running(JobKey job) {

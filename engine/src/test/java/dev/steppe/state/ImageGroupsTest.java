@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 
 final class ImageGroupsTest {
     private static Job child(int number, String script) {
-        Task task = Task.of("t", "exec", 1, 1).toBuilder().opaque(Opaque.of(script)).build();
+        Task task =
+                Task.of("t", "exec", 1, 1).toBuilder().opaque(Opaque.of(script)).build();
         return Job.batch("work/" + number, TaskGroup.of("g", 1, task))
                 .withLineage(new Lineage(null, null, "work", true));
     }
@@ -27,7 +28,9 @@ final class ImageGroupsTest {
     private static StateView stateOf(int jobCount, IntFunction<Job> jobs) {
         StateStore store = new StateStore();
         for (int i = 0; i < jobCount; i++) {
-            store.tx().putJob(new JobVersion(jobs.apply(i), 0, 0, i, false, false, 0, new JobVersion.Indexes(1, 1, 1, 0), ""));
+            store.tx()
+                    .putJob(new JobVersion(
+                            jobs.apply(i), 0, 0, i, false, false, 0, new JobVersion.Indexes(1, 1, 1, 0), ""));
         }
         return store.commit(1, 1);
     }

@@ -74,11 +74,14 @@ public final class StateRecount {
 
     private static long sizeOf(StateReads state) {
         return SizeRecount.of(state, state.jobRows(), state.allocations(), state.evaluations())
-                + sum(state.deployments(), ordinal -> RowSize.of(state.deployments().at(ordinal)))
+                + sum(
+                        state.deployments(),
+                        ordinal -> RowSize.of(state.deployments().at(ordinal)))
                 + state.keyValues("", "", Integer.MAX_VALUE).stream()
                         .mapToLong(row -> RowSize.of(row.key(), row.value()))
                         .sum()
-                + RowSize.ofSettings(state.settings().pools().size() + state.volumes().size());
+                + RowSize.ofSettings(
+                        state.settings().pools().size() + state.volumes().size());
     }
 
     /**

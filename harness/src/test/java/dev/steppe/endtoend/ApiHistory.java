@@ -139,15 +139,17 @@ final class ApiHistory {
 
         private boolean hasRival(Operation refused) {
             return unrefusedWrites()
-                    .anyMatch(rival -> rival.value().version() == refused.value().version()
-                            && rival.call().beganNs() < refused.call().endedNs());
+                    .anyMatch(
+                            rival -> rival.value().version() == refused.value().version()
+                                    && rival.call().beganNs() < refused.call().endedNs());
         }
 
         /** No operation ranks below another that had ended before it began. */
         private void checkOrder(Rule rule, Set<Kind> kinds, ToLongFunction<Operation> rank) {
             List<Operation> byEnd = operations.stream()
                     .filter(operation -> kinds.contains(operation.kind()))
-                    .sorted(Comparator.comparingLong(operation -> operation.call().endedNs()))
+                    .sorted(Comparator.comparingLong(
+                            operation -> operation.call().endedNs()))
                     .toList();
             NavigableMap<Long, Operation> highestAt = new TreeMap<>();
             long highest = Long.MIN_VALUE;

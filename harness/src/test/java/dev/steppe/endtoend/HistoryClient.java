@@ -66,7 +66,8 @@ final class HistoryClient {
                         return null;
                     }
                     Value value = valueOf(key, json(response.statusCode() == 200 ? response.body() : "{}"));
-                    long index = response.headers().firstValueAsLong("X-Nomad-Index").orElseThrow();
+                    long index =
+                            response.headers().firstValueAsLong("X-Nomad-Index").orElseThrow();
                     Call call = new Call(server, beganNs, System.nanoTime(), afterIndex, index);
                     history.add(new Operation(kind, value, call));
                     return value;
@@ -125,8 +126,10 @@ final class HistoryClient {
 
     /** Resumes the stream of the job's events, and returns when it ends. */
     void followEvents() {
-        HttpRequest request = request("event/stream?topic=Job&index=" + (eventIndex + 1)).build();
-        try (Stream<String> lines = http.sendAsync(request, BodyHandlers.ofLines()).join().body()) {
+        HttpRequest request =
+                request("event/stream?topic=Job&index=" + (eventIndex + 1)).build();
+        try (Stream<String> lines =
+                http.sendAsync(request, BodyHandlers.ofLines()).join().body()) {
             lines.forEach(this::onLine);
         } catch (CompletionException | UncheckedIOException killed) {
             // The next call resumes after the last whole line.
@@ -152,8 +155,10 @@ final class HistoryClient {
 
     private static Value valueOf(String key, JsonNode body) {
         JsonNode content = body.path(key.equals(JOB) ? "Meta" : "Items");
-        long modifyIndex = body.path(key.equals(JOB) ? "JobModifyIndex" : "ModifyIndex").asLong();
-        return new Value(key, content.path("version").asLong(), content.path("write").asLong(), modifyIndex);
+        long modifyIndex =
+                body.path(key.equals(JOB) ? "JobModifyIndex" : "ModifyIndex").asLong();
+        return new Value(
+                key, content.path("version").asLong(), content.path("write").asLong(), modifyIndex);
     }
 
     private static JsonNode json(String text) {

@@ -74,7 +74,8 @@ final class ServerHistoryTest {
     }
 
     private void start(AgentFixture fixture) throws Exception {
-        Path keys = Files.writeString(directory.resolve("keys"), Base64.getEncoder().encodeToString(new byte[32]));
+        Path keys =
+                Files.writeString(directory.resolve("keys"), Base64.getEncoder().encodeToString(new byte[32]));
         Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
         int port = LocalAgents.firstOf(9);
         for (int id : ALL) {
@@ -207,13 +208,17 @@ final class ServerHistoryTest {
     }
 
     private int leaderAmong(List<Integer> servers) throws Exception {
-        ToIntFunction<JsonNode> leader = peers -> peers.findValuesAsText("Leader").indexOf("true") + 1;
+        ToIntFunction<JsonNode> leader =
+                peers -> peers.findValuesAsText("Leader").indexOf("true") + 1;
         return leader.applyAsInt(apis.get(servers.get(0))
                 .await("/v1/operator/raft/configuration", peers -> servers.contains(leader.applyAsInt(peers))));
     }
 
     private double gauge(int id, String name) throws Exception {
-        String line = apis.get(id).get("/v1/metrics?format=prometheus").text().lines()
+        String line = apis.get(id)
+                .get("/v1/metrics?format=prometheus")
+                .text()
+                .lines()
                 .filter(candidate -> candidate.startsWith(name))
                 .findFirst()
                 .orElseThrow();

@@ -44,7 +44,8 @@ final class ServerMembersTest {
                           %s
                           %s
                         }
-                        """.formatted(id, id, members, id == 2 ? "max_level = 2" : "")));
+                        """.formatted(
+                                id, id, members, id == 2 ? "max_level = 2" : "")));
             }
             ApiClient east = LocalAgents.ready(agents.start("east", """
                     region = "east"

@@ -177,7 +177,8 @@ final class ServerTokensTest {
             if (method.getName().equals("leaseIndex")) {
                 return -1L;
             }
-            hasShownOldState |= ConsistentReadTest.isWorker() && method.getName().equals("view");
+            hasShownOldState |=
+                    ConsistentReadTest.isWorker() && method.getName().equals("view");
             boolean isRead = method.getName().equals("request")
                     && ((LongFunction<?>) arguments[0]).apply(0) instanceof GatewayMessage.Read;
             if (isRead && hasShownOldState) {

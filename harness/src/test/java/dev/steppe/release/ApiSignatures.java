@@ -34,8 +34,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The signatures that a release offers: those of the types that the manual lists, and of every type that their
- * public signatures refer to. One line for each type and member, as the JVM links them.
+ * The signatures that a release offers: those of the types that the manual lists, and of every type that their public
+ * signatures refer to. One line for each type and member, as the JVM links them.
  */
 final class ApiSignatures {
     private static final String ROOT = "dev.steppe.";

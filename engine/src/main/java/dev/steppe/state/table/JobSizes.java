@@ -77,7 +77,8 @@ final class JobSizes {
             }
         }
         if (object instanceof JobSlot slot) {
-            sizeBytes += sign * (SLOT_BYTES + (long) VERSION_BYTES * slot.versions().size());
+            sizeBytes +=
+                    sign * (SLOT_BYTES + (long) VERSION_BYTES * slot.versions().size());
             for (int i = 0; i < slot.versions().size(); i++) {
                 countSpec(slot.versions().get(i).spec(), sign);
             }

@@ -127,7 +127,8 @@ public final class NodeTable {
         int place = Page.placeOf(ordinal);
         hashSum += hash - page.hash(place);
         limitingCount += limitingCountOf(row) - (isNew ? 0 : limitingCountOf(page.row(place)));
-        sizeBytes += RowSize.of(row.node()) - (isNew ? 0 : RowSize.of(page.row(place).node()));
+        sizeBytes +=
+                RowSize.of(row.node()) - (isNew ? 0 : RowSize.of(page.row(place).node()));
         page.put(place, row, nodeClass, hash);
         rowWriteCount++;
         rows = rows.with(pages.tree(), isNew ? rows.ordinals().with(row.node().id(), ordinal) : rows.ordinals());

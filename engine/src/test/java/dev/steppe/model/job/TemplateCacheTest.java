@@ -17,7 +17,9 @@ final class TemplateCacheTest {
                 .mapToObj(number -> Job.of("job-" + number, TaskGroup.of("g", 1, task)))
                 .toList();
         jobs.forEach(job -> cache.put(job, job.groups().get(0), "derived"));
-        return jobs.stream().filter(job -> cache.get(job, job.groups().get(0)) != null).count();
+        return jobs.stream()
+                .filter(job -> cache.get(job, job.groups().get(0)) != null)
+                .count();
     }
 
     @Test

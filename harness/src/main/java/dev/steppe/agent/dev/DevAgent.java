@@ -70,7 +70,8 @@ public final class DevAgent implements AutoCloseable {
         FederationConfig config = FederationConfig.ofAgents(
                 options.regions(), 1, options.directory(), options.expiry().work(ServerDefaults.planners()));
         Map<String, ViewRelay> relays = new HashMap<>(); // look-up only
-        int bufferMb = Math.max(1, EventConfig.DEFAULT.bufferMb() / options.regions().size());
+        int bufferMb =
+                Math.max(1, EventConfig.DEFAULT.bufferMb() / options.regions().size());
         for (String region : options.regions()) {
             relays.put(region, new ViewRelay(region, new EventConfig(true, bufferMb), world.wallClock()::time));
         }
@@ -105,12 +106,7 @@ public final class DevAgent implements AutoCloseable {
         for (String region : options.regions()) {
             RegionServer server = federation.servers(region).get(0);
             regions.add(new ServerAccess(
-                    region,
-                    server,
-                    views.apply(region),
-                    localClients,
-                    () -> RegionAccess.Places.NONE,
-                    keys(options)));
+                    region, server, views.apply(region), localClients, () -> RegionAccess.Places.NONE, keys(options)));
             GatewayClient client = federation.client(region, "nodes-" + region, TIMEOUT_MS);
             clients.add(client);
             if (options.nodeCount() > 0) {

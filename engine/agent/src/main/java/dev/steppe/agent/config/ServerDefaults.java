@@ -17,7 +17,8 @@ public final class ServerDefaults {
     public static final RaftConfig.Timing TIMING = new RaftConfig.Timing(20, 1_000, 2_000);
 
     /** A leader's lease lasts three quarters of the shortest election timeout, far less than real clocks allow. */
-    public static final RaftConfig.Options OPTIONS = RaftConfig.Options.DEFAULT.with(SNAPSHOTS).withLease(250_000);
+    public static final RaftConfig.Options OPTIONS =
+            RaftConfig.Options.DEFAULT.with(SNAPSHOTS).withLease(250_000);
 
     /** Segments of 16 MiB: two are always in memory, and are written before the first start of a server. */
     public static final RaftConfig.Limits LIMITS = new RaftConfig.Limits(16 << 20, 1 << 20, 4 << 20, 8 << 20);

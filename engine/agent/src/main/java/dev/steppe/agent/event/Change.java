@@ -100,7 +100,9 @@ interface Change {
         @Override
         public long heapBytes() {
             Evaluation row = joined.row();
-            return 192 + RecordSize.of(row.failures()) + RecordSize.of(row.blockage().classes());
+            return 192
+                    + RecordSize.of(row.failures())
+                    + RecordSize.of(row.blockage().classes());
         }
     }
 

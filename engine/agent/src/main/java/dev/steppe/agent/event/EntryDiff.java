@@ -70,7 +70,8 @@ final class EntryDiff {
             JobVersion row = writer.newest(key);
             if (row == null) {
                 if (old != null) {
-                    changes.add(new Removal(Topic.JOB, key, key, 0, old.indexes().createIndex()));
+                    changes.add(
+                            new Removal(Topic.JOB, key, key, 0, old.indexes().createIndex()));
                 }
             } else if (old == null || isResubmittedOrStopped(old, row)) {
                 changes.add(new Change.OfJob(row.stopped() ? "JobDeregistered" : "JobRegistered", writer.join(row)));

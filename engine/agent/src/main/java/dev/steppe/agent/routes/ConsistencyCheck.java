@@ -63,8 +63,8 @@ final class ConsistencyCheck {
     }
 
     private static CompletionStage<ReadIndex> replay(Route route, Call call) {
-        Supplier<RequestRefused> refusal = () -> Region.noLeader(
-                "this server has not replayed its log since it started, and needs a leader for that; "
+        Supplier<RequestRefused> refusal = () ->
+                Region.noLeader("this server has not replayed its log since it started, and needs a leader for that; "
                         + (route.path().equals(ApiPaths.REGION_SNAPSHOT)
                                 ? SnapshotRoutes.backupAdvice(call)
                                 : "use another server, or start a majority of the servers"));

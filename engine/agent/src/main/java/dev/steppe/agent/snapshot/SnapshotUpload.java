@@ -161,7 +161,9 @@ public final class SnapshotUpload implements AutoCloseable {
         return savedAtMs;
     }
 
-    /** The engine's image from its beginning, as a zlib stream or plain. Valid until the next call; not to be closed. */
+    /**
+     * The engine's image from its beginning, as a zlib stream or plain. Valid until the next call; not to be closed.
+     */
     public InputStream image(boolean isCompressed) throws IOException {
         InputStream plain = Channels.newInputStream(state.position(imageOffset));
         deflater.reset();

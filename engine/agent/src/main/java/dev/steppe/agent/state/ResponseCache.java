@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ResponseCache {
     private static final int COUNT_MAX = 10_000;
-    private static final long BYTES_MAX = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
+    private static final long BYTES_MAX =
+            Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
 
     private final Map<Key, Known> byRequest = new ConcurrentHashMap<>(); // look-up only
     private final AtomicLong byteCount = new AtomicLong();

@@ -24,7 +24,8 @@ final class ExpiryConfigTest {
     private Path directory;
 
     private Reading read(String settings, Map<String, String> options) throws OperatingFault, IOException {
-        Files.writeString(directory.resolve("a.hcl"), "data_dir = \"d\"\nserver {\nenabled = true\n" + settings + "\n}");
+        Files.writeString(
+                directory.resolve("a.hcl"), "data_dir = \"d\"\nserver {\nenabled = true\n" + settings + "\n}");
         return AgentConfigReader.read(List.of(directory), Map.of(), options);
     }
 

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 final class ReadBarrierTest {
     private final StateView view = new StateStore().view();
     private final List<Consumer<Answer>> requests = new ArrayList<>();
-    private final RegionAccess access = (RegionAccess) Proxy.newProxyInstance(
-            getClass().getClassLoader(), new Class<?>[] {RegionAccess.class}, this::invoke);
+    private final RegionAccess access = (RegionAccess)
+            Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {RegionAccess.class}, this::invoke);
     private final ReadBarrier barrier = new ReadBarrier(access, new RegionFeed(access, Runnable::run, () -> 0, null));
     private long leaseIndex = -1;
     private long term = 1;

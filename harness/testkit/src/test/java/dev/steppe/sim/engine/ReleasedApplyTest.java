@@ -32,8 +32,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A follower of a release has the state of this build after every entry that a simulated leader commits at its level.
- * That includes plans that lost a race, which the leaders of 45d43702 kept out of the log. The releases are taken
- * from {@code -Dsteppe.releases}, else from {@code shared/compat} beside the repository.
+ * That includes plans that lost a race, which the leaders of 45d43702 kept out of the log. The releases are taken from
+ * {@code -Dsteppe.releases}, else from {@code shared/compat} beside the repository.
  */
 final class ReleasedApplyTest {
     private static final Path RELEASES = Path.of(System.getProperty("steppe.releases", "../../../shared/compat"));
