@@ -274,12 +274,15 @@ public final class GatewayCodec {
         }
     }
 
+    private void encodeAccepted(int type, Accepted accepted) {
+        writer.u8(type).i64(accepted.requestId()).i64(accepted.index()).i64(accepted.version());
+    }
+
     private void encodeResponse(Answer response, MutableDirectBuffer buffer) {
         if (response instanceof Accepted accepted) {
-            writer.u8(ACCEPTED).i64(accepted.requestId()).i64(accepted.index()).i64(accepted.version());
+            encodeAccepted(ACCEPTED, accepted);
         } else if (response instanceof GatewayMessage.Applied applied) {
-            Accepted accepted = applied.accepted();
-            writer.u8(APPLIED).i64(accepted.requestId()).i64(accepted.index()).i64(accepted.version());
+            encodeAccepted(APPLIED, applied.accepted());
             EffectCodec.EFFECT.put(applied.effect(), writer);
         } else if (response instanceof Refused refused) {
             encodeRefusal(refused.requestId(), refused.refusal());

@@ -68,8 +68,7 @@ public final class LeaderAgent implements WakeableAgent {
     private final Autopilot autopilot;
     private final StateBudget budget;
     private final DiskReclaimer disk;
-    private final BiConsumer<Ask, Consumer<Answer>> ownRequests =
-            (request, onResponse) -> onToLeader(new LeaderMessage.ToLeader(request, onResponse));
+    private final BiConsumer<Ask, Consumer<Answer>> ownRequests = this::sendToLeader;
     private Authorizer authorizer = new Authorizer();
     private final ServiceRequests services;
     private VariableRequests variables;
@@ -400,6 +399,10 @@ public final class LeaderAgent implements WakeableAgent {
                 .map(id -> Tables.SERVER_ADDRESSES.valueOr(view, id, ""))
                 .toList();
         return new GatewayMessage.ApiAddresses(requestId, addresses);
+    }
+
+    private void sendToLeader(Ask request, Consumer<Answer> onResponse) {
+        onToLeader(new LeaderMessage.ToLeader(request, onResponse));
     }
 
     void onToLeader(LeaderMessage.ToLeader request) {

@@ -1,5 +1,7 @@
 package dev.steppe.server;
 
+import static dev.steppe.server.EngineSender.refused;
+
 import dev.steppe.api.Acls;
 import dev.steppe.api.AllocationReport;
 import dev.steppe.api.ClusterMember;
@@ -44,7 +46,6 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.quota.QuotaStatus;
-import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutVerb;
@@ -206,11 +207,6 @@ final class EmbeddedEngine implements Engine {
             return refused(RefusalCode.INDEX_OF_SEVERAL_REGIONS, job.key());
         }
         return ifIndex < 0 ? refused(RefusalCode.INDEX_NEGATIVE, ifIndex) : submitIf(job, ifIndex);
-    }
-
-    private static CompletableFuture<EngineAnswer> refused(RefusalCode code, Object... arguments) {
-        return CompletableFuture.completedFuture(
-                new EngineAnswer.Refused(Refusal.of(code, arguments).message()));
     }
 
     @Override

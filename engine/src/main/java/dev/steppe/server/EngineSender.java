@@ -133,4 +133,9 @@ final class EngineSender {
     static CompletableFuture<EngineAnswer> denied() {
         return CompletableFuture.completedFuture(new EngineAnswer.Refused(DENIED));
     }
+
+    static CompletableFuture<EngineAnswer> refused(RefusalCode code, Object... arguments) {
+        return CompletableFuture.completedFuture(
+                new EngineAnswer.Refused(Refusal.of(code, arguments).message()));
+    }
 }

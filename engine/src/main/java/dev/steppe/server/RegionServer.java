@@ -16,7 +16,6 @@ import dev.steppe.leader.HeartbeatConfig;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.leader.PendingRegistrations;
 import dev.steppe.metrics.ServerMeter;
-import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
@@ -82,7 +81,6 @@ public final class RegionServer implements AutoCloseable {
     private final FailStop failStop;
     private final Runnable loopRemoval;
     private final FaultListener faults;
-    private final boolean isInvoked;
     private final ServerConfig.Work work;
     private final ServerTuning tuning;
     private final int plannerCount;
@@ -113,7 +111,7 @@ public final class RegionServer implements AutoCloseable {
             Shutdown shutdown,
             NanoClock clock) {
         this.clock = SteadyClock.of(clock);
-        this.name = nameOf(config);
+        this.name = config.serverName();
         region = config.region();
         directory = config.directory();
         authority = new Authority(region, config.lanes().authoritativeRegion());
@@ -122,7 +120,6 @@ public final class RegionServer implements AutoCloseable {
         failStop = shutdown.failStop();
         loopRemoval = shutdown.loopRemoval();
         faults = shutdown.faults();
-        isInvoked = config.work().layout() == ThreadLayout.INVOKED;
         work = config.work();
         this.tuning = tuning;
         plannerCount = config.plannerCount();
@@ -159,10 +156,9 @@ public final class RegionServer implements AutoCloseable {
         FailStop failStop = new FailStop(world.haltSwitch());
         ServerWorld.Network network = world.network();
         ServerParts parts = ServerWiring.wire(config, tuning, world.with(failStop));
-        parts.raft().leaseOnlyIf(() -> parts.published().get().follows(ApplyRule.LEADERS_HOLD_LEASES));
         AgentHost host;
         try {
-            host = startAgents(config, network, parts, failStop);
+            host = parts.startAgents(config, network, failStop);
         } catch (OutOfMemoryError noThread) {
             parts.closeLinks();
             parts.closeFiles(failStop);
@@ -173,20 +169,6 @@ public final class RegionServer implements AutoCloseable {
         RegionServer server = new RegionServer(config, tuning, parts, host, shutdown, world.clock());
         failStop.whenStopped(server::onFault);
         return server;
-    }
-
-    private static AgentHost startAgents(
-            ServerConfig config, ServerWorld.@Nullable Network network, ServerParts parts, FailStop failStop) {
-        ServerConfig.Work work = config.work();
-        if (work.layout() == ThreadLayout.SHARED && network != null && network.isRaftLoopExclusive()) {
-            AgentHost.Carried replication = parts.raft().replicationOn(network.raftLoops());
-            return AgentHost.startWith(replication, nameOf(config), work.idle(), failStop, parts.agents());
-        }
-        return AgentHost.start(nameOf(config), work.layout(), work.idle(), failStop, parts.agents());
-    }
-
-    private static String nameOf(ServerConfig config) {
-        return config.region() + "-" + config.raft().memberId();
     }
 
     /** Sets who answers the requests of clients for services while this server leads; until then they are refused. */
@@ -584,7 +566,7 @@ public final class RegionServer implements AutoCloseable {
      * invoked layout the thread that drives or closes the server ends it.
      */
     private void onFault(HaltSwitch.Halt fault) {
-        if (isInvoked) {
+        if (work.layout() == ThreadLayout.INVOKED) {
             return;
         }
         NamedThreads threads = new NamedThreads(name + "-end", failStop);

@@ -81,6 +81,11 @@ public record ServerConfig(
         return isNonVoting ? 0 : work.planners();
     }
 
+    /** The beginning of the names of its threads. */
+    String serverName() {
+        return region() + "-" + raft.memberId();
+    }
+
     /** With the default rollout watcher. */
     public ServerConfig(RaftConfig raft, Path directory, Lanes lanes, Work work, SortedMap<String, String> watcher) {
         this(raft, directory, lanes, work, watcher, "");

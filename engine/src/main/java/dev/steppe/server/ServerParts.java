@@ -11,6 +11,7 @@ import dev.steppe.runtime.AgentHost;
 import dev.steppe.runtime.FailStop;
 import dev.steppe.runtime.Published;
 import dev.steppe.runtime.SystemClocks;
+import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -62,5 +63,14 @@ record ServerParts(
         } finally {
             raft.close();
         }
+    }
+
+    AgentHost startAgents(ServerConfig config, ServerWorld.@Nullable Network network, FailStop failStop) {
+        ServerConfig.Work work = config.work();
+        if (work.layout() == ThreadLayout.SHARED && network != null && network.isRaftLoopExclusive()) {
+            AgentHost.Carried replication = raft().replicationOn(network.raftLoops());
+            return AgentHost.startWith(replication, config.serverName(), work.idle(), failStop, agents());
+        }
+        return AgentHost.start(config.serverName(), work.layout(), work.idle(), failStop, agents());
     }
 }

@@ -10,6 +10,7 @@ import dev.steppe.leader.AgentWiring;
 import dev.steppe.leader.GuardedWatch;
 import dev.steppe.leader.LeaderAgent;
 import dev.steppe.metrics.ServerMeter;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.planner.Planner;
@@ -196,6 +197,7 @@ final class ServerWiring {
                     "server " + config.raft().memberId() + " is the only voter of its region and cannot"
                             + " be non-voting: add another server and promote it first");
         }
+        node.leaseOnlyIf(() -> agentWiring.published().get().follows(ApplyRule.LEADERS_HOLD_LEASES));
         ShiftedLog raft = new ShiftedLog(node, agentWiring.published());
         long ticketBase = TICKET_BASE_MIN + world.entropy().get().nextBelow(TICKET_BASE_RANGE);
         AgentWiring.Agents wired = agentWiring.wire(

@@ -132,7 +132,7 @@ final class HistoryClient {
                 http.sendAsync(request, BodyHandlers.ofLines()).join().body()) {
             lines.forEach(this::onLine);
         } catch (CompletionException | UncheckedIOException killed) {
-            // The next call resumes after the last whole line.
+            return; // The next call resumes after the last whole line.
         }
     }
 

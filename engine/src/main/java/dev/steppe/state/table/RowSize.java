@@ -64,7 +64,7 @@ public final class RowSize {
     }
 
     public static long of(Deployment row) {
-        return (row.membership() == null ? 2 : 8) * RECORD_BYTES
+        return (row.membership() == null ? 2L : 8L) * RECORD_BYTES
                 + HeapSize.of(
                         row.groups(),
                         group -> RECORD_BYTES

@@ -3,6 +3,7 @@ package dev.steppe.raft.node;
 import dev.steppe.base.Invariant;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.raft.api.RaftConfig;
+import dev.steppe.raft.api.machine.StateMachine;
 import dev.steppe.raft.core.CoreSettings;
 import dev.steppe.raft.core.LogTerms;
 import dev.steppe.raft.core.MembershipHistory;
@@ -21,6 +22,7 @@ import dev.steppe.raft.message.MembershipCodec;
 import dev.steppe.raft.quorum.Membership;
 import dev.steppe.raft.snapshot.OutgoingSnapshot;
 import dev.steppe.raft.snapshot.SnapshotHeader;
+import dev.steppe.raft.snapshot.SnapshotReader;
 import dev.steppe.raft.snapshot.SnapshotStore;
 import dev.steppe.raft.storage.LatchedDirectory;
 import dev.steppe.raft.storage.StorageDirectory;
@@ -255,5 +257,24 @@ final class NodeRecovery {
                     + " bytes; free space and start again";
         }
         throw Invariant.broken("no log although the verdict is good", verdict.toString());
+    }
+
+    /** The replica of {@code machine} at the newest snapshot. */
+    <R> Replica<R> restored(StateMachine<R> machine) throws OperatingFault {
+        Membership first = configured(config());
+        UnsafeBuffer bytes = new UnsafeBuffer(new byte[MembershipCodec.lengthOf(first)]);
+        new MembershipCodec().encode(first, bytes, 0);
+        long clusterId = config().clusterId();
+        Replica<R> replica =
+                new Replica<>(machine, clusterId, bytes.byteArray(), SkipFile.read(open().directory(), clusterId));
+        SnapshotHeader newest = store().newest();
+        long snapshotIndex = newest == null ? 0 : newest.position().index();
+        long formerIndex = EmptyHashFile.formerSnapshotIndex(
+                open().directory(), clusterId, replica.hashKind().emptyHash(), snapshotIndex);
+        SnapshotReader reader = store().read();
+        if (reader != null) {
+            replica.restore(reader, formerIndex >= snapshotIndex);
+        }
+        return replica;
     }
 }

@@ -23,13 +23,10 @@ import dev.steppe.raft.log.LogConfig;
 import dev.steppe.raft.log.QuarantineReason;
 import dev.steppe.raft.log.RecordLayout;
 import dev.steppe.raft.log.RecoveryVerdict.OpenLog;
-import dev.steppe.raft.message.MembershipCodec;
 import dev.steppe.raft.message.RaftMessageDecoder;
 import dev.steppe.raft.message.RaftMessageEncoder;
 import dev.steppe.raft.node.flight.MemberEvents;
 import dev.steppe.raft.quorum.Membership;
-import dev.steppe.raft.snapshot.SnapshotHeader;
-import dev.steppe.raft.snapshot.SnapshotReader;
 import dev.steppe.raft.storage.StorageDirectory;
 import dev.steppe.raft.storage.file.DirectoryVerdict;
 import dev.steppe.raft.storage.file.FileDirectory;
@@ -118,7 +115,7 @@ public final class RaftNode<R> implements RaftServer<R> {
         QuarantineReport quarantine =
                 new QuarantineReport(config.memberId(), open.directory().place(), events);
         quarantine.started(core, recovery.damage());
-        Replica<R> replica = restored(recovery, machine);
+        Replica<R> replica = recovery.restored(machine);
         boolean isBlank = !config.options().isJoining() && open.hardStateFile().quarantine() == QuarantineReason.BLANK;
         StartMonitor start = new StartMonitor(mailboxes, isBlank);
         publisher = new StatusPublisher(config, durability, monitor, start, core, replica.stateHash());
@@ -206,27 +203,6 @@ public final class RaftNode<R> implements RaftServer<R> {
                 outgoing,
                 sizes.strideBytes(),
                 world.haltSwitch());
-    }
-
-    private static <R> Replica<R> restored(NodeRecovery recovery, StateMachine<R> machine) throws OperatingFault {
-        Membership first = NodeRecovery.configured(recovery.config());
-        UnsafeBuffer bytes = new UnsafeBuffer(new byte[MembershipCodec.lengthOf(first)]);
-        new MembershipCodec().encode(first, bytes, 0);
-        long clusterId = recovery.config().clusterId();
-        Replica<R> replica = new Replica<>(
-                machine,
-                clusterId,
-                bytes.byteArray(),
-                SkipFile.read(recovery.open().directory(), clusterId));
-        SnapshotHeader newest = recovery.store().newest();
-        long snapshotIndex = newest == null ? 0 : newest.position().index();
-        long formerIndex = EmptyHashFile.formerSnapshotIndex(
-                recovery.open().directory(), clusterId, replica.hashKind().emptyHash(), snapshotIndex);
-        SnapshotReader reader = recovery.store().read();
-        if (reader != null) {
-            replica.restore(reader, formerIndex >= snapshotIndex);
-        }
-        return replica;
     }
 
     /** Opens and closes links as members come and go; the links are created after the agent that uses this. */

@@ -402,14 +402,7 @@ public final class AgentConfigReader {
             section.problem("id", "is " + id + ", and server.members has no such server: add it to the list");
             return null;
         }
-        if (isJoining ? members.size() < 2 : members.size() % 2 == 0 || members.size() > VOTERS_MAX) {
-            section.problem(
-                    MEMBERS,
-                    "has " + members.size() + " servers; "
-                            + (isJoining
-                                    ? "one that joins names those of the region and itself"
-                                    : "a region begins with 1, 3, 5 or 7"));
-        }
+        checkMemberCount(section, members.size(), isJoining);
         checkExpected(section, expected, members.size() - (isNonVoting ? 1 : 0), hasMembers);
         return new Server(
                 id,
@@ -429,6 +422,17 @@ public final class AgentConfigReader {
                 reservation,
                 events,
                 identities);
+    }
+
+    private static void checkMemberCount(ConfigSection section, int count, boolean isJoining) {
+        if (isJoining ? count < 2 : count % 2 == 0 || count > VOTERS_MAX) {
+            section.problem(
+                    MEMBERS,
+                    "has " + count + " servers; "
+                            + (isJoining
+                                    ? "one that joins names those of the region and itself"
+                                    : "a region begins with 1, 3, 5 or 7"));
+        }
     }
 
     private Listening listening(ConfigSection ports, HostAddress own, int rpcPort, int serfPort) {

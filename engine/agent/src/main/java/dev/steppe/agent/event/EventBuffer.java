@@ -1,7 +1,7 @@
 package dev.steppe.agent.event;
 
 import dev.steppe.model.time.Timeline;
-import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,7 +18,7 @@ final class EventBuffer {
 
     private final long maxBytes;
     private final TreeMap<Long, Entry> entries = new TreeMap<>();
-    private final long[] lostIndexes = new long[Topic.values().length];
+    private final Map<Topic, Long> lostIndexes = new EnumMap<>(Topic.class);
     private long bytes;
     private long droppedIndex;
     private long gapIndex;
@@ -37,8 +37,9 @@ final class EventBuffer {
             Entry oldest = entries.pollFirstEntry().getValue();
             bytes -= ENTRY_BYTES + oldest.heapBytes();
             droppedIndex = oldest.index();
+            Long lostIndex = droppedIndex; // Boxed once for all changes.
             for (Change change : oldest.changes()) {
-                lostIndexes[change.topic().ordinal()] = droppedIndex;
+                lostIndexes.put(change.topic(), lostIndex);
             }
         }
         entries.put(entry.index(), entry);
@@ -51,7 +52,7 @@ final class EventBuffer {
         bytes = 0;
         droppedIndex = index;
         gapIndex = index;
-        Arrays.fill(lostIndexes, index);
+        lostIndexes.clear();
     }
 
     /** The first entry from {@code index} on. Check {@link #loss} afterwards, since entries are dropped at any time. */
@@ -64,7 +65,7 @@ final class EventBuffer {
     synchronized @Nullable String loss(long index, Set<Topic> topics) {
         long lostIndex = 0;
         for (Topic topic : topics) {
-            lostIndex = Math.max(lostIndex, lostIndexes[topic.ordinal()]);
+            lostIndex = Math.max(lostIndex, lostIndexes.getOrDefault(topic, gapIndex));
         }
         if (index > lostIndex) {
             return null;

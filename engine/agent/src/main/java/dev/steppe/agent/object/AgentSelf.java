@@ -50,7 +50,7 @@ public record AgentSelf(
 
     /** The retention and the heartbeats that apply while the server leads, and the limit of its archive. */
     public record Expiry(
-            @JsonProperty("JobGCInterval") String interval,
+            @JsonProperty("JobGCInterval") String collectionInterval,
             @JsonProperty("JobGCThreshold") String jobThreshold,
             @JsonProperty("EvalGCThreshold") String evaluationThreshold,
             @JsonProperty("BatchEvalGCThreshold") String batchThreshold,
