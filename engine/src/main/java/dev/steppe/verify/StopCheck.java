@@ -93,11 +93,11 @@ final class StopCheck {
         if (node == null) {
             return "it does not exist";
         }
-        if (isOnlyRunLimitChanged(context, row, wanted)) {
-            return null;
-        }
         if (update.nodeSpecIndex() != 0 && update.nodeSpecIndex() != node.specIndex()) {
             return "it was read at " + update.nodeSpecIndex() + " and changed at " + node.specIndex();
+        }
+        if (isOnlyRunLimitChanged(context, row, wanted)) {
+            return null;
         }
         String reason = context.infeasibility(LegacyChecks.UPDATE, context.job().spec(), wanted, node);
         return reason == null ? constraintsCheck.ofUpdate(row, node, wanted) : reason;
