@@ -145,7 +145,8 @@ record Growth(long bytes, boolean isNewWork) {
         Growth ofValue = ofWrites(List.of(Write.put(change.key(), change.value(), change.ifIndex())), view);
         return switch (change.operation()) {
             case PUT -> ofValue;
-            case ACQUIRE, ACQUIRE_AND_PUT -> new Growth(ofValue.bytes(), false);
+            case ACQUIRE -> view.keyValue(change.key()) == null ? new Growth(ofValue.bytes(), false) : NONE;
+            case ACQUIRE_AND_PUT -> new Growth(ofValue.bytes(), false);
             case DELETE, RENEW, RELEASE -> NONE;
         };
     }
