@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The tables of access control, and the rights that follow from their rows. Stateless, any thread. */
 public final class AclTables {
+    /** The default retention of a token after its expiry. */
+    public static final long EXPIRED_TOKEN_AGE_MS = 3_600_000;
+
     /** What the keys of all these tables begin with. */
     public static final String PREFIX = "acl/";
 

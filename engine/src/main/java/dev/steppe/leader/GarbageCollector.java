@@ -43,9 +43,6 @@ final class GarbageCollector {
     /** A command that no view shows after this long is lost. */
     private static final long WAIT_MAX_MS = 5_000;
 
-    /** For so long an expired token is reported as expired rather than unknown. */
-    private static final long EXPIRED_TOKEN_AGE_MS = 3_600_000;
-
     /** An agent that restores a snapshot sends each chunk as soon as the one before is committed. */
     private static final long UPLOAD_PAUSE_MAX_MS = 240_000;
 
@@ -55,6 +52,7 @@ final class GarbageCollector {
     private final EarlyCollection early;
     private final Batch batch = new Batch();
     private @Nullable StateView view;
+    private long expiredTokenMs = AclTables.EXPIRED_TOKEN_AGE_MS;
     private Stage stage = Stage.RESTING;
     private Cutoffs cutoffs = NOTHING;
     /** Null unless the current pass is early. */
@@ -113,6 +111,11 @@ final class GarbageCollector {
     GarbageCollector(Retention retention, LongSupplier budgetBytes) {
         this.retention = retention;
         early = new EarlyCollection(budgetBytes);
+    }
+
+    /** Sets for how long an expired token is reported as expired rather than unknown. */
+    void keepExpiredTokens(long retentionMs) {
+        expiredTokenMs = retentionMs;
     }
 
     /** This server leads: the next pass is due when it would have been under the leader before. */
@@ -283,7 +286,7 @@ final class GarbageCollector {
     /** Deletes the rows of typed tables whose owner is gone, and those that have expired; true when all was scanned. */
     private boolean scanKeyValues(StateView current, long nowMs, Consumer<Command> proposals) {
         long wallMs = current.timeline().confirmedWallMs(nowMs);
-        long expiredBeforeMs = wallMs - (isPassForced ? 0 : EXPIRED_TOKEN_AGE_MS);
+        long expiredBeforeMs = wallMs - (isPassForced ? 0 : expiredTokenMs);
         List<KeyValue> page = current.keyValues("", lastKey, LOOKS_MAX_COUNT);
         List<Write> deletions = new ArrayList<>();
         for (KeyValue row : page) {

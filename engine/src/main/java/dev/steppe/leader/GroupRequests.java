@@ -82,6 +82,17 @@ final class GroupRequests {
         }
     }
 
+    /** The same, but responds at once if this server holds a lease and its view has all that is committed. */
+    void readUnderLease(long requestId, Consumer<Answer> onResponse) {
+        long leaseIndex = raft.leaseIndex();
+        StateView view = published.get();
+        if (leaseIndex >= 0 && view.index() - view.shift().index() >= leaseIndex) {
+            onResponse.accept(new Accepted(requestId, view.index(), -1));
+        } else {
+            read(requestId, onResponse);
+        }
+    }
+
     private Consumer<Answer> opened(Consumer<Answer> onResponse) {
         openCount++;
         return response -> {

@@ -188,6 +188,11 @@ public final class LeaderAgent implements WakeableAgent {
         namespaces = new NamespaceDeclaration(proposals);
     }
 
+    /** Sets the retention of tokens after their expiry. Call it before the agent runs. */
+    public void keepExpiredTokens(long retentionMs) {
+        leaderTasks.keepExpiredTokens(retentionMs);
+    }
+
     /** Sets how many bytes of heap this server gives to the state. Any thread, at any time. */
     public void limitState(long budgetBytes) {
         budget.limit(budgetBytes);
@@ -364,7 +369,7 @@ public final class LeaderAgent implements WakeableAgent {
             leaderTasks.collect();
             onResponse.accept(new GatewayMessage.Accepted(requestId, 0, -1));
         } else {
-            group.read(requestId, onResponse);
+            group.readUnderLease(requestId, onResponse);
         }
     }
 

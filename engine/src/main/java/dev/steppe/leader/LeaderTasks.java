@@ -95,6 +95,10 @@ final class LeaderTasks {
         }
     }
 
+    void keepExpiredTokens(long retentionMs) {
+        garbageCollector.keepExpiredTokens(retentionMs);
+    }
+
     BudgetAdmission admission() {
         return admission;
     }

@@ -1,6 +1,7 @@
 package dev.steppe.server;
 
 import dev.steppe.base.Internal;
+import dev.steppe.keyvalue.AclTables;
 import dev.steppe.leader.HeartbeatConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -9,11 +10,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param heartbeats null = they follow from {@link ServerConfig.Work#heartbeatMs()}
  * @param archiveMaxBytes the disk space for collected allocations, from 1 MiB; 0 = as {@link ServerConfig.Work} has it
+ * @param expiredTokenMs the retention of a token after its expiry
  */
 @Internal
-public record ServerTuning(@Nullable Heartbeats heartbeats, long archiveMaxBytes) {
+public record ServerTuning(@Nullable Heartbeats heartbeats, long archiveMaxBytes, long expiredTokenMs) {
     /** Changes nothing. */
-    public static final ServerTuning NONE = new ServerTuning(null, 0);
+    public static final ServerTuning NONE = new ServerTuning(null, 0, AclTables.EXPIRED_TOKEN_AGE_MS);
 
     /**
      * How long nodes may be silent ({@code engine/docs/operate/nodes.md#heartbeats}).

@@ -170,6 +170,22 @@ final class GarbageCollectorTest {
     }
 
     @Test
+    void keepsAnExpiredTokenForTheRetentionThatWasSet() {
+        apply(new Command.BeginEpoch(1_000 * HOUR_MS, 1));
+        String id = "2b778dd9-f5f1-6f29-b4b4-9a5fa948757a";
+        AclToken token =
+                new AclToken(id, Secrets.hash("s"), AclToken.Spec.management(""), 1_000 * HOUR_MS, 1_001 * HOUR_MS);
+        apply(new Command.WriteKeyValues(List.of(AclTables.TOKENS.put(id, token, 0))));
+        collector.keepExpiredTokens(4 * HOUR_MS);
+        collector.start(view, nowMs);
+
+        passUntil(4 * HOUR_MS);
+        assertNotNull(AclTables.TOKENS.stored(view, id));
+        passUntil(6 * HOUR_MS);
+        assertNull(AclTables.TOKENS.stored(view, id));
+    }
+
+    @Test
     void keepsAReceiptWhileItsWriteCanBeRepeatedEvenWhenForced() {
         apply(new Command.RaiseLevel(1));
         apply(new Command.BeginEpoch(1_000 * HOUR_MS, 1));

@@ -13,11 +13,15 @@ import java.util.concurrent.TimeUnit;
  * When ended rows and silent nodes expire. The retention and the heartbeats of the server that leads apply.
  *
  * @param archiveMaxMb this server's disk space for collected allocations; 0 = it keeps none
+ * @param expiredTokenMs the retention of a token after its expiry
  */
-public record ExpiryConfig(Retention retention, Heartbeats heartbeats, int archiveMaxMb) {
+public record ExpiryConfig(Retention retention, Heartbeats heartbeats, int archiveMaxMb, long expiredTokenMs) {
     /** Without any of the settings. */
     public static final ExpiryConfig DEFAULT = new ExpiryConfig(
-            Retention.DEFAULT, new Heartbeats(ServerDefaults.NODE_HEARTBEAT_MS, 50, 10_000, 300_000), 0);
+            Retention.DEFAULT,
+            new Heartbeats(ServerDefaults.NODE_HEARTBEAT_MS, 50, 10_000, 300_000),
+            0,
+            ServerTuning.NONE.expiredTokenMs());
 
     /** Several times the sleep of an idle leader agent. */
     private static final long PERIOD_MIN_MS = 100;
@@ -33,12 +37,15 @@ public record ExpiryConfig(Retention retention, Heartbeats heartbeats, int archi
 
     /** The settings that {@link #work} cannot hold. */
     public ServerTuning tuning() {
-        return new ServerTuning(heartbeats, (long) archiveMaxMb << 20);
+        return new ServerTuning(heartbeats, (long) archiveMaxMb << 20, expiredTokenMs);
     }
 
     static ExpiryConfig read(ConfigSection server) {
         return new ExpiryConfig(
-                readRetention(server), readHeartbeats(server), server.whole("archive_max_mb", 0, ARCHIVE_MAX_MB, 0));
+                readRetention(server),
+                readHeartbeats(server),
+                server.whole("archive_max_mb", 0, ARCHIVE_MAX_MB, 0),
+                timeMs(server, "acl_token_gc_threshold", 0, DEFAULT.expiredTokenMs));
     }
 
     private static Retention readRetention(ConfigSection server) {

@@ -45,7 +45,7 @@ final class NomadSettings {
                     "server",
                     "data_dir enabled_schedulers"
                             + " csi_volume_claim_gc_interval"
-                            + " csi_volume_claim_gc_threshold csi_plugin_gc_threshold acl_token_gc_threshold"
+                            + " csi_volume_claim_gc_threshold csi_plugin_gc_threshold"
                             + " license_path redundancy_zone upgrade_version plan_rejection_tracker"
                             + " raft_boltdb raft_protocol raft_multiplier raft_snapshot_threshold"
                             + " raft_snapshot_interval raft_trailing_logs"

@@ -56,13 +56,14 @@ public record AgentSelf(
             @JsonProperty("BatchEvalGCThreshold") String batchThreshold,
             @JsonProperty("DeploymentGCThreshold") String deploymentThreshold,
             @JsonProperty("NodeGCThreshold") String nodeThreshold,
+            @JsonProperty("ACLTokenGCThreshold") String tokenThreshold,
             @JsonProperty("MinHeartbeatTTL") long ttlMinNs,
             double maxHeartbeatsPerSecond,
             @JsonProperty("HeartbeatGrace") long graceNs,
             @JsonProperty("FailoverHeartbeatTTL") long failoverTtlNs,
             long archiveMaxMb) {
         /** Of an agent without a server. */
-        public static final Expiry NONE = new Expiry("", "", "", "", "", "", 0, 0, 0, 0, 0);
+        public static final Expiry NONE = new Expiry("", "", "", "", "", "", "", 0, 0, 0, 0, 0);
 
         /** As in Nomad, 0 stands for a setting of heartbeats that is not set. */
         public static Expiry of(Retention retention, ServerTuning tuning) {
@@ -75,6 +76,7 @@ public record AgentSelf(
                     DurationText.ofMillis(retention.batchMs()),
                     DurationText.ofMillis(retention.deploymentMs()),
                     DurationText.ofMillis(retention.nodeMs()),
+                    DurationText.ofMillis(tuning.expiredTokenMs()),
                     TimeUnit.MILLISECONDS.toNanos(heartbeats.ttlMinMs()),
                     heartbeats.perSecondMax(),
                     TimeUnit.MILLISECONDS.toNanos(heartbeats.graceMs()),

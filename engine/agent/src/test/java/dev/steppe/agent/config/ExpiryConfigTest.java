@@ -38,6 +38,7 @@ final class ExpiryConfigTest {
                 job_gc_threshold          = "4s"
                 deployment_gc_threshold   = "5s"
                 node_gc_threshold         = "0s"
+                acl_token_gc_threshold    = "6s"
                 min_heartbeat_ttl         = "7s"
                 max_heartbeats_per_second = 0.5
                 heartbeat_grace           = "8s"
@@ -46,6 +47,7 @@ final class ExpiryConfigTest {
         ExpiryConfig config = reading.config().server().expiry();
         assertEquals(new Retention(1_000, 2_000, 3_000, 4_000, 5_000, 0), config.retention());
         assertEquals(new Heartbeats(7_000, 0.5, 8_000, 60_000), config.heartbeats());
+        assertEquals(6_000, config.tuning().expiredTokenMs());
         assertEquals(List.of(), reading.warnings());
     }
 
