@@ -250,16 +250,7 @@ public final class ApiServer implements AutoCloseable {
                         compute(workers, List.of(exchange), () -> servePage(own, request, exchange));
                         return;
                     }
-                    ReadIndex readIndex = own.barrier().readIndex();
-                    Rights rights = tokens.rights(own, request.secret());
-                    Response known = isAllowed(request) && certificateCheck.admits(request, rights)
-                            ? ReadDispatcher.known(own, request, rights, readIndex)
-                            : null;
-                    if (known == null) {
-                        enqueue(own, request, readIndex, exchange);
-                    } else {
-                        exchange.respond(known);
-                    }
+                    serveFromCache(own, request, own.barrier().readIndex(), exchange);
                 });
         servers.put(region, server);
         return (tls == null ? "http://" : "https://") + host + ":" + server.port();
@@ -348,6 +339,30 @@ public final class ApiServer implements AutoCloseable {
                     tls == null
                             ? "only programs on this machine may use this address"
                             : "web pages of other origins may not use this address");
+        }
+    }
+
+    /** A cached response needs no worker, even if the leader must confirm it first. All else is enqueued. */
+    private void serveFromCache(Region own, Request request, ReadIndex readIndex, Exchange exchange) {
+        ReadBarrier barrier = own.barrier();
+        boolean isOpen = barrier.isOpen(readIndex);
+        Rights rights = tokens.rights(own, request.secret());
+        Response known = isAllowed(request) && certificateCheck.admits(request, rights)
+                ? ReadDispatcher.known(own, request, rights, readIndex)
+                : null;
+        if (known != null && isOpen) {
+            exchange.respond(known);
+        } else if (known == null || !isCurrent(own)) {
+            enqueue(own, request, readIndex, exchange);
+        } else {
+            barrier.pass().thenAccept(isConfirmed -> {
+                if (isConfirmed) {
+                    serveFromCache(
+                            own, request, new ReadIndex(own.feed().state().raftIndex(), true), exchange);
+                } else {
+                    exchange.respond(Responses.refusal(barrier.refusal()));
+                }
+            });
         }
     }
 

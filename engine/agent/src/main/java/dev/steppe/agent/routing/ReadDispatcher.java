@@ -5,6 +5,7 @@ import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
 import dev.steppe.agent.http.HttpServer.Response;
+import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.state.BlockingQueries.BlockingQuery;
 import dev.steppe.agent.state.BlockingQueries.Ending;
@@ -34,20 +35,31 @@ public final class ReadDispatcher {
     }
 
     /**
-     * The response to a request whose equal was answered for equal rights, in the same state of {@code own}; null if
-     * there is none. The rule of the route has admitted that request, so it admits this one.
+     * The response to a request whose equal was answered for equal rights, in a state of {@code own} that still holds
+     * or contains {@code readIndex}; null if there is none. The rule of the route has admitted that request, so it
+     * admits this one. The response may be sent only if the barrier is open for {@code readIndex}.
      */
     public static @Nullable Response known(Region own, Request request, Rights rights, ReadIndex readIndex) {
-        if (!own.barrier().isOpen(readIndex)
-                || !request.method().equals("GET")
+        String query = request.query();
+        if (!request.method().equals("GET")
                 || request.body().bytes().length > 0
-                || ResponseCache.hasOwnTerms(request.query())) {
+                || query.contains("stale")
+                || query.contains("region")) {
             return null;
         }
-        ResponseCache.Key key =
-                new ResponseCache.Key(ResponseCache.key(request.path(), request.query()), rights.fingerprint());
+        ResponseCache.Key key = new ResponseCache.Key(ResponseCache.key(request.path(), query), rights.fingerprint());
         Known known = own.responseCache().findSince(key, own.feed().state(), true, readIndex.raftIndex());
-        return known == null ? null : known.response();
+        return known == null || (ResponseCache.hasOwnTerms(query) && !isNewTo(query, known)) ? null : known.response();
+    }
+
+    /** Whether a blocking query is valid, and need not wait. */
+    private static boolean isNewTo(String queryText, Known known) {
+        try {
+            Query query = Query.of(queryText);
+            return query.waitMs() > 0 && known.index() > query.index();
+        } catch (RequestRefused invalid) {
+            return false;
+        }
     }
 
     private static boolean isStale(Call call) {
@@ -90,7 +102,7 @@ public final class ReadDispatcher {
         }
         Found found = find(read, call, state);
         if (after == 0 || found.index() > after) {
-            respond(found, new Query(read, call, key, exchange), state);
+            respond(found, new OpenRead(read, call, key, exchange), state);
             return;
         }
         BlockingQuery query = new BlockingQuery(
@@ -99,7 +111,7 @@ public final class ReadDispatcher {
                 after,
                 found.interest(),
                 exchange,
-                ending -> onEnd(new Query(read, call, key, exchange), ending));
+                ending -> onEnd(new OpenRead(read, call, key, exchange), ending));
         if (isStale(call)) {
             query.allowStale();
         }
@@ -111,10 +123,10 @@ public final class ReadDispatcher {
         exchange.onClosed(giveUp);
     }
 
-    private record Query(Route.Read read, Call call, ResponseCache.Key key, Exchange exchange) {
-        Query withCurrentRights() {
+    private record OpenRead(Route.Read read, Call call, ResponseCache.Key key, Exchange exchange) {
+        OpenRead withCurrentRights() {
             Call current = call.withCurrentRights();
-            return new Query(
+            return new OpenRead(
                     read,
                     current,
                     new ResponseCache.Key(key.request(), current.rights().fingerprint()),
@@ -126,7 +138,7 @@ public final class ReadDispatcher {
      * Only a current server can state that nothing has changed, or that the region never had the index of the request.
      * For a stale read it is enough that the state has reached this index.
      */
-    private void onEnd(Query query, Ending ending) {
+    private void onEnd(OpenRead query, Ending ending) {
         Call call = query.call();
         ReadBarrier barrier = call.region().barrier();
         long stateIndex = call.region().feed().state().view().index();
@@ -146,8 +158,8 @@ public final class ReadDispatcher {
         }
     }
 
-    private void respondToBlocked(Query blocked) {
-        Query query = blocked.withCurrentRights();
+    private void respondToBlocked(OpenRead blocked) {
+        OpenRead query = blocked.withCurrentRights();
         try {
             Region region = query.call().region();
             RegionState state = region.feed().state();
@@ -162,7 +174,7 @@ public final class ReadDispatcher {
         }
     }
 
-    private void respond(Found found, Query query, RegionState state) {
+    private void respond(Found found, OpenRead query, RegionState state) {
         Call call = query.call();
         Exchange exchange = query.exchange();
         boolean hasLeader = hasLeader(call);
