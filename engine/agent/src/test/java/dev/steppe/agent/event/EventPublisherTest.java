@@ -23,6 +23,9 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateTx;
@@ -130,6 +133,33 @@ final class EventPublisherTest {
         expected.addAll(List.of("3 JobDeregistered 8", "4 JobDeregistered -"));
         assertEquals(expected, live.events("Version"));
         assertEquals(live.lines(), subscribe(Topic.JOB, 1).lines());
+    }
+
+    @Test
+    void aTagAndAMarkOfStabilityHaveAnEvent() throws IOException {
+        apply(submit("web", ""));
+        apply(new Command.TagVersion(WEB, 0, "good"));
+        apply(new Command.MarkVersion(WEB, 0, true));
+
+        assertEquals(
+                List.of("2 JobUpdated false", "3 JobUpdated true"),
+                subscribe(Topic.JOB, 2).events("Stable"));
+    }
+
+    @Test
+    void aCollectedDeploymentHasAnEvent() throws IOException {
+        apply(submit("web", ""));
+        var version = new Deployment.Version(1, 0);
+        var row = new Deployment(
+                2L << 16, WEB, version, DeploymentStatus.FAILED, StatusReason.NONE, "", List.of(), null, 2, 2);
+        store.tx().putDeployment(row);
+        commit();
+        store.tx().removeDeployments(List.of(row));
+        commit();
+
+        assertEquals(
+                List.of("2 DeploymentStatusUpdate web", "3 DeploymentDeleted web"),
+                subscribe(Topic.DEPLOYMENT, 1).events("JobID"));
     }
 
     @Test
