@@ -36,7 +36,7 @@ public final class NewJobs {
     public void create(Job spec, long specHash, long submitTimeMs, long evalId, Evaluation.Trigger trigger) {
         int ordinal = tx.evaluations.appendPending(evalId, spec, trigger);
         tx.jobs.createFirst(spec, specHash, submitTimeMs, Evaluation.indexOf(evalId), ordinal);
-        tx.changedJobs.add(spec.key());
+        tx.onJobChange(spec.key());
     }
 
     /**

@@ -16,7 +16,7 @@ import java.util.List;
 enum RecordKind {
     /**
      * Format version, index, log time, level (from format 1 on), last change of the key-value table (from format 3 on),
-     * and the number of records of each kind.
+     * the {@link TableIndexes} (from format 5 on), and the number of records of each kind.
      */
     HEAD(0),
     /** The scheduler configuration; omitted if it was never set. */

@@ -106,6 +106,9 @@ final class RowWriter {
         if (version > RecordKind.FORMAT_WITHOUT_KEY_VALUES) {
             out.var(view.keyValuesIndex());
         }
+        if (version > RecordKind.FORMAT_WITHOUT_SHARED_GROUPS) {
+            view.tableIndexes().put(out);
+        }
         for (RecordKind kind : RecordKind.values()) {
             if (kind.isPromised(version)) {
                 out.var(counts[kind.code]);

@@ -22,7 +22,8 @@ final class Settings {
     private Past past = Past.NONE;
     private LogShift shift = LogShift.NONE;
     private int level;
-    private long hashSum;
+    private long operatorHashSum;
+    private long internalHashSum;
 
     /** The order of volumes: by namespace, then id. */
     record VolumeKey(String namespace, String id) implements Comparable<VolumeKey> {
@@ -46,7 +47,8 @@ final class Settings {
         past = from.past;
         shift = from.shift;
         level = from.level;
-        hashSum = from.hashSum;
+        operatorHashSum = from.operatorHashSum;
+        internalHashSum = from.internalHashSum;
     }
 
     Settings copy() {
@@ -69,11 +71,16 @@ final class Settings {
 
     /** Sum of the hashes of all settings; 0 if none is set. */
     long hashSum() {
-        return hashSum;
+        return operatorHashSum + internalHashSum;
+    }
+
+    /** The part of the configuration, the pools and the volumes. */
+    long operatorHashSum() {
+        return operatorHashSum;
     }
 
     void put(SchedulerConfig newConfig) {
-        hashSum += hashOf(newConfig) - (config == null ? 0 : hashOf(config));
+        operatorHashSum += hashOf(newConfig) - (config == null ? 0 : hashOf(config));
         config = newConfig;
     }
 
@@ -86,7 +93,7 @@ final class Settings {
     }
 
     void put(LogShift newShift) {
-        hashSum += hashOf(newShift) - hashOf(shift);
+        internalHashSum += hashOf(newShift) - hashOf(shift);
         shift = newShift;
     }
 
@@ -95,33 +102,33 @@ final class Settings {
     }
 
     void putLevel(int newLevel) {
-        hashSum += hashOfLevel(newLevel) - hashOfLevel(level);
+        internalHashSum += hashOfLevel(newLevel) - hashOfLevel(level);
         level = newLevel;
     }
 
     void put(Past newPast) {
-        hashSum += hashOf(newPast) - hashOf(past);
+        internalHashSum += hashOf(newPast) - hashOf(past);
         past = newPast;
     }
 
     void put(NodePool pool) {
         NodePool before = pools.put(pool.name(), pool);
-        hashSum += hashOf(pool) - (before == null ? 0 : hashOf(before));
+        operatorHashSum += hashOf(pool) - (before == null ? 0 : hashOf(before));
     }
 
     void dropPool(String name) {
         NodePool before = pools.remove(name);
-        hashSum -= before == null ? 0 : hashOf(before);
+        operatorHashSum -= before == null ? 0 : hashOf(before);
     }
 
     void put(Volume volume) {
         Volume before = volumes.put(new VolumeKey(volume.namespace(), volume.id()), volume);
-        hashSum += hashOf(volume) - (before == null ? 0 : hashOf(before));
+        operatorHashSum += hashOf(volume) - (before == null ? 0 : hashOf(before));
     }
 
     void dropVolume(String namespace, String id) {
         Volume before = volumes.remove(new VolumeKey(namespace, id));
-        hashSum -= before == null ? 0 : hashOf(before);
+        operatorHashSum -= before == null ? 0 : hashOf(before);
     }
 
     static long hashOf(SchedulerConfig row) {

@@ -177,6 +177,9 @@ public final class StateImageReader {
         if (version > RecordKind.FORMAT_WITHOUT_KEY_VALUES) {
             loader.putKeyValuesIndex(values.var());
         }
+        if (version > RecordKind.FORMAT_WITHOUT_SHARED_GROUPS) {
+            loader.putTableIndexes(TableIndexes.take(values));
+        }
         hasDrains = version > RecordKind.FORMAT_WITHOUT_DRAINS;
         hasCovered = version > RecordKind.FORMAT_WITHOUT_KEY_VALUES;
         sharesGroups = version > RecordKind.FORMAT_WITHOUT_SHARED_GROUPS;

@@ -1,5 +1,6 @@
 package dev.steppe.state;
 
+import dev.steppe.base.Invariant;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobKey;
@@ -14,6 +15,7 @@ import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.time.LogShift;
 import dev.steppe.model.time.Timeline;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.state.table.JobSlot;
 import dev.steppe.state.table.NodeClass;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateLoader {
     private final StateTx tx = new StateTx();
     private Timeline timeline = Timeline.NONE;
+    private @Nullable TableIndexes tableIndexes;
 
     /** The same state with ordinals without gaps, as after a restore from a snapshot. Costs O(rows). */
     static StateLoader of(StateView view) {
@@ -53,6 +56,7 @@ public final class StateLoader {
         from.keyValues().forEach(loader::putKeyValue);
         loader.putKeyValuesIndex(view.keyValuesIndex());
         loader.putTimeline(view.timeline());
+        loader.putTableIndexes(view.tableIndexes());
         return loader;
     }
 
@@ -67,12 +71,15 @@ public final class StateLoader {
 
     /** Adds the class with the next number. */
     void putNodeClass(NodeClass nodeClass) {
-        tx.refillNodeClass(nodeClass);
+        tx.nodes.addClass(nodeClass);
     }
 
     /** Adds the node with the next ordinal, which belongs to the class {@code nodeClass}. */
     void putNode(NodeRow row, int nodeClass) {
-        tx.refillNode(row, nodeClass);
+        if (row.ordinal() != tx.nodes.rows().nodeCount()) {
+            throw Invariant.broken("a node came twice, or too early: ordinal", row.ordinal());
+        }
+        tx.nodes.write(row, nodeClass);
     }
 
     /** The scheduler configuration; not called if it was never set. */
@@ -99,7 +106,10 @@ public final class StateLoader {
 
     /** Adds the next job; for {@code lastLaunchMs} see {@link StateReads#lastLaunchMs}. */
     void putJob(JobKey key, List<JobVersion> versions, @Nullable StagedSpec staged, long lastLaunchMs) {
-        tx.refillJob(key, versions, staged, lastLaunchMs);
+        if (tx.jobs.find(key) != null) {
+            throw Invariant.broken("a job came twice", key.toString());
+        }
+        tx.jobs.put(JobSlot.empty(key).withAll(versions, staged).withLaunch(lastLaunchMs));
     }
 
     /** Adds the next allocation. Its node may have less capacity than it uses. */
@@ -125,6 +135,16 @@ public final class StateLoader {
     /** The log entry that last changed the key-value table; not called if none did. */
     void putKeyValuesIndex(long index) {
         tx.refillKeyValuesIndex(index);
+    }
+
+    /** Not called for a format without them. */
+    void putTableIndexes(TableIndexes loaded) {
+        tableIndexes = loaded;
+    }
+
+    /** Of a state that ends at entry {@code index}. */
+    TableIndexes tableIndexes(long index) {
+        return tableIndexes == null ? TableIndexes.allAt(index) : tableIndexes;
     }
 
     void putTimeline(Timeline loaded) {

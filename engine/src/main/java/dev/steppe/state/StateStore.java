@@ -25,6 +25,7 @@ public final class StateStore {
 
     private StateStore(int level) {
         tx.putLevel(level);
+        tx.endEntry(0);
         view = new StateView(0, 0, tx.endBatch(0), tx, timeline);
     }
 
@@ -88,11 +89,12 @@ public final class StateStore {
         if (logTimeMs < view.logTimeMs()) {
             throw Invariant.broken("log time goes back: ms, ms before", logTimeMs, view.logTimeMs());
         }
+        tx.endEntry(index);
         Journal journal = tx.endBatch(view.index());
         view = new StateView(index, logTimeMs, journal, tx, timeline);
         if (tx.hasMostlyGaps(ORDINALS_MAX)) {
             tx = StateLoader.of(view).tx();
-            tx.forgetBatch();
+            tx.forgetBatch(view.tableIndexes());
             // The journal stays valid: it has ids, and the ordinals of nodes, which have no gaps.
             view = new StateView(index, logTimeMs, journal, tx, timeline);
         }
@@ -112,7 +114,7 @@ public final class StateStore {
                     "an older state would replace a newer one: index, index before", index, view.index());
         }
         tx = loader.tx();
-        tx.forgetBatch();
+        tx.forgetBatch(loader.tableIndexes(index));
         timeline = loader.timeline();
         view = new StateView(index, logTimeMs, tx.endBatch(index), tx, timeline);
     }

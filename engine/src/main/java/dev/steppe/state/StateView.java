@@ -44,12 +44,14 @@ public final class StateView extends StateReads {
     private final KeyValueRows keyValueRows;
     private final QuotaAccounts quotaAccounts;
     private final Timeline timeline;
+    private final TableIndexes tableIndexes;
 
     StateView(long index, long logTimeMs, Journal journal, StateTx tx, Timeline timeline) {
         this.timeline = timeline;
         this.index = index;
         this.logTimeMs = logTimeMs;
         this.journal = journal;
+        tableIndexes = tx.tableIndexes.publish();
         copies = tx.copies();
         stateHash = tx.stateHash();
         nodeHash = tx.nodeHash();
@@ -138,6 +140,11 @@ public final class StateView extends StateReads {
      */
     public long sizeBytes() {
         return sizeBytes;
+    }
+
+    /** The last change of each table. */
+    public TableIndexes tableIndexes() {
+        return tableIndexes;
     }
 
     /** Rows changed since the previous view. */

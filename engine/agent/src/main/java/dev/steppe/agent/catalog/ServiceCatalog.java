@@ -8,6 +8,7 @@ import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;
+import dev.steppe.state.TableIndexes;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,8 +32,14 @@ public final class ServiceCatalog {
     /** The catalog of {@code view}; reads the task states of all allocations. */
     public ServiceCatalog(String region, StateView view) {
         instances = new ServiceInstances(region);
-        services = new ServiceIndex(view.index());
+        services = new ServiceIndex(sourceIndex(view));
         afterGap(view);
+    }
+
+    /** The last entry that can have changed a service. */
+    public static long sourceIndex(StateView view) {
+        TableIndexes indexes = view.tableIndexes();
+        return Math.max(indexes.of(TableIndexes.Table.ALLOCATIONS), indexes.of(TableIndexes.Table.NODES));
     }
 
     /** The service; one without instances if it does not exist. */
@@ -77,7 +84,7 @@ public final class ServiceCatalog {
                 refresh(id, view);
             }
         }
-        return services.commit(view.index());
+        return services.commit(sourceIndex(view));
     }
 
     /** Follows a view after others were missed: compares everything. */
@@ -89,7 +96,7 @@ public final class ServiceCatalog {
                 refresh(id, view);
             }
         }
-        return services.commit(view.index());
+        return services.commit(sourceIndex(view));
     }
 
     private void refreshListed(AllocationCursor rows, StateView view) {

@@ -147,7 +147,7 @@ final class NodeRoutes {
     }
 
     private static Found fleet(Call call, RegionState state) {
-        long nodesIndex = state.changes().nodes();
+        long nodesIndex = state.changes().of(Table.NODES);
         boolean isKnown = call.query().number("nodes_index", 0, "nodes_index must be a log index") == nodesIndex;
         return Found.of(
                 state,

@@ -315,7 +315,7 @@ final class OperatorRoutes {
      */
     private static long schedulerIndex(RegionState state) {
         if (!state.view().follows(ApplyRule.COMMANDS_COMMIT_TOGETHER)) {
-            return state.changes().settings();
+            return state.changes().of(Table.SETTINGS);
         }
         KeyValue row = Tables.SCHEDULER_CONFIGURED.stored(state.view(), "");
         return row == null ? 1 : row.modifyIndex();

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * and {@link #whenReached} may be called from any thread.
  */
 public final class RegionFeed {
-    /** Views that may wait; beyond that, their journals are given up and every table counts as changed. */
+    /** Views that may wait; beyond that, their journals are given up. */
     private static final int WAITING_MAX = 1_024;
     /**
      * Rows of a journal that are looked up one by one for blocking queries; a longer journal counts as touching all.
@@ -79,7 +79,7 @@ public final class RegionFeed {
         times.applied(view, wallClock.getAsLong());
         state = new RegionState(
                 new RegionRows(access.region(), view, new PublicIds(access.region()), times),
-                Changes.allAt(view.index()));
+                new Changes(view.tableIndexes(), ServiceCatalog.sourceIndex(view)));
     }
 
     /** The newest state that readers may see. */
@@ -187,8 +187,9 @@ public final class RegionFeed {
         boolean isNext = !hasGap && view.journal().sinceIndex() == before.view().index();
         catalogChanges = isNext ? catalog.next(view) : catalog.afterGap(view);
         Set<ServiceKey> services = catalogChanges.services();
-        Changes changes =
-                isNext ? before.changes().next(before.view(), view, !services.isEmpty()) : Changes.allAt(view.index());
+        Changes changes = new Changes(
+                view.tableIndexes(),
+                services.isEmpty() ? before.changes().servicesIndex() : ServiceCatalog.sourceIndex(view));
         RegionRows rows = before.rows();
         RegionState next = new RegionState(new RegionRows(rows.region(), view, rows.ids(), rows.times()), changes);
         scalingPolicies.onState(next);

@@ -1,10 +1,8 @@
 package dev.steppe.agent.state;
 
 import dev.steppe.agent.api.RegionRows;
-import dev.steppe.model.placement.TaskStateKeys;
-import dev.steppe.state.DisplacedRows;
-import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;
+import dev.steppe.state.TableIndexes;
 import java.util.Set;
 
 /**
@@ -28,57 +26,21 @@ public record RegionState(RegionRows rows, Changes changes) {
         SERVICES
     }
 
-    /** Log indexes, from 1. A change before the first view that was seen counts as made by that view. */
-    public record Changes(
-            long jobs,
-            long allocations,
-            long evaluations,
-            long deployments,
-            long nodes,
-            long settings,
-            long keyValues,
-            long services) {
-        static Changes allAt(long index) {
-            long at = Math.max(1, index);
-            return new Changes(at, at, at, at, at, at, at, at);
-        }
-
-        /** The changes after {@code view}, whose journal begins where {@code before} ends. */
-        Changes next(StateView before, StateView view, boolean hasServices) {
-            Journal journal = view.journal();
-            long at = view.index();
-            boolean isSameConfig = before.sharesSettingsWith(view)
-                    || (before.config().equals(view.config())
-                            && before.pools().equals(view.pools())
-                            && before.volumes().equals(view.volumes()));
-            // To readers, the states of tasks are part of their allocations.
-            long taskStateCount = journal.keys().stream()
-                    .filter(key -> key.startsWith(TaskStateKeys.PREFIX))
-                    .count();
-            DisplacedRows gone = journal.displaced();
-            boolean hasAllocations = !journal.allocations().isEmpty() || taskStateCount > 0;
-            return new Changes(
-                    journal.hasJobs() ? at : jobs,
-                    !hasAllocations && gone.removedAllocations().isEmpty() ? allocations : at,
-                    journal.evaluations().length + gone.removedEvaluations().size() == 0 ? evaluations : at,
-                    journal.deployments().length + gone.removedDeployments().size() == 0 ? deployments : at,
-                    before.nodeHash() == view.nodeHash() ? nodes : at,
-                    isSameConfig ? settings : at,
-                    journal.keys().size() == taskStateCount ? keyValues : at,
-                    hasServices ? at : services);
-        }
-
-        private long of(Table table) {
-            return switch (table) {
-                case JOBS -> jobs;
-                case ALLOCATIONS -> allocations;
-                case EVALUATIONS -> evaluations;
-                case DEPLOYMENTS -> deployments;
-                case NODES -> nodes;
-                case SETTINGS -> settings;
-                case KEY_VALUES -> keyValues;
-                case SERVICES -> services;
+    /** Log indexes, from 1: of the stored tables, and of the catalog. */
+    public record Changes(TableIndexes stored, long servicesIndex) {
+        /** The last change of {@code table}. */
+        public long of(Table table) {
+            long index = switch (table) {
+                case JOBS -> stored.of(TableIndexes.Table.JOBS);
+                case ALLOCATIONS -> stored.of(TableIndexes.Table.ALLOCATIONS);
+                case EVALUATIONS -> stored.of(TableIndexes.Table.EVALUATIONS);
+                case DEPLOYMENTS -> stored.of(TableIndexes.Table.DEPLOYMENTS);
+                case NODES -> stored.of(TableIndexes.Table.NODES);
+                case SETTINGS -> stored.of(TableIndexes.Table.SETTINGS);
+                case KEY_VALUES -> stored.of(TableIndexes.Table.KEY_VALUES);
+                case SERVICES -> servicesIndex;
             };
+            return Math.max(1, index);
         }
 
         /** The last change of any of these tables. */

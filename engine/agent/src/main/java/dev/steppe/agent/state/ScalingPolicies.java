@@ -80,7 +80,7 @@ public final class ScalingPolicies {
         // After a restore, another version may have been written by an entry with the same index.
         byJob.replaceAll((job, derived) -> new Derived(0, false, derived.ids()));
         update(jobs, state);
-        changeIndex = viewIndex == NOT_BUILT ? state.changes().jobs() : changeIndex;
+        changeIndex = viewIndex == NOT_BUILT ? state.changes().of(RegionState.Table.JOBS) : changeIndex;
         viewIndex = state.view().index();
     }
 
@@ -96,7 +96,7 @@ public final class ScalingPolicies {
             }
             List<ApiScalingPolicy> policies = version == null ? List.of() : writer.policies(version);
             if (replace(before == null ? List.of() : before.ids(), policies)) {
-                changeIndex = state.changes().jobs();
+                changeIndex = state.changes().of(RegionState.Table.JOBS);
             }
             if (version == null || policies.isEmpty()) {
                 byJob.remove(job);

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import dev.steppe.agent.state.BlockingQueries.BlockingQuery;
 import dev.steppe.agent.state.RegionState.Changes;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.state.TableIndexes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -35,14 +36,14 @@ final class BlockingQueriesTest {
     }
 
     private static RegionState at(long index) {
-        return new RegionState(null, Changes.allAt(index));
+        return new RegionState(null, new Changes(TableIndexes.allAt(index), index));
     }
 
     /** Holds a read of a job whose last change is that of the state. */
     private Runnable hold(String name, JobKey job, long after) throws ExecutionException, InterruptedException {
         Function<RegionState, Found> read = state -> {
             readCount++;
-            return Found.ofJob(job, state.changes().jobs(), NullNode::getInstance);
+            return Found.ofJob(job, state.changes().of(RegionState.Table.JOBS), NullNode::getInstance);
         };
         Found.Interest interest = new Found.OfJob(job);
         Runnable giveUp = held.hold(

@@ -10,6 +10,7 @@ import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.state.RegionState.Changes;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.agent.state.ResponseCache.Known;
+import dev.steppe.state.TableIndexes;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -19,11 +20,11 @@ final class ResponseCacheTest {
 
     private static Known known(int byteCount) {
         Response response = new Response(200, "", Map.of(), Content.of(new byte[byteCount]));
-        return new Known(3, Set.of(Table.NODES), 3, true, response, 5);
+        return new Known(3, Set.of(Table.SERVICES), 3, true, response, 5);
     }
 
-    private static RegionState state(long jobs, long nodes) {
-        return new RegionState(null, new Changes(jobs, 1, 1, 1, nodes, 1, 1, 1));
+    private static RegionState state(long jobs, long services) {
+        return new RegionState(null, new Changes(TableIndexes.allAt(jobs), services));
     }
 
     private static ResponseCache.Key key(String request) {
@@ -33,23 +34,23 @@ final class ResponseCacheTest {
     @Test
     void holdsUntilWhatItDependsOnChanges() {
         Known known = known(1);
-        cache.keep(key("/v1/nodes?"), known);
-        assertSame(known, cache.find(key("/v1/nodes?"), state(3, 3), true));
-        assertSame(known, cache.find(key("/v1/nodes?"), state(9, 3), true), "a job has changed, but no node");
-        assertNull(cache.find(key("/v1/nodes?"), state(9, 4), true));
-        assertNull(cache.find(key("/v1/nodes?"), state(3, 3), false), "its headers name a leader");
-        assertNull(cache.find(new ResponseCache.Key("/v1/nodes?", "others"), state(3, 3), true), "other rights");
-        assertNull(cache.find(key("/v1/nodes?os=true"), state(3, 3), true));
+        cache.keep(key("/v1/services?"), known);
+        assertSame(known, cache.find(key("/v1/services?"), state(3, 3), true));
+        assertSame(known, cache.find(key("/v1/services?"), state(9, 3), true), "a job has changed, but no node");
+        assertNull(cache.find(key("/v1/services?"), state(9, 4), true));
+        assertNull(cache.find(key("/v1/services?"), state(3, 3), false), "its headers name a leader");
+        assertNull(cache.find(new ResponseCache.Key("/v1/services?", "others"), state(3, 3), true), "other rights");
+        assertNull(cache.find(key("/v1/services?os=true"), state(3, 3), true));
     }
 
     @Test
     void sharesAnOutdatedResponseOnlyWithRequestsThatArrivedBeforeTheChange() {
         Known known = known(1);
-        cache.keep(key("/v1/nodes?"), known);
+        cache.keep(key("/v1/services?"), known);
 
-        assertSame(known, cache.findSince(key("/v1/nodes?"), state(3, 6), true, 5));
-        assertNull(cache.findSince(key("/v1/nodes?"), state(3, 6), true, 6));
-        assertSame(known, cache.findSince(key("/v1/nodes?"), state(6, 3), true, 6), "no node has changed");
+        assertSame(known, cache.findSince(key("/v1/services?"), state(3, 6), true, 5));
+        assertNull(cache.findSince(key("/v1/services?"), state(3, 6), true, 6));
+        assertSame(known, cache.findSince(key("/v1/services?"), state(6, 3), true, 6), "no node has changed");
     }
 
     @Test

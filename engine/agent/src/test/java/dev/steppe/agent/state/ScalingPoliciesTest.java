@@ -37,7 +37,7 @@ final class ScalingPoliciesTest {
     private RegionState commit() {
         store.commit(++index, index);
         RegionRows rows = new RegionRows("global", store.view(), new PublicIds("global"), new EntryTimes());
-        return new RegionState(rows, Changes.allAt(index));
+        return new RegionState(rows, new Changes(store.view().tableIndexes(), index));
     }
 
     private List<String> jobs(RegionState state) {

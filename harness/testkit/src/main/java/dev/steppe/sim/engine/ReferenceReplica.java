@@ -6,6 +6,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.fsm.HistorySink;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateStore;
@@ -116,6 +117,10 @@ final class ReferenceReplica {
         if (sinceIndex == published.index() || published.stateHash() != expected.stateHash()) {
             compareAll(memberId, published, expected);
             findings.check(published.stateHash() == expected.stateHash(), "H1", "another hash at", published.index());
+        }
+        if (published.follows(ApplyRule.IMAGES_ARE_COMPACT)) {
+            boolean isSame = published.tableIndexes().equals(expected.tableIndexes());
+            findings.check(isSame, "H1", "other indexes of tables at", published.index());
         }
         for (Allocation row : published.journal().allocationRows()) {
             findings.check(row.equals(expected.allocation(row.id())), "H1", "a server has another allocation", row);
