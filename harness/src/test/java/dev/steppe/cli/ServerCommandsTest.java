@@ -71,6 +71,8 @@ final class ServerCommandsTest {
                         .replaceAll("\\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\\b", "#")
                         .replaceAll("\\b[0-9a-f]{8}\\b", "########")
                         .replaceAll("127.0.0.1:\\d+", "127.0.0.1:#")
+                        .replaceAll("BUILD +", "BUILD  ") // The engine may come from a jar or from classes.
+                        .replaceAll("unpackaged|\\S+\\+#{8}", "#####")
                 + "exit code " + exitCode + "\n";
     }
 

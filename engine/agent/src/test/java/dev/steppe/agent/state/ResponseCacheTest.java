@@ -36,7 +36,7 @@ final class ResponseCacheTest {
         Known known = known(1);
         cache.keep(key("/v1/services?"), known);
         assertSame(known, cache.find(key("/v1/services?"), state(3, 3), true));
-        assertSame(known, cache.find(key("/v1/services?"), state(9, 3), true), "a job has changed, but no node");
+        assertSame(known, cache.find(key("/v1/services?"), state(9, 3), true), "a job has changed, but no service");
         assertNull(cache.find(key("/v1/services?"), state(9, 4), true));
         assertNull(cache.find(key("/v1/services?"), state(3, 3), false), "its headers name a leader");
         assertNull(cache.find(new ResponseCache.Key("/v1/services?", "others"), state(3, 3), true), "other rights");
@@ -50,7 +50,7 @@ final class ResponseCacheTest {
 
         assertSame(known, cache.findSince(key("/v1/services?"), state(3, 6), true, 5));
         assertNull(cache.findSince(key("/v1/services?"), state(3, 6), true, 6));
-        assertSame(known, cache.findSince(key("/v1/services?"), state(6, 3), true, 6), "no node has changed");
+        assertSame(known, cache.findSince(key("/v1/services?"), state(6, 3), true, 6), "no service has changed");
     }
 
     @Test
