@@ -16,8 +16,10 @@ inputs:
       Default: it is built from the repository of this action. Building needs Maven and a JDK 17 or later.
     default: ""
   base:
-    description: The commit to compare with. If it is empty or absent, as in a first push, the base is missing.
-    default: ${{ github.event.pull_request.base.sha || github.event.before }}
+    description: >-
+      The commit to compare with. By default, the commit without the change of the pull request, merge group or push.
+      If it is empty or absent, as in a first push or another event, the base is missing.
+    default: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha || github.event.before }}
   require-base:
     description: Whether the job fails if nothing is compared because the base is missing, does not build or does not run.
     default: "false"
@@ -41,6 +43,8 @@ runs:
         GATE_OPTIONS: ${{ inputs.options }}
         GATE_SOURCE: ${{ inputs.gate }}
         GATE_BASE: ${{ inputs.base }}
+        GATE_PULL_BASE: ${{ github.event.pull_request.base.sha }}
+        GATE_PULL_HEAD: ${{ github.event.pull_request.head.sha }}
         GATE_REQUIRE_BASE: ${{ inputs.require-base }}
         GATE_NAME: ${{ inputs.name }}
         GATE_FAIL_ON_UNCLEAR: ${{ inputs.fail-on-unclear }}

@@ -1,5 +1,5 @@
 name: gate
-on: pull_request
+on: [pull_request, merge_group]
 permissions: { contents: read, pull-requests: write }
 jobs:
   gate:

@@ -73,7 +73,7 @@ public final class GateCommand implements Callable<Integer> {
     @Option(
             names = "--measure",
             paramLabel = "WORD",
-            description = "Counts decide on any machine, times on a calm one. Default: as configured, or else both.")
+            description = "Small changes of times need a calm machine. Default: as configured, or else both.")
     private GateConfig.@Nullable Measures measures;
 
     @Option(
@@ -95,6 +95,9 @@ public final class GateCommand implements Callable<Integer> {
             description =
                     "If the head build passes, append its counts to the history, under a label such as its commit.")
     private @Nullable String label;
+
+    @Option(names = "--strict", description = "Exit with 4 instead of 0 if something could not be judged.")
+    private boolean isStrict;
 
     @Option(names = "--out", paramLabel = "DIR", description = "A directory for the results in several formats.")
     private @Nullable Path outDirectory;
@@ -126,9 +129,10 @@ public final class GateCommand implements Callable<Integer> {
             Path directory = Files.createDirectories(outDirectory == null ? temporary.resolve("out") : outDirectory);
             GateFiles files = new GateFiles(directory, subject.logName());
             GateReport measured = new GateRun(config, subject.forks(), files, output::inform).run(subject.benchmarks());
-            GateReport report = history == null
+            GateReport judged = history == null
                     ? measured
                     : history.judge(measured, config.rules().drift());
+            GateReport report = isStrict ? judged.strictly() : judged;
             String document = builds.isDryRun() ? GateDocument.ofDryRun(report) : GateDocument.text(report);
             files.write(report, document);
             output.print(() -> document, out -> new GateScreen(out).print(report, builds.isDryRun()));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @StartsProcesses
 final class GateActionTest {
     private static final String ENVIRONMENT = """
-            unset ${!GIT_@} GITHUB_STEP_SUMMARY
+            unset ${!GIT_@} ${!GITHUB_@}
             export HOME=$PWD PATH=$PWD/bin:$PATH RUNNER_TEMP=$PWD/temp GITHUB_REPOSITORY=a/b
             export GATE_BUILD='cp source built' GATE_BENCHMARKS=built GATE_BASE=HEAD~ GATE_SOURCE=$PWD/gate.jar
             export GATE_NAME=gate GATE_PULL_REQUEST=1 GATE_COMMIT=abc123
@@ -85,6 +85,50 @@ final class GateActionTest {
         String broken = "GATE_BUILD='grep head source; cp source built' \"$ACTION/compare\"";
         expect(0, "does not build", broken);
         expect(1, "require-base is set", "GATE_REQUIRE_BASE=true " + broken);
+    }
+
+    @Test
+    void comparesAPullRequestWithoutTheChangesOfOthers() throws Exception {
+        expect(0, "", """
+                git tag stale && git checkout -qb change && echo change >own && git add own && git commit -qm change
+                git checkout -qb target stale && echo others >source && git commit -qam others
+                git checkout -qb merged && git merge -q --no-edit change
+                """);
+        String event = """
+                export GITHUB_EVENT_NAME=pull_request GATE_PULL_HEAD=$(git rev-parse change)
+                export GATE_BASE=$(git rev-parse %s) GATE_PULL_BASE=$(git rev-parse %s)
+                checkout=$(mktemp -d -p "$HOME") && git clone -q --depth 1 --branch %s "file://$PWD" "$checkout"
+                cd "$checkout" && "$ACTION/compare"
+                """;
+        expect(0, "compares others others", event.formatted("stale", "stale", "merged"));
+        expect(0, "compares head head", event.formatted("target", "target", "change"));
+        expect(0, "compares base others", event.formatted("stale~", "stale", "merged"));
+        expect(1, "neither the pull request nor its merge", event.formatted("target", "target", "target"));
+    }
+
+    @Test
+    void buildsEachPushOnARunnerThatKeepsItsDirectories() throws Exception {
+        String compare = "GATE_BASE=first \"$ACTION/compare\"";
+        expect(0, "compares base head", "git tag first HEAD~; " + compare);
+        expect(0, "compares base head", "rm -rf ../temp built; " + compare);
+        expect(0, "compares base next", "echo next >source; git commit -qam next; " + compare);
+    }
+
+    @Test
+    void saysInTheSummaryWhyNothingWasCompared() throws Exception {
+        expect(0, "need the input base", "GATE_BASE= \"$ACTION/compare\" >/dev/null; cat gate/summary.md");
+    }
+
+    @Test
+    void aShortenedCommentKeepsTheCauses() throws Exception {
+        Files.writeString(directory.resolve("comments"), "[]");
+        Files.writeString(
+                Files.createDirectories(directory.resolve("head/gate")).resolve("summary.md"),
+                "## Gate: regression\n\n- z is worse\n" + "- a note\n".repeat(9_000) + "\n| metric | |\n"
+                        + "| a |  |\n".repeat(9_000) + "| z | **regression** |\n\n| z | the method | +1 |\n");
+
+        expect(0, "| metric | |\n| z | **regression** |\n\n| z | the method | +1 |", "\"$ACTION/comment\"");
+        assertTrue(printed.contains("z is worse") && printed.contains("is shortened") && printed.length() < 65_536);
     }
 
     @Test

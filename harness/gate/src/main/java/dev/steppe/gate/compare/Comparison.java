@@ -1,5 +1,6 @@
 package dev.steppe.gate.compare;
 
+import dev.steppe.gate.fork.OperationProfiler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -7,10 +8,12 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * What is known of one benchmark in both builds. The benchmark is decided once its decisive count is clear, or all of
- * its times are. A load whose times were requested is decided only by them. Owned by one thread.
+ * its times are. A load whose times were requested is decided only by them. A clear gain in time overrules the counts
+ * that stand for time. Owned by one thread.
  */
 final class Comparison {
     private final Benchmark benchmark;
@@ -42,6 +45,7 @@ final class Comparison {
 
     void add(int round, Measure measure, Fork.Measured base, Fork.Measured head) {
         MetricMatch match = new MetricMatch(benchmark, base, head, config.rules());
+        boolean isDisturbed = measure == Measure.TIMES && !config.isCalm(Math.max(base.othersPct(), head.othersPct()));
         hasMatch |= !match.pairs.isEmpty();
         seen.addAll(base.readings().keySet());
         seen.addAll(head.readings().keySet());
@@ -51,7 +55,7 @@ final class Comparison {
                         name, unused -> new MetricSeries(name, pair.head().unit(), measure, config.rules()));
                 // Timed forks repeat the counters of the benchmark itself.
                 if (known.measure() == measure) {
-                    known.add(round, pair);
+                    known.add(round, new RatioInterval.Pair(pair.base(), pair.head(), isDisturbed));
                 }
             }
         });
@@ -133,6 +137,51 @@ final class Comparison {
                         && times.stream().allMatch(time -> time.verdict() != Verdict.UNCLEAR));
     }
 
+    /** Called after the first round of the times. */
+    void overruleCounts() {
+        suspectCounts()
+                .filter(count -> timesFor(count).anyMatch(MetricSeries::isClearlyBetter))
+                .forEach(MetricSeries::overrule);
+    }
+
+    /** Whether further pairs may turn an apparent gain into one that overrules a count. */
+    boolean awaitsGain() {
+        return suspectCounts()
+                .anyMatch(count -> timesFor(count).anyMatch(MetricSeries::seemsBetter)
+                        && timesFor(count).noneMatch(MetricSeries::isClearlyBetter));
+    }
+
+    /** Processor time does not show what waiting costs, and no time shows what a user's own counter means. */
+    private Stream<MetricSeries> suspectCounts() {
+        return series.values().stream()
+                .filter(MetricSeries::isSuspect)
+                .filter(count -> count.name().countsWork()
+                        || (count.name().countsWaits() && config.clock() == GateConfig.Clock.ELAPSED));
+    }
+
+    /** The typical times of the count's benchmark, by the configured clock. */
+    private Stream<MetricSeries> timesFor(MetricSeries count) {
+        return series(Measure.TIMES).stream()
+                .filter(time -> time.name().benchmark().equals(count.name().benchmark()))
+                .filter(time -> config.clock() == GateConfig.Clock.CPU
+                        ? time.name().part().equals(OperationProfiler.CPU)
+                        : time.name().isTypicalTime());
+    }
+
+    /** Whether the base build has the benchmark, but could not run it. */
+    boolean failsOnlyInBase() {
+        return !baseFailure.isEmpty() && headFailure.isEmpty();
+    }
+
+    /** Whether requested times are missing, or could hide a regression. */
+    boolean hasUnjudgedTimes() {
+        return isComparable()
+                && config.measures().contains(Measure.TIMES)
+                && (isCutShort
+                        || series(Measure.TIMES).stream()
+                                .anyMatch(time -> time.isTime() && time.verdict() == Verdict.UNCLEAR));
+    }
+
     Verdict verdict() {
         if (!headFailure.isEmpty()
                 || series.values().stream().anyMatch(known -> known.verdict() == Verdict.REGRESSION)) {
@@ -193,7 +242,7 @@ final class Comparison {
 
     private static String regression(GateReport.Metric metric) {
         RatioInterval worse = metric.worsening();
-        if (Double.isInfinite(worse.ratio())) {
+        if (Double.isInfinite(worse.ratio()) || metric.name().isOfCalls()) {
             return metric.name() + " went from " + GateText.amount(metric.base()) + " to "
                     + GateText.amount(metric.head());
         }
@@ -205,18 +254,23 @@ final class Comparison {
     /** What else the reader should know. */
     List<String> notes() {
         List<String> notes = new ArrayList<>();
-        if (!baseFailure.isEmpty() && headFailure.isEmpty()) {
+        if (failsOnlyInBase()) {
             notes.add(benchmark.name() + " fails only in the base build, and is not compared: " + baseFailure);
         }
         if (isComparable() && !benchmark.baseName().equals(benchmark.name())) {
             notes.add(benchmark.name() + " is compared with " + benchmark.baseName());
         }
         for (MetricSeries known : series.values()) {
-            if (known.isUnconfirmed()) {
+            if (known.isOverruled()) {
+                notes.add(known.name() + " has grown, but the benchmark is clearly faster");
+            } else if (known.isUnconfirmed()) {
                 notes.add(known.name() + " seems worse by "
                         + GateText.share(known.metric().worsening().ratio() - 1)
                         + ", which a second round could not check: run the gate again");
-            } else if (known.isReported() && known.verdict() == Verdict.UNCLEAR && !isCutShort) {
+            } else if (known.isReported()
+                    && known.verdict() == Verdict.UNCLEAR
+                    && !isCutShort
+                    && !known.isDisturbed()) {
                 notes.add(known.name() + " varies so much that it may be worse by "
                         + GateText.share(known.metric().worsening().high() - 1)
                         + (isDecided(known.name().benchmark())

@@ -27,7 +27,7 @@ public record GateConfig(
         TIMES,
         BOTH;
 
-        /** Counts come first, since a busy machine ends the times. */
+        /** Counts come first, since they need few forks. */
         public List<Measure> list() {
             return switch (this) {
                 case COUNTS -> List.of(Measure.COUNTS);
@@ -39,7 +39,7 @@ public record GateConfig(
 
     /** Which times are compared. */
     public enum Clock {
-        /** Elapsed time, and processor time; needs a calm machine. */
+        /** Elapsed time, and processor time; small changes need a calm machine. */
         ELAPSED,
         /** Processor time alone, for machines that are never calm. Waiting for locks and disks costs nothing then. */
         CPU

@@ -59,14 +59,17 @@ public record GateReport(
      *
      * @param growth for each benchmark with a regression, the methods whose bytecodes grew most
      * @param limits what the measurements could not see, in sentences
+     * @param unjudged what was requested and has no verdict, in phrases
      * @param java the version of the head build's JVM; empty if no fork ended
      */
-    public record Details(List<Failure> failures, List<Growth> growth, List<String> limits, String java) {
+    public record Details(
+            List<Failure> failures, List<Growth> growth, List<String> limits, List<String> unjudged, String java) {
         /** Takes copies. */
         public Details {
             failures = List.copyOf(failures);
             growth = List.copyOf(growth);
             limits = List.copyOf(limits);
+            unjudged = List.copyOf(unjudged);
         }
     }
 
@@ -75,6 +78,13 @@ public record GateReport(
 
     /** The bytecodes that a method itself executes for one operation of a benchmark. */
     public record Growth(String benchmark, String method, double base, double head) {}
+
+    /** The same, but unclear if it passes although something was not judged. */
+    public GateReport strictly() {
+        boolean isPartial = verdict == Verdict.PASS
+                && (metrics.isEmpty() || !details.unjudged().isEmpty());
+        return isPartial ? new GateReport(Verdict.UNCLEAR, reasons, rounds, isComplete, metrics, details) : this;
+    }
 
     /** With further failures, and notes. */
     GateReport with(List<Failure> moreFailures, List<String> notes) {
@@ -90,6 +100,6 @@ public record GateReport(
                 rounds,
                 isComplete,
                 metrics,
-                new Details(failures, details.growth(), details.limits(), details.java()));
+                new Details(failures, details.growth(), details.limits(), details.unjudged(), details.java()));
     }
 }

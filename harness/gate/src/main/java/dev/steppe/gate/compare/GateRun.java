@@ -8,14 +8,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Measures two builds in turns and compares them: first their counts, then their times.
  *
  * <p>Each benchmark runs in forks in the order base, head, head, base, so that a slow drift of the machine affects both
  * builds alike. Only the ratio within a pair of neighbours is judged. A timed pair during which others used much of the
- * machine is measured again. Metrics that became worse are suspects: unless both builds repeat their count, their
- * benchmarks are measured in a second round, which must agree. Owned by one thread.
+ * machine is measured again; if that persists, such pairs count, but only for large changes. Metrics that became worse
+ * are suspects: unless both builds repeat their count, their benchmarks are measured in a second round, which must
+ * agree. Owned by one thread.
  */
 public final class GateRun {
     private final GateConfig config;
@@ -24,6 +26,7 @@ public final class GateRun {
     private final Consumer<String> narrator;
     private final List<Comparison> comparisons = new ArrayList<>();
     private String obstacle = ""; // why the run ended early
+    private String disturbance = ""; // why the machine counts as busy
     private int rounds = 1;
     private String java = "";
 
@@ -62,6 +65,7 @@ public final class GateRun {
     private void measure(Measure measure) throws OperatingFault, IOException, InterruptedException {
         for (Comparison comparison : comparisons) {
             measureRound(comparison, measure, 1);
+            comparison.overruleCounts();
         }
         List<MetricSeries> suspects = all(comparison -> comparison.series(measure)).stream()
                 .filter(MetricSeries::needsSecondRound)
@@ -90,10 +94,10 @@ public final class GateRun {
             if (isUsable(measure, othersPct)) {
                 pairCount++;
             } else if (othersPct >= 0 && (++disturbedCount > config.effort().pairs() || !forks.awaitCalm())) {
-                obstacle = String.format(
+                disturbance = String.format(
                         Locale.ROOT,
-                        "other processes use the machine (%.0f %% of it during %s, and %d %% are allowed): for times,"
-                                + " run the gate when it is calm, or configure the clock cpu",
+                        "other processes use the machine (%.0f %% of it during %s, and %d %% are allowed), so times show only"
+                                + " large changes: run the gate when it is calm, or configure the clock cpu",
                         othersPct,
                         comparison.benchmark().name(),
                         config.othersMaxPct());
@@ -108,11 +112,12 @@ public final class GateRun {
         boolean isPatient = measure == Measure.TIMES && (round == 2 || !comparison.isDecidedByCounts());
         int most = isPatient ? 2 * pairs : pairs;
         return pairCount < least
+                || (round == 1 && pairCount < 2 * pairs && comparison.awaitsGain())
                 || (pairCount < most && !comparison.series(measure).stream().allMatch(known -> known.isClear(round)));
     }
 
     private boolean isUsable(Measure measure, double othersPct) {
-        return othersPct >= 0 && (measure == Measure.COUNTS || config.isCalm(othersPct));
+        return othersPct >= 0 && (measure == Measure.COUNTS || config.isCalm(othersPct) || !disturbance.isEmpty());
     }
 
     /** Adds a pair if it is usable. Returns the part of the machine that others used; -1 if a fork did not end well. */
@@ -176,6 +181,9 @@ public final class GateRun {
         reasons.addAll(all(Comparison::regressions));
         boolean isExcused = !set.baseFault().isEmpty() || comparisons.stream().anyMatch(Comparison::hasFailed);
         boolean isEmpty = metrics.isEmpty() && !isExcused;
+        if (!disturbance.isEmpty()) {
+            reasons.add(disturbance);
+        }
         if (!obstacle.isEmpty()) {
             reasons.add(obstacle);
         } else if (isEmpty) {
@@ -184,7 +192,7 @@ public final class GateRun {
         reasons.addAll(all(Comparison::notes));
         boolean mayBeRenamed = !set.removed().isEmpty() && !set.added().isEmpty();
         reasons.addAll(unmatched(set, mayBeRenamed));
-        boolean isComplete = obstacle.isEmpty() && !isEmpty && failures.isEmpty();
+        boolean isComplete = obstacle.isEmpty() && disturbance.isEmpty() && !isEmpty && failures.isEmpty();
         // A configuration may also serve runs with other measures.
         if (isComplete && !isExcused && config.measures().contains(Measure.TIMES)) {
             config.rules()
@@ -196,7 +204,8 @@ public final class GateRun {
         boolean isUnclear = isEmpty || mayBeRenamed || verdicts.contains(Verdict.UNCLEAR);
         Verdict verdict =
                 verdicts.contains(Verdict.REGRESSION) ? Verdict.REGRESSION : isUnclear ? Verdict.UNCLEAR : Verdict.PASS;
-        GateReport.Details details = new GateReport.Details(failures, all(Comparison::growth), limits(), java);
+        GateReport.Details details =
+                new GateReport.Details(failures, all(Comparison::growth), limits(), unjudged(), java);
         return new GateReport(verdict, reasons, rounds, isComplete, metrics, details);
     }
 
@@ -213,6 +222,28 @@ public final class GateRun {
             notes.add("only the head build has " + GateText.some(set.added()) + ", which cannot be compared");
         }
         return notes;
+    }
+
+    private List<String> unjudged() {
+        List<String> unjudged = new ArrayList<>();
+        List<String> withoutTimes = names(Comparison::hasUnjudgedTimes);
+        if (!withoutTimes.isEmpty()) {
+            boolean areMeasured = obstacle.isEmpty() && !disturbance.isEmpty();
+            unjudged.add(
+                    (areMeasured ? "small changes in the times of " : "the times of ") + GateText.some(withoutTimes));
+        }
+        List<String> withoutBase = names(Comparison::failsOnlyInBase);
+        if (!withoutBase.isEmpty()) {
+            unjudged.add("all of " + GateText.some(withoutBase));
+        }
+        return unjudged;
+    }
+
+    private List<String> names(Predicate<Comparison> isWanted) {
+        return comparisons.stream()
+                .filter(isWanted)
+                .map(comparison -> comparison.benchmark().name())
+                .toList();
     }
 
     private List<String> limits() {

@@ -1,6 +1,7 @@
 package dev.steppe.gate.compare;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -11,13 +12,17 @@ public final class GateText {
 
     private GateText() {}
 
-    /** A verdict on a whole gate. */
+    /** A verdict on a whole gate, and what it leaves out. */
     public static String verdict(GateReport report) {
-        return switch (report.verdict()) {
+        String verdict = switch (report.verdict()) {
             case PASS -> report.metrics().isEmpty() ? "nothing compared" : "no regression";
             case REGRESSION -> "regression";
             case UNCLEAR -> "cannot tell";
         };
+        List<String> unjudged = report.details().unjudged();
+        return unjudged.isEmpty() || report.metrics().isEmpty()
+                ? verdict
+                : verdict + "; not judged: " + String.join("; ", unjudged);
     }
 
     /** A value with four digits, and whole from 1,000 on. */

@@ -72,7 +72,9 @@ public final class History {
                 String text = metric.name() + " has drifted from " + GateText.amount(then) + " at "
                         + first.get().path("label").asText() + " to " + GateText.amount(metric.head()) + ", and "
                         + GateText.share(allowed) + " is allowed: win that back, or remove the older lines of " + file;
-                if (metric.worsening().low() > 1 + BLAMED_MIN * metric.threshold()) {
+                boolean isOverruled =
+                        metric.verdict() == Verdict.PASS && metric.worsening().low() > 1 + metric.threshold();
+                if (!isOverruled && metric.worsening().low() > 1 + BLAMED_MIN * metric.threshold()) {
                     failures.add(new GateReport.Failure(metric.name(), text));
                 } else {
                     notes.add(text);
@@ -113,11 +115,12 @@ public final class History {
         }
     }
 
-    /** Allocated bytes are left out: those of JMH itself would make a small amount seem to drift. */
+    /** Allocated bytes and calls are left out: amounts near 0 would seem to drift. */
     private static List<GateReport.Metric> counts(GateReport report) {
         return report.metrics().stream()
                 .filter(metric -> metric.measure() == Measure.COUNTS && metric.verdict() != Verdict.UNCLEAR)
-                .filter(metric -> !metric.name().part().equals(MetricName.ALLOCATED))
+                .filter(metric -> !metric.name().part().equals(MetricName.ALLOCATED)
+                        && !metric.name().isOfCalls())
                 .toList();
     }
 }

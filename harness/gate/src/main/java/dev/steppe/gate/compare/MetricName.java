@@ -1,7 +1,9 @@
 package dev.steppe.gate.compare;
 
+import dev.steppe.gate.fork.CallProbes;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The name of a metric, {@code BENCHMARK:PART}.
@@ -27,6 +29,13 @@ public record MetricName(String benchmark, String part) implements Comparable<Me
     /** Begins the name of a load, where a benchmark has its class. */
     public static final String LOAD = "load ";
 
+    private static final Set<String> OF_CALLS =
+            Set.of(CallProbes.SLEEPS, CallProbes.PARKS, CallProbes.FORCES, CallProbes.COPIED);
+    private static final Set<String> WORK =
+            Set.of(BYTECODES, ALLOCATED, ALLOCATED_WHEN_TIMED, INSTRUCTIONS, CallProbes.COPIED);
+    private static final Set<String> WAITS = Set.of(CallProbes.SLEEPS, CallProbes.PARKS, CallProbes.FORCES, FSYNCS);
+    private static final Set<String> TYPICAL_TIMES = Set.of("avgt", "thrpt", "ss", MEDIAN);
+
     private static final Comparator<MetricName> ORDER =
             Comparator.comparing(MetricName::benchmark).thenComparing(MetricName::part);
 
@@ -51,6 +60,24 @@ public record MetricName(String benchmark, String part) implements Comparable<Me
 
     boolean isOfLoad() {
         return benchmark.startsWith(LOAD);
+    }
+
+    /** Whether this counts calls whose cost no bytecode shows. */
+    boolean isOfCalls() {
+        return OF_CALLS.contains(part);
+    }
+
+    boolean countsWork() {
+        return WORK.contains(part);
+    }
+
+    boolean countsWaits() {
+        return WAITS.contains(part);
+    }
+
+    /** Whether this is the elapsed time of a typical operation, or its inverse. */
+    boolean isTypicalTime() {
+        return TYPICAL_TIMES.contains(part);
     }
 
     /** Whether this is the count that can stand for its benchmark in a verdict. */

@@ -32,8 +32,8 @@ public record MetricRules(
     private static final double TAIL_THRESHOLD = 0.2;
     /** For counters, which do not depend on the machine. */
     private static final double COUNTER_THRESHOLD = 0.01;
-    /** The counts of a load depend on how its threads batch their work. */
-    private static final double LOAD_COUNTER_THRESHOLD = 0.1;
+    /** The counts of a load, and those of waits and copies, depend on how threads batch their work. */
+    private static final double BATCHED_COUNTER_THRESHOLD = 0.1;
     /** Instructions include those of the compilers and the garbage collector. */
     private static final double INSTRUCTIONS_THRESHOLD = 0.03;
 
@@ -92,8 +92,8 @@ public record MetricRules(
         if (Reading.isTime(unit)) {
             return name.part().equals(MetricName.TAIL) ? TAIL_THRESHOLD : TIME_THRESHOLD;
         }
-        if (name.isOfLoad()) {
-            return LOAD_COUNTER_THRESHOLD;
+        if (name.isOfLoad() || name.isOfCalls()) {
+            return BATCHED_COUNTER_THRESHOLD;
         }
         return name.part().equals(MetricName.INSTRUCTIONS) ? INSTRUCTIONS_THRESHOLD : COUNTER_THRESHOLD;
     }

@@ -17,6 +17,9 @@ final class MetricSeries {
     /** Counts are judged after every pair, and each look is a chance to err. */
     private static final int COUNT_LOOKS = 5;
 
+    /** On a busy machine, a whole confidence interval must lie this far beyond the threshold. */
+    private static final double BUSY_MARGIN = 0.25;
+
     private final MetricName name;
     private final String unit;
     private final Measure measure;
@@ -26,6 +29,7 @@ final class MetricSeries {
     private final List<Pair> second = new ArrayList<>();
     private int suspectCount = 1;
     private boolean isCutShort;
+    private boolean isOverruled;
 
     MetricSeries(MetricName name, String unit, Measure measure, MetricRules rules) {
         this.name = name;
@@ -60,6 +64,42 @@ final class MetricSeries {
         isCutShort = true;
     }
 
+    /** The benchmark is clearly faster, so this count does not fail it. */
+    void overrule() {
+        isOverruled = true;
+    }
+
+    boolean isOverruled() {
+        return isOverruled;
+    }
+
+    boolean isTime() {
+        return Reading.isTime(unit);
+    }
+
+    /** Whether some of the pairs ran on a busy machine. */
+    boolean isDisturbed() {
+        return isDisturbed(all());
+    }
+
+    private static boolean isDisturbed(List<Pair> pairs) {
+        return pairs.stream().anyMatch(Pair::isDisturbed);
+    }
+
+    /** Whether the metric improved beyond its threshold, with all of its confidence interval. */
+    boolean isClearlyBetter() {
+        return all().size() > 1 && worsening(all(), LEVEL).high() < 1 / limit(all());
+    }
+
+    boolean seemsBetter() {
+        return worsening(all(), LEVEL).ratio() < 1 / limit(all());
+    }
+
+    /** The ratio beyond which these pairs show a change. */
+    private double limit(List<Pair> pairs) {
+        return 1 + threshold + (isDisturbed(pairs) ? BUSY_MARGIN : 0);
+    }
+
     /** Whether this round tells if the metric became worse. */
     boolean isClear(int round) {
         return round == 1
@@ -69,21 +109,24 @@ final class MetricSeries {
 
     /** A count that seems to exceed its threshold is worth another pair, since few pairs settle it. */
     private boolean isHarmless(List<Pair> pairs) {
+        if (isDisturbed(pairs)) {
+            return worsening(pairs, LEVEL).ratio() <= limit(pairs);
+        }
         return !mayHideRegression(pairs)
                 && (measure == Measure.TIMES || worsening(pairs, LEVEL).ratio() <= 1 + threshold);
     }
 
     /** Whether the first round shows the metric to be worse, and no second round has been able to check that. */
     boolean isUnconfirmed() {
-        return isSuspect() && !isConfirmed() && isCutShort;
+        return needsSecondRound() && (isCutShort || isDisturbed(second));
     }
 
     boolean needsSecondRound() {
         return isSuspect() && !isConfirmed();
     }
 
-    private boolean isSuspect() {
-        return isWorse(first, LEVEL);
+    boolean isSuspect() {
+        return !isOverruled && isWorse(first, LEVEL);
     }
 
     /** Whether each build has repeated its count, or the second round alone says the same as the first. */
@@ -107,7 +150,7 @@ final class MetricSeries {
             return false;
         }
         RatioInterval worse = worsening(pairs, level);
-        return worse.low() > 1 && worse.ratio() > 1 + threshold;
+        return worse.low() > (isDisturbed(pairs) ? limit(pairs) : 1) && worse.ratio() > limit(pairs);
     }
 
     private boolean mayHideRegression(List<Pair> pairs) {
@@ -123,16 +166,23 @@ final class MetricSeries {
         return isHigherBetter ? interval.inverse() : interval;
     }
 
-    /** Whether there are enough pairs to report the metric. */
+    /** Whether there are enough pairs to report the metric. Calls that neither build makes are left out. */
     boolean isReported() {
-        return first.size() + second.size() >= (measure == Measure.COUNTS ? 1 : 2);
+        boolean isAbsent = name.isOfCalls()
+                && all().stream()
+                        .allMatch(
+                                pair -> pair.base().value() == 0 && pair.head().value() == 0);
+        return !isAbsent && first.size() + second.size() >= (measure == Measure.COUNTS ? 1 : 2);
     }
 
     Verdict verdict() {
         if (isSuspect() && isConfirmed()) {
             return Verdict.REGRESSION;
         }
-        return isUnconfirmed() || mayHideRegression(all()) ? Verdict.UNCLEAR : Verdict.PASS;
+        if (isOverruled || (!isSuspect() && isClearlyBetter())) {
+            return Verdict.PASS;
+        }
+        return isUnconfirmed() || isDisturbed() || mayHideRegression(all()) ? Verdict.UNCLEAR : Verdict.PASS;
     }
 
     /** The metric with the verdict that both rounds lead to. */

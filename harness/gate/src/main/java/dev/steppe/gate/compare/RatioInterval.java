@@ -12,8 +12,12 @@ import java.util.List;
 public record RatioInterval(double ratio, double low, double high) {
     private static final RatioInterval EQUAL = new RatioInterval(1, 1, 1);
 
-    /** The values of one metric in two forks that ran one after the other. */
-    record Pair(Reading base, Reading head) {}
+    /** The values of one metric in two forks that ran one after the other; disturbed on a busy machine. */
+    record Pair(Reading base, Reading head, boolean isDisturbed) {
+        Pair(Reading base, Reading head) {
+            this(base, head, false);
+        }
+    }
 
     /** The interval that contains the true ratio with the probability {@code level}; a point for one pair. */
     static RatioInterval of(List<Pair> pairs, double level) {

@@ -38,7 +38,39 @@ public final class Counters {
         }
     }
 
-    private static void addIfCounted(int method, int amount) {
+    /** The same for an amount of bytes. */
+    public static void addBytes(long bytes, int method) {
+        if (isOpen) {
+            addIfCounted(method, bytes);
+        }
+    }
+
+    /** Counts a wait within a benchmark method. Other threads also wait when they are idle. */
+    public static void addWait(int method) {
+        if (isOpen && currentHarnessThread() != null) {
+            addIfCounted(method, 1);
+        }
+    }
+
+    /** {@link System#arraycopy}, which counts its bytes. */
+    public static void arraycopy(Object source, int from, Object target, int to, int length, int method) {
+        System.arraycopy(source, from, target, to, length);
+        if (isOpen) {
+            addIfCounted(method, (long) length * elementBytes(source));
+        }
+    }
+
+    /** A reference counts as compressed. */
+    private static int elementBytes(Object array) {
+        if (array instanceof byte[] || array instanceof boolean[]) {
+            return Byte.BYTES;
+        } else if (array instanceof char[] || array instanceof short[]) {
+            return Short.BYTES;
+        }
+        return array instanceof long[] || array instanceof double[] ? Long.BYTES : Integer.BYTES;
+    }
+
+    private static void addIfCounted(int method, long amount) {
         HarnessThread harness = currentHarnessThread();
         if (harness == null ? RUNNING_FIXTURES.get() == 0 : harness.isInOperation) {
             counts[method].getAndAdd(amount);

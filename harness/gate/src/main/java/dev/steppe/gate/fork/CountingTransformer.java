@@ -86,6 +86,7 @@ public final class CountingTransformer implements ClassFileTransformer {
             ClassReader sample = new ClassReader(ArrayList.class.getName());
             isChosen(null, sample.getClassName());
             instrument(sample, new HashSet<>());
+            CallProbes.register(CallProbes.FORCES, sample.getClassName());
         } catch (IOException | RuntimeException fault) {
             Counters.fail("the classes of this Java cannot be instrumented (" + fault + ")");
         }
@@ -155,12 +156,12 @@ public final class CountingTransformer implements ClassFileTransformer {
 
     private void instrument(ClassNode type, MethodNode method) {
         String name = type.name.concat(".").concat(method.name);
-        if (countsForces) {
-            if (method.name.equals("force") && !Probes.calls(method, "force", type.name)) {
-                Probes.countCalls(method, Counters.register(name));
-            }
-        } else if (!INTRINSICS.contains(name)) {
+        if (!countsForces && !INTRINSICS.contains(name)) {
             Probes.countBytecodes(method, Counters.register(name));
+            CallProbes.insert(method, name);
+        }
+        if (method.name.equals("force") && isAmong(FORCING, type.name) && !Probes.calls(method, "force", type.name)) {
+            Probes.countCalls(method, CallProbes.register(CallProbes.FORCES, name));
         }
     }
 }

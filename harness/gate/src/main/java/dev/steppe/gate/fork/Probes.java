@@ -137,7 +137,7 @@ final class Probes {
                 || opcode == Opcodes.ATHROW;
     }
 
-    private static InsnList add(int counter, int amount) {
+    static InsnList add(int counter, int amount) {
         InsnList probe = new InsnList();
         probe.add(push(counter));
         probe.add(push(amount));
@@ -145,11 +145,11 @@ final class Probes {
         return probe;
     }
 
-    private static AbstractInsnNode push(int number) {
+    static AbstractInsnNode push(int number) {
         return number <= Short.MAX_VALUE ? new IntInsnNode(Opcodes.SIPUSH, number) : new LdcInsnNode(number);
     }
 
-    private static MethodInsnNode call(String name, String descriptor) {
+    static MethodInsnNode call(String name, String descriptor) {
         return new MethodInsnNode(Opcodes.INVOKESTATIC, COUNTERS, name, descriptor, false);
     }
 }

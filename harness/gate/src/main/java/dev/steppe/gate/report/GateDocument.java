@@ -51,6 +51,7 @@ public final class GateDocument {
                     .put("head", growth.head());
         }
         report.details().limits().forEach(root.putArray("limits")::add);
+        report.details().unjudged().forEach(root.putArray("unjudged")::add);
         return root;
     }
 

@@ -18,8 +18,9 @@ final class MarkdownFile {
 
     /** The content of the file. */
     static String text(GateReport report) {
-        StringBuilder text =
-                new StringBuilder("## Gate: ").append(GateText.verdict(report)).append("\n\n");
+        StringBuilder text = new StringBuilder("## Gate: ")
+                .append(escaped(GateText.verdict(report)))
+                .append("\n\n");
         report.reasons()
                 .forEach(reason -> text.append("- ").append(escaped(reason)).append('\n'));
         if (!report.reasons().isEmpty()) {

@@ -38,7 +38,7 @@ final class ForkCode {
         this.directory = directory.toAbsolutePath();
         write(profilers(), "OperationProfiler", "ProcessorTime", "BytecodeProfiler");
         Path transformer = this.directory.resolve("transformer");
-        write(transformer, "CountingTransformer", "Probes");
+        write(transformer, "CountingTransformer", "Probes", "CallProbes");
         Files.write(
                 directory.resolve(CountingAgent.CLASS_PATH_FILE),
                 List.of(transformer.toString(), location(ClassReader.class), location(ClassNode.class)));

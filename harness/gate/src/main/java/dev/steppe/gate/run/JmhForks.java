@@ -167,14 +167,7 @@ public final class JmhForks implements ForkRunner {
         JsonNode document = new ObjectMapper().readTree(results.toFile());
         SortedMap<MetricName, Reading> readings = JmhResults.counters(document, config.rules());
         BytecodeCounts counts = BytecodeCounts.read(file, config.jmh()::isCounted);
-        counts.perOperation()
-                .forEach((name, methods) -> readings.put(
-                        new MetricName(name, MetricName.BYTECODES),
-                        Reading.of(
-                                methods.values().stream()
-                                        .mapToDouble(Double::doubleValue)
-                                        .sum(),
-                                "#/op")));
+        readings.putAll(counts.readings());
         counts.operationsPerIteration()
                 .forEach((name, operationCount) -> readings.computeIfPresent(
                         new MetricName(name, MetricName.ALLOCATED),
@@ -277,7 +270,8 @@ public final class JmhForks implements ForkRunner {
     public List<String> limits() {
         List<String> limits = new ArrayList<>();
         if (!counted.isEmpty()) {
-            limits.add("Counts do not show waiting, cache misses, native code, or what the optimizing compiler does.");
+            limits.add(
+                    "Counts do not show the length of a wait, contended monitors, cache misses, native code, or what the optimizing compiler does.");
         }
         uncounted.forEach((benchmark, reason) -> limits.add(benchmark + " was not counted: " + reason + "."));
         if (instructionsObstacle != null && !instructionsObstacle.isEmpty()) {

@@ -81,23 +81,62 @@ final class GateRunTest {
     }
 
     @Test
-    void cannotTellOnABusyMachine() throws Exception {
-        Map<Verdict, Integer> counts = verdicts(forks -> {
-            forks.factors.put(SimulatedForks.TIME, 1.5);
-            forks.factors.put("bytes", 2.0);
+    void aBusyMachineShowsOnlyLargeChanges() throws Exception {
+        Map<Verdict, Integer> small = verdicts(forks -> {
+            forks.factors.put(SimulatedForks.TIME, 1.15);
             forks.othersPct = 60;
         });
-        assertEquals(Map.of(Verdict.UNCLEAR, SEEDS), counts);
+        assertEquals(Map.of(Verdict.UNCLEAR, SEEDS), small);
+
+        Map<Verdict, Integer> large = verdicts(GateConfig.DEFAULT, forks -> {
+            forks.factors.put(SimulatedForks.TIME, 4.0);
+            forks.noise = 0.3;
+            forks.othersPct = 95;
+        });
+        assertEquals(Map.of(Verdict.REGRESSION, FEW_SEEDS), large);
     }
 
     @Test
-    void givesUpAtOnceIfOthersGoOn() throws Exception {
+    void theNoiseOfABusyMachineIsNoRegression() throws Exception {
+        Map<Verdict, Integer> counts = verdicts(forks -> {
+            forks.noise = 0.5;
+            forks.othersPct = 95;
+        });
+        assertEquals(0, count(counts, Verdict.REGRESSION), counts.toString());
+    }
+
+    @Test
+    void saysFirstWhatItCouldNotJudge() throws Exception {
         SimulatedForks forks = new SimulatedForks(1);
         forks.othersPct = 95;
-        GateReport report = run(forks, "a", "b");
-        assertEquals(2, forks.ran.size());
+
+        GateReport report = run(GateConfig.DEFAULT, forks, "a", "b");
+
+        assertEquals("no regression; not judged: small changes in the times of a, b", GateText.verdict(report));
         assertFalse(report.isComplete());
         assertTrue(report.reasons().get(0).startsWith("other processes use the machine (95 %"), report.toString());
+        assertEquals(Verdict.UNCLEAR, report.strictly().verdict());
+        assertEquals(
+                "no regression",
+                GateText.verdict(run(new SimulatedForks(1), "a").strictly()));
+    }
+
+    @Test
+    void aClearGainOverrulesBytecodesButNotACounterOfTheUser() throws Exception {
+        for (double othersPct : new double[] {5, 95}) {
+            Consumer<SimulatedForks> faster = forks -> {
+                forks.factors.putAll(Map.of(MetricName.BYTECODES, 1.1, SimulatedForks.TIME, 0.5));
+                forks.othersPct = othersPct;
+            };
+            assertEquals(Map.of(Verdict.PASS, FEW_SEEDS), verdicts(GateConfig.DEFAULT, faster));
+            assertEquals(
+                    Map.of(Verdict.REGRESSION, FEW_SEEDS),
+                    verdicts(GateConfig.DEFAULT, faster.andThen(forks -> forks.factors.put("bytes", 2.0))));
+            assertEquals(
+                    Map.of(Verdict.REGRESSION, FEW_SEEDS),
+                    verdicts(
+                            GateConfig.DEFAULT, faster.andThen(forks -> forks.factors.put(SimulatedForks.TIME, 0.98))));
+        }
     }
 
     @Test
@@ -212,7 +251,7 @@ final class GateRunTest {
     @Test
     void equalForcesPassALoadOnlyIfNoTimesWereRequested() throws Exception {
         SimulatedForks busy = new SimulatedForks(1);
-        busy.factors.put(SimulatedForks.TIME, 2.0);
+        busy.factors.put(SimulatedForks.TIME, 1.15);
         busy.othersPct = 95;
         assertEquals(Verdict.UNCLEAR, run(GateConfig.DEFAULT, busy, "load a").verdict());
         GateConfig counts = GateConfig.DEFAULT.measuring(GateConfig.Measures.COUNTS);

@@ -46,6 +46,7 @@ final class GateFilesTest {
                     List.of(new GateReport.Failure(new MetricName("a.B.e", "runs"), "it <hangs>")),
                     List.of(new GateReport.Growth("a.B.c", "a.B$C.<init>", 10, 12.5)),
                     List.of("Times were not measured."),
+                    List.of(),
                     "17"));
 
     @TempDir
@@ -128,7 +129,7 @@ final class GateFilesTest {
 
     @Test
     void aPassWithoutMetricsIsHeadedAsSuch() {
-        GateReport.Details none = new GateReport.Details(List.of(), List.of(), List.of(), "17");
+        GateReport.Details none = new GateReport.Details(List.of(), List.of(), List.of(), List.of(), "17");
         assertEquals(
                 "## Gate: nothing compared\n\n",
                 MarkdownFile.text(new GateReport(Verdict.PASS, List.of(), 1, true, List.of(), none)));
