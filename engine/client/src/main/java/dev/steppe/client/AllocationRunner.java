@@ -74,7 +74,8 @@ final class AllocationRunner {
         Health decided =
                 earlier != null && earlier.healthOf() == allocation.deploymentId() ? earlier.health() : Health.UNKNOWN;
         health = new HealthTracker(allocation.group().update(), parts.loop().nowMs(), decided);
-        gate = new StartGate(parts.machine().bootId(), earlier, () -> any(TaskRunner::isResuming));
+        gate = new StartGate(
+                parts.machine().bootId(), earlier, () -> any(TaskRunner::isResuming), () -> changed.accept(this));
         network = new AllocationNetwork(parts, allocation, this::advance, message -> fail("Setup Failure", message));
         for (Task task : allocation.group().tasks()) {
             TaskProgress progress = earlier == null ? null : earlier.tasks().get(task.name());

@@ -14,21 +14,26 @@ final class StartGate {
     private final String currentBootId;
     private final String earlierBootId;
     private final BooleanSupplier isResuming;
+    private final Runnable recorder;
     private final boolean lacksRecord;
     private boolean isInterrupted;
     private boolean isConfirmed;
+    private boolean hasRunSinceReboot;
 
     /**
      * The gate of one allocation.
      *
      * @param earlier what an earlier client did; null if nothing, or if its record is lost
      * @param isResuming whether a task is still looked for; tasks start in their order once all have been found
+     * @param recorder writes the record of the allocation at once
      */
-    StartGate(String currentBootId, @Nullable AllocationProgress earlier, BooleanSupplier isResuming) {
+    StartGate(
+            String currentBootId, @Nullable AllocationProgress earlier, BooleanSupplier isResuming, Runnable recorder) {
         this.currentBootId = currentBootId;
         String bootId = earlier == null ? null : earlier.bootId();
         earlierBootId = bootId == null || bootId.equals(UNKNOWN_BOOT) ? currentBootId : bootId;
         this.isResuming = isResuming;
+        this.recorder = recorder;
         lacksRecord = earlier == null || UNKNOWN_BOOT.equals(bootId);
         isInterrupted = lacksRecord || isRebooted();
     }
@@ -45,10 +50,21 @@ final class StartGate {
 
     /** The boot to record. It is not the current one while starts are held back, so that the next client waits too. */
     String bootId() {
-        if (isConfirmed || !isInterrupted) {
+        if (isConfirmed || !isInterrupted || hasRunSinceReboot) {
             return currentBootId;
         }
         return isRebooted() ? earlierBootId : UNKNOWN_BOOT;
+    }
+
+    /**
+     * Records a reboot before its first run, or the next client would blame the reboot for a failure of that run. Only
+     * a poststop task runs without a confirmation, and then no other task is left to hold back.
+     */
+    void beforeNewRun() {
+        if (isRebooted() && !hasRunSinceReboot) {
+            hasRunSinceReboot = true;
+            recorder.run();
+        }
     }
 
     /** A task has vanished while no client watched it. */

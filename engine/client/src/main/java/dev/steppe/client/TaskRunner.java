@@ -263,6 +263,9 @@ final class TaskRunner {
     private void run() {
         step = Step.BUSY;
         SortedMap<String, String> variables = prerequisites.starting();
+        if (!runs.isAnyInherited()) {
+            gate.beforeNewRun();
+        }
         changed.run();
         runs.start(runId -> setup().launch(runId, variables), this::driverEvent, this::started);
     }

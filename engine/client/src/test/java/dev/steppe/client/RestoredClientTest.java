@@ -266,6 +266,29 @@ final class RestoredClientTest {
         }
     }
 
+    @Test
+    void aRebootExcusesOnlyTheRunOfAPoststopTaskThatItEnded() throws Exception {
+        Path end = directory.resolve("end");
+        String last = script(
+                "last",
+                "echo run; until rm " + end + " 2>/dev/null; do sleep 0.05; done; exit 1",
+                ", 'Lifecycle': {'Hook': 'poststop'}, 'RestartPolicy': {'Attempts': 0, 'Mode': 'fail'}");
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = fixture.run(job("batch", script("main", "true", ""), last), "web", Held.NONE);
+            fixture.awaitOutput(id, "last", "run\n");
+            fixture.restart(() -> {
+                write(end, "");
+                recordAnotherBoot();
+            });
+            fixture.awaitOutput(id, "last", "run\nrun\n");
+
+            fixture.restart(() -> write(end, ""));
+
+            fixture.await(id, ClientStatus.FAILED);
+            assertEquals("run\nrun\n", fixture.output(id, "last"));
+        }
+    }
+
     private void recordAnotherBoot() {
         try {
             AllocationStore store = new AllocationStore(new RecordDirectory(directory.resolve("state")));

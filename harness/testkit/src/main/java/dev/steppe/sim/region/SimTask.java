@@ -51,7 +51,6 @@ final class SimTask implements RunningTask {
     private final String driverName;
     private final TaskLaunch launch;
     private final AllocationId allocationId;
-    private final long startMs;
     private final CompletableFuture<TaskExit> exit = new CompletableFuture<>();
     private Fate fate = Fate.WORKS;
 
@@ -60,7 +59,6 @@ final class SimTask implements RunningTask {
         this.driverName = driverName;
         this.launch = launch;
         world = node.region().world();
-        startMs = world.nowMs();
         checker = node.region().taskChecker();
         allocationId = AllocationId.parse(launch.allocationId());
     }
@@ -104,11 +102,6 @@ final class SimTask implements RunningTask {
     /** Empty if its job has no releases. */
     String release() {
         return launch.env().getOrDefault(SimJobs.RELEASE, "");
-    }
-
-    /** Whether an agent before the node's latest started it. */
-    boolean isInherited() {
-        return startMs < node.agent().startMs();
     }
 
     boolean isRunning() {

@@ -225,10 +225,7 @@ final class TaskChecker {
     void failed(SimTask task) {
         History history = history(task.allocationId());
         history.hasFailure = true;
-        // The record of an inherited run may still name the earlier boot, so that its end counts as the machine's.
-        if (!(history.isRebooted && task.isInherited())) {
-            history.failedMs.put(task.name(), world.nowMs());
-        }
+        history.failedMs.put(task.name(), world.nowMs());
     }
 
     void ended(SimTask task, TaskExit exit) {
