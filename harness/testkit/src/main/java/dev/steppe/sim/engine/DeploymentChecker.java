@@ -11,6 +11,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.rollout.Deployment;
@@ -39,8 +40,11 @@ final class DeploymentChecker {
     /** Deployments from which an allocation was subtracted twice, as is the rule of level 1. Look-up only. */
     private final Set<Long> undercounted = new HashSet<>();
 
-    /** Draining nodes whose deadline had passed when an operator set a later one. Look-up only. */
-    private final Set<String> onceForced = new HashSet<>();
+    /** The log time at which a node got a later deadline, after its earlier one had passed. */
+    private final SortedMap<String, Long> postponedMs = new TreeMap<>();
+
+    /** Allocations that were marked by a deadline that had passed. Look-up only. */
+    private final Set<AllocationId> forced = new HashSet<>();
 
     private record Group(JobKey job, String name) {}
 
@@ -82,6 +86,9 @@ final class DeploymentChecker {
             } else if (isMarked(row) && !isMarked(old) && isOfDrain(entry.command())) {
                 findings.met(EngineMark.ALLOCATION_DRAINED);
                 drained.add(group);
+                if (isForced(view, row.nodeId()) || postponedMs.containsKey(row.nodeId())) {
+                    forced.add(row.id());
+                }
             }
         }
         replaced.forEach((group, count) -> checkUpdate(entry, group, count));
@@ -103,12 +110,14 @@ final class DeploymentChecker {
 
     /** The leader may have decided by the earlier deadline, while the later one was on its way. */
     private void noteForcedDrains(AppliedEntry entry) {
-        onceForced.removeIf(nodeId -> drainOf(entry.after(), nodeId) == null);
+        postponedMs
+                .values()
+                .removeIf(timeMs -> timeMs + STALE_MS < entry.after().logTimeMs());
         if (entry.command() instanceof Command.DrainNodes drain) {
             for (String nodeId : drain.nodeIds()) {
                 Drain old = drainOf(entry.before(), nodeId);
                 if (old != null && old.forceTimeMs() <= entry.after().logTimeMs()) {
-                    onceForced.add(nodeId);
+                    postponedMs.put(nodeId, entry.after().logTimeMs());
                 }
             }
         }
@@ -209,7 +218,12 @@ final class DeploymentChecker {
 
     private boolean isPaced(StateView view, Allocation row) {
         Drain drain = drainOf(view, row.nodeId());
-        return drain != null && drain.forceTimeMs() > view.logTimeMs() && !onceForced.contains(row.nodeId());
+        return drain != null && drain.forceTimeMs() > view.logTimeMs() && !forced.contains(row.id());
+    }
+
+    private static boolean isForced(StateView view, String nodeId) {
+        Drain drain = drainOf(view, nodeId);
+        return drain != null && drain.forceTimeMs() <= view.logTimeMs();
     }
 
     private static @Nullable Drain drainOf(StateView view, String nodeId) {

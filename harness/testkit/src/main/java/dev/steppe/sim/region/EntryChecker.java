@@ -17,7 +17,9 @@ import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.StateView;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Checks what a single entry may change in its region. */
@@ -25,6 +27,15 @@ final class EntryChecker {
     private final RolloutChecker rollouts;
     /** The highest version that a region has ever had, also if it was only staged. */
     private final Map<String, Long> highestVersions = new HashMap<>(); // look-up only, never iterated
+
+    /** The slots that have had a canary. */
+    private final Set<CanarySlot> canarySlots = new HashSet<>(); // look-up only, never iterated
+
+    private record CanarySlot(String region, Allocation.Slot slot, long jobVersion) {
+        static CanarySlot of(SimRegion region, Allocation row) {
+            return new CanarySlot(region.name(), row.slot(), row.origin().jobVersion());
+        }
+    }
 
     EntryChecker(RolloutChecker rollouts) {
         this.rollouts = rollouts;
@@ -45,6 +56,9 @@ final class EntryChecker {
             Allocation now = after.allocation(id);
             if (now != null && !now.slot().job().equals(SimJobs.APP)) {
                 continue;
+            }
+            if (now != null && now.origin().canary()) {
+                canarySlots.add(CanarySlot.of(region, now));
             }
             if (now != null && then == null) {
                 placed(region, now, before, after);
@@ -188,7 +202,7 @@ final class EntryChecker {
     }
 
     /** Only its own region has a reason to stop an allocation. */
-    private static void stopped(SimRegion region, Command command, Allocation then, Allocation now, StateView after) {
+    private void stopped(SimRegion region, Command command, Allocation then, Allocation now, StateView after) {
         if (now.status().desired() == DesiredStatus.RUN || !(command instanceof Command.CommitPlans)) {
             return;
         }
@@ -198,7 +212,7 @@ final class EntryChecker {
                 && !current.stopped()
                 && then.origin().jobVersion() == current.version()
                 && then.slot().ordinal() < countOf(current, then.slot().group())
-                && !hasTwin(now, after);
+                && !(canarySlots.contains(CanarySlot.of(region, now)) && hasTwin(now, after));
         boolean isWell = then.status().health() != Health.UNHEALTHY
                 && (then.status().client() == ClientStatus.RUNNING
                         || then.status().client() == ClientStatus.PENDING)
