@@ -53,51 +53,58 @@ class EngineSimulationTest {
         assertNotEquals(0L, coverage.getOrDefault("plan-took-shortcut", 0L));
     }
 
+    /** CI derives the property from the commit, so that each commit meets other histories. */
+    @Test
+    @Tag("campaign")
+    void keepsRulesForFreshSeeds() {
+        playAll(Long.getLong("steppe.firstSeed", 500), 8);
+    }
+
     /** In this seed, one group of a job is blocked while another waits for the client of a lost allocation. */
     @Test
-    @Tag("extended")
+    @Tag("campaign")
     void expectsNoReplacementWhileAClientMayStillRunTheAllocation() {
         playAll(2_000_269, 1);
     }
 
     /** In this seed, a job is purged and submitted again before a client has read it, and its deployment fails. */
     @Test
-    @Tag("extended")
+    @Tag("campaign")
     void leavesNoAllocationOfAPurgedJobPending() {
         playAll(3_003_288, 1);
     }
 
     /** In this seed, a forced drain gets a deadline while the entry that moves its allocations is on its way. */
     @Test
-    @Tag("extended")
+    @Tag("campaign")
     void movesAllocationsByTheDrainThatTheLeaderSaw() {
         playAll(4_003_261, 1);
     }
 
     /** In this seed, a promoted canary fails for good, and a younger allocation with its name was stopped. */
     @Test
-    @Tag("extended")
+    @Tag("campaign")
     void keepsAFailedAllocationThatCountsForItsGroup() {
         playAll(5_001_356, 1);
     }
 
     /** In this seed, a group that lacks allocations loses others, which have {@code stop_on_client_after}. */
     @Test
-    @Tag("extended")
+    @Tag("campaign")
     void placesMissingAllocationsWhileLostOnesEnd() {
         playAll(5_002_206, 1);
     }
 
     /** In this seed, a job that was purged and submitted again waits for the ports of its own old allocations. */
     @Test
-    @Tag("extended")
+    @Tag("campaign")
     void reservesNoNodeForTheEndOfAServiceThatStays() {
         playAll(13_003_288, 1);
     }
 
     /** In this seed, the log of a new leader accepts a registration while its apply agent is stalled. */
     @Test
-    @Tag("extended")
+    @Tag("campaign")
     void waitsForANodeThatRegisteredBeforeTheAgentsLed() {
         playAll(13_003_669, 1);
     }

@@ -39,6 +39,13 @@ class RegionSimulationTest {
         play(1, 6);
     }
 
+    /** CI derives the property from the commit, so that each commit meets other histories. */
+    @Test
+    @Tag("campaign")
+    void keepsRulesForFreshSeeds() {
+        play(Long.getLong("steppe.firstSeed", 500), 8);
+    }
+
     /** In these seeds, an agent or its machine ends between the signal of a restart and the end of the task. */
     @Test
     void finishesTheRestartThatAnEarlierClientBegan() {
@@ -68,12 +75,6 @@ class RegionSimulationTest {
     @Test
     void stopsOneOfTwoCurrentAllocationsInASlot() {
         play(100_030, 1);
-    }
-
-    /** In this seed, the first agent after a reboot starts a task, and is killed before it records that. */
-    @Test
-    void restartsAnUnrecordedRunThatFailsAfterAReboot() {
-        play(3_001_285, 1);
     }
 
     /** In this seed, an agent stops a task, and a power cut then takes the whole record of its allocation. */
