@@ -140,8 +140,10 @@ final class RandomPlanning {
         return run.answered(outcome, region.view().index());
     }
 
+    /** An update that is bound to no registration of its node counts as in the releases that lack this field. */
     private void note(Object result) {
-        checksum.update(result.toString().getBytes(StandardCharsets.UTF_8));
+        String text = result.toString().replace(", nodeSpecIndex=0]", "]");
+        checksum.update(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private Job added() {
