@@ -8,6 +8,7 @@ import dev.steppe.keyvalue.Tables;
 import dev.steppe.keyvalue.UnreadableRow;
 import dev.steppe.metrics.StateUsage;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.raft.api.RaftServer;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.quorum.Membership;
@@ -84,6 +85,7 @@ final class StateBudget {
         smallestOtherBytes = usage(view, UNLIMITED).budgetBytes();
         RaftStatus status = raft.status();
         if (isRequesting
+                || status.leaderId() < 0
                 || status.group().membership().serverCount() < 2
                 || status.group().isRemoved()
                 || !view.follows(ApplyRule.KEEPS_KEY_VALUES)
@@ -91,8 +93,10 @@ final class StateBudget {
             return 0;
         }
         isRequesting = true;
+        // On condition, since the view of a server that replays its log may only lack the row so far.
+        KeyValue seen = Tables.STATE_BUDGETS.stored(view, status.memberId());
         Command write = new Command.WriteKeyValues(
-                List.of(Tables.STATE_BUDGETS.put(status.memberId(), ownBytes, Command.ANY_INDEX)));
+                List.of(Tables.STATE_BUDGETS.put(status.memberId(), ownBytes, seen == null ? 0 : seen.modifyIndex())));
         leader.accept(new GatewayMessage.Propose(0, write), response -> isRequesting = false);
         return 1;
     }

@@ -37,7 +37,7 @@ public final class ArchivingServers {
         int memberId = access.status().memberId();
         boolean isArchiving = access.archive() != null;
         boolean isListed = Tables.ARCHIVING_SERVERS.stored(access.view(), memberId) != null;
-        if (isArchiving != isListed && access.status().leaderId() >= 0 && isWriting.compareAndSet(false, true)) {
+        if (isArchiving != isListed && region.barrier().isCurrent() && isWriting.compareAndSet(false, true)) {
             Write write = isArchiving
                     ? Tables.ARCHIVING_SERVERS.put(memberId, Opaque.NONE, Command.ANY_INDEX)
                     : Tables.ARCHIVING_SERVERS.delete(memberId, Command.ANY_INDEX);

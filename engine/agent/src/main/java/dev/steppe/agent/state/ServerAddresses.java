@@ -3,6 +3,7 @@ package dev.steppe.agent.state;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.Tables;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -49,8 +50,13 @@ public final class ServerAddresses {
         hasSeenLeader |= region.access().status().leaderId() >= 0;
         if (isDue && isWriting.compareAndSet(false, true)) {
             Write write = Tables.SERVER_ADDRESSES.put(memberId, own, Command.ANY_INDEX);
-            CompletionStage<Region.Attempt> unused =
-                    region.write(write).whenComplete((written, fault) -> isWriting.set(false));
+            // The view of a server that replays its log may only lack the row so far.
+            CompletionStage<Region.Attempt> unused = region.barrier()
+                    .pass()
+                    .thenCompose(isCurrent -> isCurrent && !of(region, memberId).equals(own)
+                            ? region.write(write)
+                            : CompletableFuture.completedFuture(null))
+                    .whenComplete((written, fault) -> isWriting.set(false));
         }
     }
 }
