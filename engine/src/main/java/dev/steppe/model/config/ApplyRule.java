@@ -252,8 +252,9 @@ public enum ApplyRule {
     RUNS_NO_PLUGINS(3),
 
     /**
-     * The image of a state has equal groups once, and an operator's snapshot may pass through the log compressed.
-     * Before, the image repeats the groups for every job, and a compressed image is refused as unreadable.
+     * The image of a state has equal groups once and the last change of each table, and an operator's snapshot may pass
+     * through the log compressed. Before, the image repeats the groups for every job, and a compressed image is refused
+     * as unreadable.
      */
     IMAGES_ARE_COMPACT(3),
     /**

@@ -54,6 +54,7 @@ final class FramePageTest {
         page.click("Servers");
         page.awaitText("server-1.north");
         page.awaitText(".stages", "quorum");
+        page.awaitText("Headroom");
         assertEquals(
                 site.url("/ui/servers?region=north"), page.eval("location.href").asText());
         assertFalse(page.text("main").contains("NaN"), page.text("main"));
