@@ -11,9 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param heartbeats null = they follow from {@link ServerConfig.Work#heartbeatMs()}
  * @param archiveMaxBytes the disk space for collected allocations, from 1 MiB; 0 = as {@link ServerConfig.Work} has it
  * @param expiredTokenMs the retention of a token after its expiry
+ * @param stateMaxBytes the heap that this server gives to the state
  */
 @Internal
-public record ServerTuning(@Nullable Heartbeats heartbeats, long archiveMaxBytes, long expiredTokenMs) {
+public record ServerTuning(
+        @Nullable Heartbeats heartbeats, long archiveMaxBytes, long expiredTokenMs, long stateMaxBytes) {
     /** Changes nothing. */
     public static final ServerTuning NONE = new ServerTuning(null, 0, AclTables.EXPIRED_TOKEN_AGE_MS);
 
@@ -26,6 +28,16 @@ public record ServerTuning(@Nullable Heartbeats heartbeats, long archiveMaxBytes
      * @param failoverTtlMs how long a new leader waits at least for the first heartbeat of each node
      */
     public record Heartbeats(long ttlMinMs, double perSecondMax, long graceMs, long failoverTtlMs) {}
+
+    /** With the budget of an embedded server, which holds two states while it installs a snapshot or rolls back. */
+    public ServerTuning(@Nullable Heartbeats heartbeats, long archiveMaxBytes, long expiredTokenMs) {
+        this(heartbeats, archiveMaxBytes, expiredTokenMs, Runtime.getRuntime().maxMemory() / 3);
+    }
+
+    /** The same with another budget. */
+    public ServerTuning withStateMaxBytes(long bytes) {
+        return new ServerTuning(heartbeats, archiveMaxBytes, expiredTokenMs, bytes);
+    }
 
     /** Null if nodes never time out. */
     @Nullable

@@ -295,8 +295,7 @@ final class ServerWiring {
     }
 
     private void connectToWorld(LeaderAgent leader) {
-        // A server holds two states while it installs a snapshot or rolls back.
-        leader.limitState(Runtime.getRuntime().maxMemory() / 3);
+        leader.limitState(tuning.stateMaxBytes());
         leader.keepExpiredTokens(tuning.expiredTokenMs());
         leader.connect(world.variables());
         ReservationConfig reservation = config.work().reservation();

@@ -74,7 +74,7 @@ public final class ServerAccess implements RegionAccess {
         this.views = views;
         this.clients = clients;
         this.places = places;
-        server.limitState(Runtime.getRuntime().maxMemory() / RestoreRoom.HEAP_IN_BUDGETS);
+        server.limitState(RestoreRoom.ownBudgetBytes());
         variables = new VariableCipher(variableKeys);
         authority = new Authority(region, server.authoritativeRegion());
     }

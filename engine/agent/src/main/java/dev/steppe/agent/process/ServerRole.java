@@ -3,6 +3,7 @@ package dev.steppe.agent.process;
 import dev.steppe.agent.config.AgentConfig;
 import dev.steppe.agent.config.HostAddress;
 import dev.steppe.agent.config.ServerDefaults;
+import dev.steppe.agent.snapshot.RestoreRoom;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.variable.TaskVariableReader;
 import dev.steppe.agent.variable.VariableKeys;
@@ -53,7 +54,7 @@ final class ServerRole implements AutoCloseable {
                     .withExclusiveRaftLoop();
             server = RegionServer.open(
                     serverOf(config, own, directory, clusterId),
-                    own.expiry().tuning(),
+                    own.expiry().tuning().withStateMaxBytes(RestoreRoom.ownBudgetBytes()),
                     world.with(network, views)
                             .with(new TaskVariableReader(keys(config, own)))
                             .withDeclaredNamespaces());

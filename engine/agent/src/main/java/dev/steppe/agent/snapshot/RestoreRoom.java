@@ -17,6 +17,11 @@ public record RestoreRoom(StateUsage usage, long imageBytes) {
     /** The budget of an agent's state is this part of its heap. */
     public static final int HEAP_IN_BUDGETS = 4;
 
+    /** The budget of an agent in this JVM. */
+    public static long ownBudgetBytes() {
+        return Runtime.getRuntime().maxMemory() / HEAP_IN_BUDGETS;
+    }
+
     /** The room beside {@code present}, without the chunks of an abandoned restore: the next one removes them. */
     public static RestoreRoom beside(StateView present, StateUsage usage, long imageBytes) {
         long abandonedBytes = present.keyValues(Command.StageSnapshot.KEY_PREFIX, "", Integer.MAX_VALUE).stream()
