@@ -96,8 +96,8 @@ public final class GateRun {
             } else if (othersPct >= 0 && (++disturbedCount > config.effort().pairs() || !forks.awaitCalm())) {
                 disturbance = String.format(
                         Locale.ROOT,
-                        "other processes use the machine (%.0f %% of it during %s, and %d %% are allowed), so times show only"
-                                + " large changes: run the gate when it is calm, or configure the clock cpu",
+                        "other processes use the machine (%.0f %% of it during %s, and %d %% are allowed), so times"
+                                + " show only large changes: run the gate when it is calm, or configure the clock cpu",
                         othersPct,
                         comparison.benchmark().name(),
                         config.othersMaxPct());

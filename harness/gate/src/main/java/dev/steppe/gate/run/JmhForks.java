@@ -270,8 +270,8 @@ public final class JmhForks implements ForkRunner {
     public List<String> limits() {
         List<String> limits = new ArrayList<>();
         if (!counted.isEmpty()) {
-            limits.add(
-                    "Counts do not show the length of a wait, contended monitors, cache misses, native code, or what the optimizing compiler does.");
+            limits.add("Counts do not show the length of a wait, contended monitors, cache misses, native code, or what"
+                    + " the optimizing compiler does.");
         }
         uncounted.forEach((benchmark, reason) -> limits.add(benchmark + " was not counted: " + reason + "."));
         if (instructionsObstacle != null && !instructionsObstacle.isEmpty()) {
