@@ -8,7 +8,7 @@ final class ArchitectureTest extends ArchitectureContract {
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
                 agent.config agent.process applier archive bench.place bench.raft capacity client codec command feasible
-                console fsm gateway jobspec leader load
+                console fsm gateway jobspec leader load meter
                 model.condition model.config model.job model.job.need model.job.policy model.node
                 model.placement model.retention model.rollout planner raft.api raft.api.machine raft.log raft.node
                 raft.node.flight raft.snapshot raft.storage raft.storage.file region replay runtime server

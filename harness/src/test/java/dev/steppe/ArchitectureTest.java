@@ -17,11 +17,11 @@ final class ArchitectureTest extends ArchitectureContract {
             transport.tcp transport.tls
             """).packages("""
             agent.remote | IO |
-            bench.raft   | IO |
             cli.options  | IO |
             cluster      | IO |
             doctor       | IO |
             load.report  | IO |
+            meter        | IO |
             place.world  | IO |
             text.table   | IO |
             workload     | IO |
@@ -29,13 +29,14 @@ final class ArchitectureTest extends ArchitectureContract {
             demo         | IO | agent.dev cluster
             place        | IO | place.world
             replay       | IO | text.table
+            bench.raft   | IO | doctor meter
             bench.place  | IO | replay workload
             bench        | IO | bench.place bench.raft doctor
             cli.agent    | IO | agent.dev cli.options
             cli.operator | IO | agent.remote cli.agent cli.options
-            load         | IO | agent.remote cluster doctor text.table workload
+            load         | IO | agent.remote cluster doctor meter text.table workload
             cli.tools    | IO | agent.remote bench cli.agent cli.operator cli.options demo doctor load load.report \
-                                place place.world replay text.table
+                                meter place place.world replay text.table
             cli          | IO | cli.agent cli.operator cli.tools
             """);
     }

@@ -1,6 +1,7 @@
 package dev.steppe.load;
 
 import com.sun.management.ThreadMXBean;
+import dev.steppe.meter.Usage;
 import dev.steppe.server.RegionServer;
 import java.lang.management.ManagementFactory;
 
@@ -23,7 +24,7 @@ final class DutyCycleMeter {
         return workCount;
     }
 
-    Operations.Usage usage() {
-        return new Operations.Usage(cpuNs, allocatedBytes);
+    Usage usage() {
+        return new Usage(cpuNs, allocatedBytes);
     }
 }

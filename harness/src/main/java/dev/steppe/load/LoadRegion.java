@@ -8,6 +8,7 @@ import dev.steppe.cluster.FederationConfig;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.load.LoadOptions.Pace;
+import dev.steppe.meter.Usage;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
@@ -295,7 +296,7 @@ final class LoadRegion implements AutoCloseable {
     }
 
     /** What the leader has used of the calling thread so far; nothing if it has threads of its own. */
-    Operations.Usage invokedUsage() {
+    Usage invokedUsage() {
         return invoked.usage();
     }
 

@@ -1,6 +1,8 @@
 package dev.steppe.load;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.meter.ProcessorMeter;
+import dev.steppe.meter.Usage;
 import dev.steppe.server.ServerWorld;
 
 /** A region in the state of a profile, whose rounds the caller runs one by one. Owned by one thread. */
@@ -53,9 +55,8 @@ public final class LoadRounds implements AutoCloseable {
      */
     public Operations run(int wantedCount) throws OperatingFault {
         int leaderId = region.leader().status().memberId();
-        UsageMeter api = new UsageMeter(CpuMeter.Role.API, leaderId);
-        UsageMeter leader = new UsageMeter(CpuMeter.Role.LEADER, leaderId);
-        Operations.Usage invoked = region.invokedUsage();
+        ProcessorMeter.Sample start = ProcessorMeter.OWN.sample();
+        Usage invoked = region.invokedUsage();
         long startIndex = region.view().index();
         long startNs = region.nowNs();
         int count = scenario.runRound(region, wantedCount);
@@ -64,8 +65,12 @@ public final class LoadRounds implements AutoCloseable {
         if (count == 0 || logEntries == 0) {
             throw new OperatingFault("profile " + options.profile() + " measured nothing: the leader applied no entry");
         }
-        Operations.Usage ofLeader = leader.usage().plus(region.invokedUsage().since(invoked));
-        return new Operations(options.kind().operation(), count, elapsedNs, logEntries, ofLeader, api.usage());
+        ProcessorMeter.Sample used = ProcessorMeter.OWN.sample().since(start);
+        Usage ofApi = ThreadRole.API.usage(used, leaderId);
+        Usage ofLeader = ThreadRole.LEADER
+                .usage(used, leaderId)
+                .plus(region.invokedUsage().since(invoked));
+        return new Operations(options.kind().operation(), count, elapsedNs, logEntries, ofLeader, ofApi);
     }
 
     @Override

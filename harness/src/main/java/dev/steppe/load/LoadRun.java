@@ -3,10 +3,12 @@ package dev.steppe.load;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.doctor.Machine;
 import dev.steppe.doctor.MachineFiles;
+import dev.steppe.meter.ProcessorMeter;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.server.RegionServer;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.state.StateView;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs one load test, and makes its report. Owned by the calling thread. */
 final class LoadRun {
     private static final long PROGRESS_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final double NS_PER_SECOND = 1e9;
 
     private final LoadOptions options;
     private final ServerWorld world;
@@ -57,8 +60,9 @@ final class LoadRun {
         long reportedCount = region.machines().reportedCount();
         region.submitter().resetTotals();
         recorder.begin();
-        try (ProcessMeter meter = new ProcessMeter()) {
-            Timeline measured = new Timeline(recorder, world.clock(), session, meter);
+        try (PauseRecorder pauses = new PauseRecorder()) {
+            ProcessorMeter.Sample start = ProcessorMeter.OWN.sample();
+            Timeline measured = new Timeline(recorder, world.clock(), session, pauses);
             timeline = measured;
             startNs = world.clock().nanoTime();
             Operations operations = runRounds(rounds);
@@ -71,9 +75,8 @@ final class LoadRun {
             }
             LoadReport.Course course = measured.end();
             timeline = null;
-            double cpuSeconds = meter.cpuSeconds();
-            double clientCpuSeconds = meter.clientCpuSeconds();
-            long maxPauseMs = meter.maxPauseMs(); // before the final check, which is no part of the load
+            ProcessorMeter.Sample used = ProcessorMeter.OWN.sample().since(start);
+            long maxPauseMs = pauses.maxPauseMs(); // before the final check, which is no part of the load
             RaftStatus status = region.leader().status();
             return new LoadReport(
                     options,
@@ -85,10 +88,13 @@ final class LoadRun {
                             status.timing().broadcastP999Us(),
                             status.timing().electionTimeoutMs(),
                             electionCount(region) - electionCount,
-                            cpuSeconds,
-                            clientCpuSeconds,
+                            used.processNs() / NS_PER_SECOND,
+                            ThreadRole.CLIENTS.usage(used, recorder.leaderId()).cpuNs() / NS_PER_SECOND,
                             maxPauseMs,
-                            meter.heapUsedMb()),
+                            ManagementFactory.getMemoryMXBean()
+                                            .getHeapMemoryUsage()
+                                            .getUsed()
+                                    >> 20),
                     course,
                     Machine.environment(MachineFiles.REAL, options.directory()),
                     null,

@@ -1,6 +1,5 @@
 package dev.steppe.load;
 
-import dev.steppe.load.CpuMeter.Role;
 import dev.steppe.load.JobTimings.Stage;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -16,7 +15,7 @@ public final class Phase {
     private static final double NS_PER_US = 1_000;
 
     private final Map<Stage, Histogram> stages = new EnumMap<>(Stage.class);
-    private final Map<Role, Long> cpuNs = new EnumMap<>(Role.class);
+    private final Map<ThreadRole, Long> cpuNs = new EnumMap<>(ThreadRole.class);
     private long elapsedNs;
     private long placedCount;
 
@@ -26,7 +25,11 @@ public final class Phase {
         }
     }
 
-    void add(long moreElapsedNs, long morePlacedCount, Map<Role, Long> moreCpuNs, Map<Stage, Histogram> moreStages) {
+    void add(
+            long moreElapsedNs,
+            long morePlacedCount,
+            Map<ThreadRole, Long> moreCpuNs,
+            Map<Stage, Histogram> moreStages) {
         elapsedNs += moreElapsedNs;
         placedCount += morePlacedCount;
         moreCpuNs.forEach((role, spentNs) -> cpuNs.merge(role, spentNs, Long::sum));
@@ -59,7 +62,7 @@ public final class Phase {
      */
     public Map<String, Double> cpuUsPerPlacement() {
         Map<String, Double> each = new LinkedHashMap<>();
-        for (Role role : Role.values()) {
+        for (ThreadRole role : ThreadRole.values()) {
             each.put(role.text(), placedCount == 0 ? 0 : cpuNs.getOrDefault(role, 0L) / NS_PER_US / placedCount);
         }
         return each;

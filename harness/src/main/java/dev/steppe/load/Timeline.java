@@ -1,7 +1,7 @@
 package dev.steppe.load;
 
-import dev.steppe.load.CpuMeter.Role;
 import dev.steppe.load.JobTimings.Stage;
+import dev.steppe.meter.ProcessorMeter;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -29,8 +29,7 @@ final class Timeline {
     private final StageRecorder recorder;
     private final NanoClock clock;
     private final LoadSession session;
-    private final ProcessMeter process;
-    private final CpuMeter processors = new CpuMeter();
+    private final PauseRecorder pauses;
     private final Phase whole = new Phase();
     private final Phase warm = new Phase();
     private final List<Interval> rows = new ArrayList<>();
@@ -38,16 +37,17 @@ final class Timeline {
     private final HistogramLogWriter histogramLog =
             new HistogramLogWriter(new PrintStream(histogramLines, false, StandardCharsets.UTF_8));
     private final long startNs;
+    private ProcessorMeter.Sample sampled = ProcessorMeter.sampleWithRuntime();
     private long sinceNs;
     private long placedCount;
     private boolean isPlaced;
 
     /** Starts the first interval; {@code recorder} has just been reset. */
-    Timeline(StageRecorder recorder, NanoClock clock, LoadSession session, ProcessMeter process) {
+    Timeline(StageRecorder recorder, NanoClock clock, LoadSession session, PauseRecorder pauses) {
         this.recorder = recorder;
         this.clock = clock;
         this.session = session;
-        this.process = process;
+        this.pauses = pauses;
         startNs = clock.nanoTime();
         sinceNs = startNs;
     }
@@ -77,7 +77,7 @@ final class Timeline {
                 warm.placedCount() == 0 ? null : warm,
                 whole.cpuUsPerPlacement(),
                 session.quietAfterMs(),
-                process.pauses(),
+                pauses.pauses(),
                 histogramLines.toString(StandardCharsets.UTF_8));
     }
 
@@ -89,14 +89,16 @@ final class Timeline {
     private void cut(long nowNs) {
         long elapsedNs = isPlaced ? 0 : nowNs - sinceNs;
         long newCount = recorder.placedCount() - placedCount;
-        Map<Role, Long> cpuNs = processors.sample(recorder.leaderId());
+        ProcessorMeter.Sample before = sampled;
+        sampled = ProcessorMeter.sampleWithRuntime();
+        Map<ThreadRole, Long> cpuNs = ThreadRole.cpuNs(sampled.since(before), recorder.leaderId());
         Map<Stage, Histogram> stages = recorder.takeStages();
         boolean isWarm = session.isWarm();
         for (Phase phase : List.of(whole, isWarm ? warm : session.cold())) {
             phase.add(elapsedNs, newCount, cpuNs, stages);
         }
         long allNs = cpuNs.values().stream().mapToLong(Long::longValue).sum();
-        long compilerNs = cpuNs.getOrDefault(Role.COMPILER, 0L);
+        long compilerNs = cpuNs.getOrDefault(ThreadRole.COMPILER, 0L);
         if (newCount > 0) {
             session.observe(elapsedNs, allNs, compilerNs);
         }
@@ -115,7 +117,7 @@ final class Timeline {
                 total.getValueAtPercentile(50) / NS_PER_US,
                 total.getValueAtPercentile(99) / NS_PER_US,
                 total.getMaxValue() / NS_PER_US,
-                process.takeMaxPauseMs(),
+                pauses.takeMaxPauseMs(),
                 compilerPct,
                 isWarm));
         stages.forEach((stage, histogram) -> {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.steppe.load.CpuMeter.Role;
 import org.junit.jupiter.api.Test;
 
 final class CompilerWatchTest {
@@ -40,13 +39,13 @@ final class CompilerWatchTest {
 
     @Test
     void threadsBelongToTheServerThatLeads() {
-        assertEquals(Role.LEADER, CpuMeter.roleOf("steppe-load-1-planner-1", 1));
-        assertEquals(Role.LEADER, CpuMeter.roleOf("steppe-load-1", 1));
-        assertEquals(Role.FOLLOWERS, CpuMeter.roleOf("steppe-load-3-apply", 1));
-        assertEquals(Role.CLIENTS, CpuMeter.roleOf("steppe-clients", 1));
-        assertEquals(Role.CLIENTS, CpuMeter.roleOf("steppe-client-links", 1));
-        assertEquals(Role.LEADER, CpuMeter.roleOf("steppe-load-1-raft", 1));
-        assertEquals(Role.NETWORK, CpuMeter.roleOf("steppe-forward", 1));
-        assertEquals(Role.OTHER, CpuMeter.roleOf("main", 1));
+        assertEquals(ThreadRole.LEADER, ThreadRole.of("steppe-load-1-planner-1", 1));
+        assertEquals(ThreadRole.LEADER, ThreadRole.of("steppe-load-1", 1));
+        assertEquals(ThreadRole.FOLLOWERS, ThreadRole.of("steppe-load-3-apply", 1));
+        assertEquals(ThreadRole.CLIENTS, ThreadRole.of("steppe-clients", 1));
+        assertEquals(ThreadRole.CLIENTS, ThreadRole.of("steppe-client-links", 1));
+        assertEquals(ThreadRole.LEADER, ThreadRole.of("steppe-load-1-raft", 1));
+        assertEquals(ThreadRole.NETWORK, ThreadRole.of("steppe-forward", 1));
+        assertEquals(ThreadRole.OTHER, ThreadRole.of("main", 1));
     }
 }

@@ -1,22 +1,20 @@
 package dev.steppe.benchmarks.api;
 
-import com.sun.management.ThreadMXBean;
 import dev.steppe.agent.config.AgentConfigReader;
 import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.base.OperatingFault;
-import dev.steppe.benchmarks.api.JvmMeter.Usage;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.benchmarks.fixture.Positional;
 import dev.steppe.console.Range;
 import dev.steppe.console.TemporaryDirectories;
+import dev.steppe.meter.ProcessorMeter;
+import dev.steppe.meter.Usage;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.transport.tcp.PortReservations;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadInfo;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -52,8 +50,6 @@ public final class AclCostMain extends BenchmarkProgram {
         {'Job': {'ID': 'job-NUMBER', 'Type': 'batch', 'TaskGroups': [{'Name': 'g', 'Tasks': [
          {'Name': 't', 'Driver': 'raw_exec', 'Config': {'command': '/bin/true'}}]}]}}
         """;
-
-    private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     @Option(names = "--directory", paramLabel = "DIR", description = "Where the servers' data are kept during the run.")
     private Path parent = Path.of(System.getProperty("java.io.tmpdir"));
@@ -191,29 +187,17 @@ public final class AclCostMain extends BenchmarkProgram {
     }
 
     private Cost measure(Client client, int firstNumber, int count, IntFunction<Request> request) throws IOException {
-        Usage before = usageOfApi();
+        ProcessorMeter.Sample before = ProcessorMeter.OWN.sample();
         long startNs = System.nanoTime();
         for (int i = 0; i < count; i += CONNECTIONS) {
             client.sendOnAll(firstNumber + i, request);
         }
         long elapsedNs = System.nanoTime() - startNs;
-        Usage used = usageOfApi().since(before);
-        return new Cost(
-                used.processorNs() / 1e3 / count, elapsedNs / 1e3 / count, (double) used.allocatedBytes() / count);
-    }
-
-    private Usage usageOfApi() {
-        Usage sum = Usage.NONE;
-        for (ThreadInfo thread : threads.getThreadInfo(threads.getAllThreadIds())) {
-            if (thread != null
-                    && (thread.getThreadName().contains("api")
-                            || thread.getThreadName().startsWith("vert.x"))) {
-                sum = sum.plus(new Usage(
-                        threads.getThreadCpuTime(thread.getThreadId()),
-                        threads.getThreadAllocatedBytes(thread.getThreadId())));
-            }
-        }
-        return sum;
+        Usage used = ProcessorMeter.OWN
+                .sample()
+                .since(before)
+                .of(thread -> thread.contains("api") || thread.startsWith("vert.x"));
+        return new Cost(used.cpuNs() / 1e3 / count, elapsedNs / 1e3 / count, (double) used.allocatedBytes() / count);
     }
 
     /** Connections to one server, each with one request at a time. */

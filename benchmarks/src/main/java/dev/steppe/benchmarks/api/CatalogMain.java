@@ -1,10 +1,11 @@
 package dev.steppe.benchmarks.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.steppe.benchmarks.api.JvmMeter.Usage;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.console.Range;
 import dev.steppe.jobspec.Jackson;
+import dev.steppe.meter.ProcessorMeter;
+import dev.steppe.meter.Usage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -83,13 +84,13 @@ public final class CatalogMain extends BenchmarkProgram {
     /** One of the two agents, and what was measured of it. */
     private static final class Side {
         private final AgentCalls agent;
-        private final JvmMeter meter;
+        private final ProcessorMeter meter;
         private final List<Double> turnsMs = new ArrayList<>();
         private final SortedMap<String, Usage> byThread = new TreeMap<>();
 
-        Side(ServerProcess process, JvmMeter meter) {
+        Side(ServerProcess process) throws IOException {
             agent = process.calls();
-            this.meter = meter;
+            meter = process.meter();
         }
     }
 
@@ -97,11 +98,9 @@ public final class CatalogMain extends BenchmarkProgram {
     protected void measure() throws IOException, InterruptedException {
         try (ServerProcess left = ServerProcess.withNodes(program, nodeCount);
                 ServerProcess right = ServerProcess.withNodes(program, nodeCount);
-                JvmMeter leftMeter = new JvmMeter(left.pid());
-                JvmMeter rightMeter = new JvmMeter(right.pid());
                 OpenConnections readers = new OpenConnections(right.calls().address())) {
-            Side empty = new Side(left, leftMeter);
-            Side full = new Side(right, rightMeter);
+            Side empty = new Side(left);
+            Side full = new Side(right);
             fill(empty.agent, "consul"); // Simulated nodes have no Consul.
             fill(full.agent, "nomad");
             hold(readers, full.agent);
@@ -109,8 +108,8 @@ public final class CatalogMain extends BenchmarkProgram {
                     "%,d registrations, %,d readers; heap in MB: without %.0f, with %.0f%n",
                     (long) serviceCount * instanceCount,
                     readerCount,
-                    leftMeter.liveBytes() / 1e6,
-                    rightMeter.liveBytes() / 1e6);
+                    empty.meter.liveBytes() / 1e6,
+                    full.meter.liveBytes() / 1e6);
             for (int turn = -WARM_UP_TURNS; turn < turnCount; turn++) {
                 turn(turn % 2 == 0 ? empty : full, turn);
                 turn(turn % 2 == 0 ? full : empty, turn);
@@ -148,7 +147,7 @@ public final class CatalogMain extends BenchmarkProgram {
 
     /** The threads are measured until the allocations run, so their reports count too. */
     private void turn(Side side, int turn) throws IOException, InterruptedException {
-        SortedMap<String, Usage> before = side.meter.usageByThread();
+        ProcessorMeter.Sample before = side.meter.sample();
         long startNs = System.nanoTime();
         for (int i = 0; i < jobsPerTurn; i++) {
             place(side.agent, "job-" + turn + "-" + i, "");
@@ -159,9 +158,10 @@ public final class CatalogMain extends BenchmarkProgram {
         if (turn >= 0) {
             side.turnsMs.add(tookMs);
             side.meter
-                    .usageByThread()
-                    .forEach((thread, usage) -> side.byThread.merge(
-                            thread, usage.since(before.getOrDefault(thread, Usage.NONE)), Usage::plus));
+                    .sample()
+                    .since(before)
+                    .byName()
+                    .forEach((thread, usage) -> side.byThread.merge(thread, usage, Usage::plus));
         }
     }
 
@@ -182,12 +182,12 @@ public final class CatalogMain extends BenchmarkProgram {
         println("thread: processor ms and allocated MB of a turn, without and with");
         full.byThread.forEach((thread, with) -> {
             Usage without = empty.byThread.getOrDefault(thread, Usage.NONE);
-            if (with.processorNs() >= SHOWN_MIN_NS * turnCount && !thread.startsWith("RMI ")) {
+            if (with.cpuNs() >= SHOWN_MIN_NS * turnCount && !thread.startsWith("RMI ")) {
                 printf(
                         "  %-40s %7.1f %7.1f ms %7.1f %7.1f MB%n",
                         thread,
-                        without.processorNs() / 1e6 / turnCount,
-                        with.processorNs() / 1e6 / turnCount,
+                        without.cpuNs() / 1e6 / turnCount,
+                        with.cpuNs() / 1e6 / turnCount,
                         without.allocatedBytes() / 1e6 / turnCount,
                         with.allocatedBytes() / 1e6 / turnCount);
             }

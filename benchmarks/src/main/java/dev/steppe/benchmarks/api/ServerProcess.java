@@ -1,6 +1,9 @@
 package dev.steppe.benchmarks.api;
 
+import com.sun.tools.attach.AttachNotSupportedException;
+import com.sun.tools.attach.VirtualMachine;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.meter.ProcessorMeter;
 import dev.steppe.transport.tcp.PortReservations;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +15,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
 
 /**
  * An agent of Steppe or Nomad in a process of its own, on loopback, with an empty directory that goes with it. A
@@ -199,6 +204,22 @@ final class ServerProcess implements AutoCloseable {
 
     long pid() {
         return process.pid();
+    }
+
+    /** Attaches to the agent's JVM; the connection ends with the process. */
+    @SuppressWarnings("BanJNDI") // The address is that of a process which the benchmark started.
+    ProcessorMeter meter() throws IOException {
+        try {
+            VirtualMachine machine = VirtualMachine.attach(Long.toString(pid()));
+            try {
+                JMXServiceURL address = new JMXServiceURL(machine.startLocalManagementAgent());
+                return ProcessorMeter.of(JMXConnectorFactory.connect(address).getMBeanServerConnection());
+            } finally {
+                machine.detach();
+            }
+        } catch (AttachNotSupportedException fault) {
+            throw new IOException("process " + pid() + " is no JVM that can be measured: name a steppe.jar", fault);
+        }
     }
 
     /** The agent, its descendants, and the processes that it has detached, which name its directory. */

@@ -1,14 +1,14 @@
 package dev.steppe.benchmarks.api;
 
-import dev.steppe.benchmarks.api.JvmMeter.Usage;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.benchmarks.fixture.Positional;
 import dev.steppe.console.Range;
+import dev.steppe.meter.ProcessorMeter;
+import dev.steppe.meter.Usage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -157,17 +157,17 @@ public final class SubmissionsMain extends BenchmarkProgram {
     }
 
     private List<Figure> cost(Path program) throws IOException, InterruptedException {
-        try (ServerProcess server = ServerProcess.withNodes(program, nodeCount);
-                JvmMeter meter = new JvmMeter(server.pid())) {
+        try (ServerProcess server = ServerProcess.withNodes(program, nodeCount)) {
+            ProcessorMeter meter = server.meter();
             SubmissionLoop loop = loop(server);
             runToEnd(server, loop);
             long firstIndex = runToEnd(server, loop);
             long liveBytes = meter.liveBytes();
-            SortedMap<String, Usage> before = meter.usageByThread();
+            ProcessorMeter.Sample before = meter.sample();
             long lastIndex = runToEnd(server, loop);
-            Usage total = serverUsage(before, meter.usageByThread());
+            Usage total = serverUsage(meter.sample().since(before));
             return List.of(
-                    new Figure("us of processor time a job", total.processorNs() / 1e3 / jobCount),
+                    new Figure("us of processor time a job", total.cpuNs() / 1e3 / jobCount),
                     new Figure("bytes allocated a job", (double) total.allocatedBytes() / jobCount),
                     new Figure("bytes of heap kept a job", (double) (meter.liveBytes() - liveBytes) / jobCount),
                     new Figure("log entries a job", (double) (lastIndex - firstIndex) / jobCount));
@@ -187,13 +187,13 @@ public final class SubmissionsMain extends BenchmarkProgram {
     }
 
     /** Prints the share of each thread as well. */
-    private Usage serverUsage(SortedMap<String, Usage> before, SortedMap<String, Usage> after) {
+    private Usage serverUsage(ProcessorMeter.Sample sample) {
         Usage total = Usage.NONE;
-        for (Map.Entry<String, Usage> thread : after.entrySet()) {
-            Usage used = thread.getValue().since(before.getOrDefault(thread.getKey(), Usage.NONE));
+        for (Map.Entry<String, Usage> thread : sample.byName().entrySet()) {
+            Usage used = thread.getValue();
             if (FOREIGN_THREADS.stream().noneMatch(thread.getKey()::contains)) {
                 total = total.plus(used);
-                double us = used.processorNs() / 1e3 / jobCount;
+                double us = used.cpuNs() / 1e3 / jobCount;
                 if (us >= 1) {
                     long bytes = used.allocatedBytes() / jobCount;
                     printf("    %6.1f us %,7d B  %s%n", us, bytes, thread.getKey());

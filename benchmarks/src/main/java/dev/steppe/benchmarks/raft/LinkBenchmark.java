@@ -1,7 +1,6 @@
 package dev.steppe.benchmarks.raft;
 
 import dev.steppe.base.OperatingFault;
-import dev.steppe.bench.raft.AllocationMeter;
 import dev.steppe.bench.raft.ClosedLoop;
 import dev.steppe.bench.raft.GroupUnderLoad;
 import dev.steppe.bench.raft.KeyMaker;
@@ -103,11 +102,8 @@ public final class LinkBenchmark {
 
     private static void measure(String world, ClosedLoop loop, GroupUnderLoad group, int inFlightCount, long windowNs) {
         int entryCount = isOfRuns(world) ? RUN_COUNT : 1;
-        long beforeBytes = AllocationMeter.allBytes();
-        long beforeCount = loop.doneCount();
         int frameCount = (inFlightCount + entryCount - 1) / entryCount;
         WindowFigures figures = loop.run(group, frameCount, windowNs, STALL_NS);
-        double passed = 2.0 * entryCount * (loop.doneCount() - beforeCount);
         System.out.println(String.format(
                 Locale.ROOT,
                 "%-10s %9d %10.0f %8.1f %8.1f %9.2f %14.3f %9.2f",
@@ -116,7 +112,7 @@ public final class LinkBenchmark {
                 2 * entryCount * figures.commitsPerSecond(),
                 figures.p50Us(),
                 figures.p99Us(),
-                (AllocationMeter.allBytes() - beforeBytes) / passed,
+                figures.allocatedBytes() / 2 / entryCount,
                 figures.processorUs() / 2 / entryCount,
                 figures.foreignShare()));
     }

@@ -53,7 +53,7 @@ public final class ClosedLoop implements GroupUnderLoad.Acks {
      */
     public WindowFigures run(GroupUnderLoad group, int inFlightCount, long windowNs, long stallNs) {
         latencies.reset();
-        ProcessorMeter meter = ProcessorMeter.start();
+        WindowFigures.Start start = WindowFigures.Start.now();
         long startNs = System.nanoTime();
         long startCount = doneCount;
         long progressNs = startNs;
@@ -67,7 +67,7 @@ public final class ClosedLoop implements GroupUnderLoad.Acks {
             checkProgress(nowNs - progressNs, stallNs);
         }
         WindowFigures figures =
-                WindowFigures.of(inFlightCount, doneCount - startCount, nowNs - startNs, latencies, meter);
+                WindowFigures.of(inFlightCount, doneCount - startCount, nowNs - startNs, latencies, start);
         drain(group, stallNs);
         return figures;
     }
@@ -78,7 +78,7 @@ public final class ClosedLoop implements GroupUnderLoad.Acks {
      */
     public WindowFigures runEvenly(GroupUnderLoad group, double ratePerSecond, long windowNs, long stallNs) {
         latencies.reset();
-        ProcessorMeter meter = ProcessorMeter.start();
+        WindowFigures.Start start = WindowFigures.Start.now();
         double gapNs = TimeUnit.SECONDS.toNanos(1) / ratePerSecond;
         long startNs = System.nanoTime();
         long startCount = doneCount;
@@ -99,7 +99,7 @@ public final class ClosedLoop implements GroupUnderLoad.Acks {
         }
         drain(group, stallNs);
         long endNs = System.nanoTime();
-        return WindowFigures.of(IN_FLIGHT_MAX, doneCount - startCount, endNs - startNs, latencies, meter);
+        return WindowFigures.of(IN_FLIGHT_MAX, doneCount - startCount, endNs - startNs, latencies, start);
     }
 
     /** Commits {@code commandCount} more commands, {@code inFlightCount} at a time, without measuring. */

@@ -1,5 +1,8 @@
 package dev.steppe.bench.raft;
 
+import dev.steppe.doctor.MachineFiles;
+import dev.steppe.doctor.ProcessorTimes;
+import dev.steppe.meter.ProcessorMeter;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
@@ -25,17 +28,27 @@ public record WindowFigures(
         double foreignShare) {
     private static final double US = 1_000.0;
 
-    static WindowFigures of(
-            int inFlightCount, long commitCount, long windowNs, Histogram latencies, ProcessorMeter meter) {
+    /** The counters of machine and process at the start of a window. */
+    record Start(ProcessorTimes machine, ProcessorMeter.Sample process) {
+        static Start now() {
+            return new Start(ProcessorTimes.of(MachineFiles.REAL), ProcessorMeter.OWN.sample());
+        }
+    }
+
+    static WindowFigures of(int inFlightCount, long commitCount, long windowNs, Histogram latencies, Start start) {
+        ProcessorMeter.Sample used = ProcessorMeter.OWN.sample().since(start.process());
         return new WindowFigures(
                 inFlightCount,
                 commitCount * (double) TimeUnit.SECONDS.toNanos(1) / windowNs,
                 latencies.getValueAtPercentile(50) / US,
                 latencies.getValueAtPercentile(99) / US,
                 latencies.getValueAtPercentile(99.9) / US,
-                meter.ownNs() / US / Math.max(1, commitCount),
-                (double) meter.allocatedBytes() / Math.max(1, commitCount),
-                meter.foreignShare());
+                used.processNs() / US / Math.max(1, commitCount),
+                (double) used.allocatedBytes() / Math.max(1, commitCount),
+                ProcessorTimes.of(MachineFiles.REAL)
+                                .othersPctSince(start.machine())
+                                .orElse(0)
+                        / 100);
     }
 
     /** One line that {@link #decode} reads in another process. */

@@ -7,6 +7,7 @@ import dev.steppe.load.Operations;
 import dev.steppe.load.Phase;
 import dev.steppe.load.Ramp;
 import dev.steppe.load.RemoteReport;
+import dev.steppe.meter.Usage;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -140,7 +141,7 @@ final class LoadScreen {
                         : "");
     }
 
-    private static String usage(Operations all, Operations.Usage usage) {
+    private static String usage(Operations all, Usage usage) {
         return String.format(
                 Locale.ROOT,
                 "%,.1f us CPU, %,.0f bytes",
