@@ -15,6 +15,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 transport        | DETERMINISTIC |
                 raft.quorum      | DETERMINISTIC |
                 raft.node        | IO            |
+                raft.storage.memory | IO         |
                 transport.tls    | IO            |
                 transport.tcp    | IO            |
                 """).packages("""
@@ -34,7 +35,6 @@ final class ArchitectureTest extends ArchitectureContract {
                 model.rollout    | DETERMINISTIC | model.job model.placement
                 model.refusal    | DETERMINISTIC | model.job model.placement
                 model.volume     | DETERMINISTIC | model.job model.placement
-                api              | IO            | model.* raft.api transport.tls
                 model.keyvalue   | DETERMINISTIC | model.job
                 command          | DETERMINISTIC | model.*
                 codec            | DETERMINISTIC | model.* command
@@ -56,6 +56,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 rank.fragment    | DETERMINISTIC | model.* capacity rank.score state state.proposal state.table
                 rank             | DETERMINISTIC | model.* capacity rank.fragment rank.score state state.proposal state.table
                 rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal
+                api              | IO            | model.* feasible rank raft.api transport.tls
                 planner          | DETERMINISTIC | model.* capacity feasible keyvalue rank rank.preempt rank.score reconcile state state.proposal state.table
                 queue            | DETERMINISTIC | model.* capacity feasible keyvalue planner rank.preempt rank.score state state.table
                 region.spi       | API           | model.job model.rollout

@@ -400,6 +400,18 @@ public interface Engine extends AutoCloseable {
     int doWork();
 
     /**
+     * Calls {@link #doWork} until the engine has done all that it can without more time passing: requests are answered,
+     * and their jobs are placed or wait.
+     */
+    default void runUntilIdle() {
+        // An agent that reacts to the clock may pass work on without counting it.
+        int idleCount = 0;
+        while (idleCount < 2) {
+            idleCount = doWork() == 0 ? idleCount + 1 : 0;
+        }
+    }
+
+    /**
      * Ends every thread of the engine, completes every future and releases the directory. Idempotent; may be called
      * from any thread, even an interrupted one. Refused with {@code IllegalStateException} on a thread of the engine,
      * which cannot wait for its own end.

@@ -1,10 +1,17 @@
 package dev.steppe.api;
 
 import dev.steppe.base.Required;
+import dev.steppe.feasible.FeasibilityCheck;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.model.retention.Retention;
+import dev.steppe.rank.Scorer;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration of an embedded engine.
  *
- * @param directory holds the log and the identity; created if absent
+ * @param directory holds the log and the identity; created if absent. Null only for an engine in memory
  * @param region the name of this engine in region blocks of jobs, in messages and in thread names. It is not stored, so
  *     a directory may be opened under another name later
  * @param threads which threads run the engine
@@ -35,9 +42,11 @@ import org.jspecify.annotations.Nullable;
  * @param watcher which plugin rolls jobs out over regions
  * @param federation the other regions; null = this region is isolated, and no other can join it
  * @param maxLevel the region is not raised above this {@linkplain ApplyRule level} while this server is a member
+ * @param environment what the {@linkplain #builder() builder} sets in place of the platform's disk and clock, and adds
+ *     to its plugins
  */
 public record EngineConfig(
-        Path directory,
+        @Nullable Path directory,
         String region,
         EngineThreads threads,
         int planners,
@@ -49,13 +58,26 @@ public record EngineConfig(
         @Nullable Executor callbacks,
         WatcherConfig watcher,
         @Nullable Federation federation,
-        int maxLevel) {
+        int maxLevel,
+        EngineEnvironment environment) {
     /**
-     * Refuses null, planners out of range, a negative heartbeat, an empty region, a cluster without threads, and a
-     * federation without a cluster.
+     * Refuses null, planners out of range, a negative heartbeat, an empty region, a cluster without threads, a
+     * federation without a cluster, and what the environment excludes.
      */
     public EngineConfig {
-        Required.value("directory", directory);
+        if (!Required.value("environment", environment).isInMemory()) {
+            Objects.requireNonNull(directory, "directory must not be null");
+        } else if (directory != null
+                || cluster != null
+                || !Required.value("history", history).isNone()) {
+            throw new IllegalArgumentException(
+                    "an engine in memory has no directory, cluster or history, which need a disk:"
+                            + " leave them out, or call directory()");
+        }
+        if (cluster != null && environment.clock() != null) {
+            throw new IllegalArgumentException(
+                    "the elections of a cluster need the platform's clock: leave out clock()");
+        }
         Required.value("region", region);
         Required.value("threads", threads);
         Required.value("retention", retention);
@@ -106,7 +128,8 @@ public record EngineConfig(
                 callbacks,
                 watcher,
                 federation,
-                ApplyRule.NEWEST_LEVEL);
+                ApplyRule.NEWEST_LEVEL,
+                EngineEnvironment.DEFAULT);
     }
 
     /** Without other regions. */
@@ -200,56 +223,17 @@ public record EngineConfig(
 
     /** A copy with other threads. */
     public EngineConfig with(EngineThreads newThreads) {
-        return new EngineConfig(
-                directory,
-                region,
-                newThreads,
-                planners,
-                heartbeatMs,
-                retention,
-                history,
-                onFault,
-                cluster,
-                callbacks,
-                watcher,
-                federation,
-                maxLevel);
+        return toBuilder().threads(newThreads).build();
     }
 
     /** A copy with a callback for a fault that ends the engine. */
     public EngineConfig with(Consumer<EngineFault> newListener) {
-        return new EngineConfig(
-                directory,
-                region,
-                threads,
-                planners,
-                heartbeatMs,
-                retention,
-                history,
-                newListener,
-                cluster,
-                callbacks,
-                watcher,
-                federation,
-                maxLevel);
+        return toBuilder().onFault(newListener).build();
     }
 
     /** A copy with another retention and history. */
     public EngineConfig with(Retention newRetention, HistoryLimits newHistory) {
-        return new EngineConfig(
-                directory,
-                region,
-                threads,
-                planners,
-                heartbeatMs,
-                newRetention,
-                newHistory,
-                onFault,
-                cluster,
-                callbacks,
-                watcher,
-                federation,
-                maxLevel);
+        return toBuilder().retention(newRetention).history(newHistory).build();
     }
 
     /**
@@ -257,20 +241,7 @@ public record EngineConfig(
      * each other have different regions, and with TLS certificates of their own.
      */
     public EngineConfig withCluster(Cluster newCluster) {
-        return new EngineConfig(
-                directory,
-                region,
-                threads,
-                planners,
-                heartbeatMs,
-                retention,
-                history,
-                onFault,
-                Required.value("cluster", newCluster),
-                callbacks,
-                watcher,
-                federation,
-                maxLevel);
+        return toBuilder().cluster(newCluster).build();
     }
 
     /**
@@ -278,74 +249,22 @@ public record EngineConfig(
      * of {@link Engine#watch(long, java.util.function.Consumer)} are called there, too.
      */
     public EngineConfig withCallbacks(Executor executor) {
-        return new EngineConfig(
-                directory,
-                region,
-                threads,
-                planners,
-                heartbeatMs,
-                retention,
-                history,
-                onFault,
-                cluster,
-                Required.value("executor", executor),
-                watcher,
-                federation,
-                maxLevel);
+        return toBuilder().callbacks(executor).build();
     }
 
     /** A copy with another rollout watcher, such as {@code WatcherConfig.named("freeze")}. */
     public EngineConfig withWatcher(WatcherConfig newWatcher) {
-        return new EngineConfig(
-                directory,
-                region,
-                threads,
-                planners,
-                heartbeatMs,
-                retention,
-                history,
-                onFault,
-                cluster,
-                callbacks,
-                newWatcher,
-                federation,
-                maxLevel);
+        return toBuilder().watcher(newWatcher).build();
     }
 
     /** A copy for a region with another name. */
     public EngineConfig withRegion(String newRegion) {
-        return new EngineConfig(
-                directory,
-                newRegion,
-                threads,
-                planners,
-                heartbeatMs,
-                retention,
-                history,
-                onFault,
-                cluster,
-                callbacks,
-                watcher,
-                federation,
-                maxLevel);
+        return toBuilder().region(newRegion).build();
     }
 
     /** A copy whose region is federated with others; needs a {@link #withCluster cluster}. */
     public EngineConfig withFederation(Federation newFederation) {
-        return new EngineConfig(
-                directory,
-                region,
-                threads,
-                planners,
-                heartbeatMs,
-                retention,
-                history,
-                onFault,
-                cluster,
-                callbacks,
-                watcher,
-                Required.value("federation", newFederation),
-                maxLevel);
+        return toBuilder().federation(newFederation).build();
     }
 
     /**
@@ -353,19 +272,194 @@ public record EngineConfig(
      * region that has passed the level keeps its own, and a warning is logged.
      */
     public EngineConfig withMaxLevel(int level) {
-        return new EngineConfig(
-                directory,
-                region,
-                threads,
-                planners,
-                heartbeatMs,
-                retention,
-                history,
-                onFault,
-                cluster,
-                callbacks,
-                watcher,
-                federation,
-                level);
+        return toBuilder().maxLevel(level).build();
+    }
+
+    /** Begins with region {@code local}, one thread, one planner and no heartbeats; needs a directory or memory. */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /** A builder that begins with this configuration. */
+    public Builder toBuilder() {
+        Builder builder = new Builder();
+        builder.directory = directory;
+        builder.region = region;
+        builder.threads = threads;
+        builder.planners = planners;
+        builder.heartbeatMs = heartbeatMs;
+        builder.retention = retention;
+        builder.history = history;
+        builder.onFault = onFault;
+        builder.cluster = cluster;
+        builder.callbacks = callbacks;
+        builder.watcher = watcher;
+        builder.federation = federation;
+        builder.maxLevel = maxLevel;
+        builder.isInMemory = environment.isInMemory();
+        builder.clock = environment.clock();
+        builder.checks.addAll(environment.checks());
+        builder.scorers.addAll(environment.scorers());
+        return builder;
+    }
+
+    /** Collects the settings that {@link EngineConfig} describes; {@link #build} checks them. Owned by one thread. */
+    public static final class Builder {
+        private final List<FeasibilityCheck> checks = new ArrayList<>();
+        private final List<Scorer> scorers = new ArrayList<>();
+        private @Nullable Path directory;
+        private String region = "local";
+        private EngineThreads threads = EngineThreads.SHARED;
+        private int planners = 1;
+        private long heartbeatMs;
+        private Retention retention = Retention.DEFAULT;
+        private HistoryLimits history = HistoryLimits.NONE;
+        private Consumer<EngineFault> onFault = fault -> {};
+        private @Nullable Cluster cluster;
+        private @Nullable Executor callbacks;
+        private WatcherConfig watcher = WatcherConfig.DEFAULT;
+        private @Nullable Federation federation;
+        private int maxLevel = ApplyRule.NEWEST_LEVEL;
+        private boolean isInMemory;
+        private @Nullable InstantSource clock;
+
+        private Builder() {}
+
+        /** Keeps the log in a directory, instead of in memory. */
+        public Builder directory(Path newDirectory) {
+            directory = Required.value("directory", newDirectory);
+            isInMemory = false;
+            return this;
+        }
+
+        /** Keeps the log in memory: no file is touched, and the state ends with the engine. No cluster or history. */
+        public Builder inMemory() {
+            directory = null;
+            isInMemory = true;
+            return this;
+        }
+
+        /**
+         * Replaces the platform's clocks, for dates and for every time-out of the scheduler; read to the millisecond,
+         * on the threads of the engine. Time-outs ignore a step backwards. No cluster.
+         */
+        public Builder clock(InstantSource newClock) {
+            clock = Required.value("clock", newClock);
+            return this;
+        }
+
+        /** Adds a check, which runs after those that {@link java.util.ServiceLoader} finds. */
+        public Builder check(FeasibilityCheck check) {
+            checks.add(Required.value("check", check));
+            return this;
+        }
+
+        /** Adds a scorer to those that {@link java.util.ServiceLoader} finds. All planners share the object. */
+        public Builder scorer(Scorer scorer) {
+            scorers.add(Required.value("scorer", scorer));
+            return this;
+        }
+
+        /** See {@link EngineConfig#heartbeatMs()}; zero, or at least a millisecond. */
+        public Builder heartbeats(Duration duration) {
+            heartbeatMs = Required.value("duration", duration).isZero() ? 0 : checkedMs(duration);
+            return this;
+        }
+
+        private static long checkedMs(Duration duration) {
+            if (duration.toMillis() < 1) {
+                throw new IllegalArgumentException(
+                        "the interval of heartbeats must be 0 or at least 1 ms: " + duration);
+            }
+            return duration.toMillis();
+        }
+
+        /** See {@link EngineConfig#region()}. */
+        public Builder region(String newRegion) {
+            region = newRegion;
+            return this;
+        }
+
+        /** See {@link EngineConfig#threads()}. */
+        public Builder threads(EngineThreads newThreads) {
+            threads = newThreads;
+            return this;
+        }
+
+        /** See {@link EngineConfig#planners()}. */
+        public Builder planners(int count) {
+            planners = count;
+            return this;
+        }
+
+        /** See {@link EngineConfig#retention()}. */
+        public Builder retention(Retention newRetention) {
+            retention = newRetention;
+            return this;
+        }
+
+        /** See {@link EngineConfig#history()}. */
+        public Builder history(HistoryLimits newHistory) {
+            history = newHistory;
+            return this;
+        }
+
+        /** See {@link EngineConfig#onFault()}. */
+        public Builder onFault(Consumer<EngineFault> listener) {
+            onFault = listener;
+            return this;
+        }
+
+        /** See {@link EngineConfig#cluster()}. */
+        public Builder cluster(Cluster newCluster) {
+            cluster = Required.value("cluster", newCluster);
+            return this;
+        }
+
+        /** See {@link EngineConfig#callbacks()}. */
+        public Builder callbacks(Executor executor) {
+            callbacks = Required.value("executor", executor);
+            return this;
+        }
+
+        /** See {@link EngineConfig#watcher()}. */
+        public Builder watcher(WatcherConfig newWatcher) {
+            watcher = newWatcher;
+            return this;
+        }
+
+        /** See {@link EngineConfig#federation()}. */
+        public Builder federation(Federation newFederation) {
+            federation = Required.value("federation", newFederation);
+            return this;
+        }
+
+        /** See {@link EngineConfig#maxLevel()}. */
+        public Builder maxLevel(int level) {
+            maxLevel = level;
+            return this;
+        }
+
+        /** Refuses what the constructor of {@link EngineConfig} refuses. */
+        public EngineConfig build() {
+            if (directory == null && !isInMemory) {
+                throw new IllegalStateException("the engine has no place for its log: call directory() or inMemory()");
+            }
+            return new EngineConfig(
+                    directory,
+                    region,
+                    threads,
+                    planners,
+                    heartbeatMs,
+                    retention,
+                    history,
+                    onFault,
+                    cluster,
+                    callbacks,
+                    watcher,
+                    federation,
+                    maxLevel,
+                    new EngineEnvironment(isInMemory, clock, checks, scorers));
+        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.steppe.leader;
 
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.leader.TrackedEvaluation.Phase;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
@@ -40,17 +41,18 @@ public final class EvalBroker {
     private final Map<JobKey, JobEvaluations> jobs = new HashMap<>(); // look-up only, never iterated
     private final TreeSet<TrackedEvaluation> ready = new TreeSet<>(TrackedEvaluation.READY_ORDER);
     private final TreeSet<TrackedEvaluation> timers = new TreeSet<>(TrackedEvaluation.TIMER_ORDER);
-    private final JobQueue queue = new JobQueue(this::wake);
+    private final JobQueue queue;
     private long resetIndex;
     private long lastToken;
 
     /** An empty broker, which does nothing until it is told to {@link #lead}. */
     public EvalBroker(BrokerConfig config, BrokerOutput output) {
-        this(config, output, () -> 0);
+        this(config, output, () -> 0, PluginChecks.installed());
     }
 
-    /** The same with a clock for {@link Lease#readyNs}, on which no decision depends. */
-    EvalBroker(BrokerConfig config, BrokerOutput output, NanoClock clock) {
+    /** The same with a clock for {@link Lease#readyNs}, on which no decision depends, and the planners' checks. */
+    EvalBroker(BrokerConfig config, BrokerOutput output, NanoClock clock, PluginChecks checks) {
+        queue = new JobQueue(this::wake, checks);
         this.clock = clock;
         this.config = config;
         this.output = output;

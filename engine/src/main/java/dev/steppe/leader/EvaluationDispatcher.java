@@ -2,6 +2,7 @@ package dev.steppe.leader;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
@@ -63,7 +64,9 @@ final class EvaluationDispatcher {
         this.proposals = proposals;
         this.views = views;
         this.planners = planners;
-        broker = new EvalBroker(BrokerConfig.DEFAULT, new Requests(), meter.clock());
+        PluginChecks checks =
+                planners.isEmpty() ? PluginChecks.installed() : planners.get(0).checks();
+        broker = new EvalBroker(BrokerConfig.DEFAULT, new Requests(), meter.clock(), checks);
         meter.addBacklog("evaluations", readyCount::getOpaque);
         meter.addBacklog("leases", leaseCount::getOpaque);
     }

@@ -87,7 +87,7 @@ public record HeartbeatConfig(long intervalMs, long spacingNs, long graceMs, lon
     }
 
     /** What a pause of the leader agent may last without being added to the time of every node. */
-    long pauseMs() {
+    public long pauseMs() {
         return graceMs() / 2;
     }
 }

@@ -3,6 +3,7 @@ package dev.steppe.leader;
 import dev.steppe.applier.PlanAnswer;
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.metrics.Stage;
 import dev.steppe.metrics.StageTimer;
 import dev.steppe.model.config.ApplyRule;
@@ -140,6 +141,11 @@ final class PlannerAgent implements WakeableAgent {
     @Override
     public String roleName() {
         return "planner-" + number;
+    }
+
+    /** The checks of its planner, which the queue must share. Before the agent runs. */
+    PluginChecks checks() {
+        return planner.checks();
     }
 
     /** Queues a message; false if the mailbox is full. Any thread. */

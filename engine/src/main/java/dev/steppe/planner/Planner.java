@@ -96,6 +96,11 @@ public final class Planner {
         return new Planner(config, scorers, checks);
     }
 
+    /** The checks that the embedder has added. */
+    public PluginChecks checks() {
+        return checks;
+    }
+
     private void renewSearch() {
         visitedBefore += search.visitedCount();
         copiedBefore += search.copiedCount();

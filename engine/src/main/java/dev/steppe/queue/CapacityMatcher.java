@@ -1,6 +1,7 @@
 package dev.steppe.queue;
 
 import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -49,14 +50,14 @@ final class CapacityMatcher {
     private StateView view;
 
     /** {@code waiters} is read only; the owner reports each change of it. */
-    CapacityMatcher(StateView view, Map<JobKey, Waiter> waiters, LongConsumer wake) {
+    CapacityMatcher(StateView view, Map<JobKey, Waiter> waiters, LongConsumer wake, PluginChecks checks) {
         this.view = view;
         this.waiters = waiters;
         this.wake = wake;
         QueueSettings settings = QueueSettings.of(view);
         shares = settings.weights().isEmpty() ? null : new Shares(settings.weights(), view);
         claims = new ClaimTable(view.index());
-        reader = new DemandReader(view, shares != null);
+        reader = new DemandReader(view, shares != null, checks);
         quotas = new QuotaHeadroom(view);
         reservations = new ReservationTracker(settings, claims, reader, quotas);
         for (Waiter waiter : waiters.values()) {

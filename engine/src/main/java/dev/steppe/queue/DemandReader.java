@@ -6,6 +6,7 @@ import dev.steppe.capacity.GroupUsage;
 import dev.steppe.feasible.ConditionParser;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
@@ -33,12 +34,13 @@ import org.jspecify.annotations.Nullable;
 final class DemandReader {
     private static final int REQUIREMENT_SETS_MAX = 16_384;
 
-    private final FeasibilityMemo memo = new FeasibilityMemo(REQUIREMENT_SETS_MAX);
+    private final FeasibilityMemo memo;
     private final GroupRequestCache requests;
     private final boolean hasShares;
 
     /** A reader for views at the level of {@code view}. */
-    DemandReader(StateView view, boolean hasShares) {
+    DemandReader(StateView view, boolean hasShares, PluginChecks checks) {
+        memo = new FeasibilityMemo(REQUIREMENT_SETS_MAX, checks);
         requests = new GroupRequestCache(new FeasibleNodeReader(ConditionParser.in(view::follows)));
         this.hasShares = hasShares;
     }

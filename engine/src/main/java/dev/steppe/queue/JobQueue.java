@@ -1,6 +1,7 @@
 package dev.steppe.queue;
 
 import dev.steppe.base.Invariant;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.JobKey;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JobQueue {
     private final LongConsumer wake;
+    private final PluginChecks checks;
     private final Map<JobKey, Waiter> waiters = new LinkedHashMap<>();
     private @Nullable StateView view;
     private @Nullable CapacityMatcher matcher;
@@ -33,8 +35,12 @@ public final class JobQueue {
     private int lowestArrival = Integer.MAX_VALUE;
     private long visitedBefore;
 
-    /** {@code wake} receives the id of each blocked evaluation that is to be planned, and calls {@link #woken}. */
-    public JobQueue(LongConsumer wake) {
+    /**
+     * {@code wake} receives the id of each blocked evaluation that is to be planned, and calls {@link #woken};
+     * {@code checks} are those of the planners.
+     */
+    public JobQueue(LongConsumer wake, PluginChecks checks) {
+        this.checks = checks;
         this.wake = wake;
     }
 
@@ -127,7 +133,7 @@ public final class JobQueue {
         }
         StateView current = Objects.requireNonNull(view);
         if (matcher == null) {
-            matcher = new CapacityMatcher(current, waiters, wake);
+            matcher = new CapacityMatcher(current, waiters, wake, checks);
             published = null;
         }
         matcher.match(lowestArrival, nowMs);

@@ -5,6 +5,7 @@ import dev.steppe.api.DryRun.Amounts;
 import dev.steppe.api.DryRun.Change;
 import dev.steppe.api.DryRun.GroupPlan;
 import dev.steppe.api.DryRun.Placement;
+import dev.steppe.api.EngineEnvironment;
 import dev.steppe.feasible.SubmissionRules;
 import dev.steppe.fsm.SubmissionPreview;
 import dev.steppe.model.job.Interpolation;
@@ -27,7 +28,6 @@ import dev.steppe.planner.PlannerConfig;
 import dev.steppe.planner.Remedy;
 import dev.steppe.queue.QueueReport;
 import dev.steppe.queue.QueueView;
-import dev.steppe.rank.Scorer;
 import dev.steppe.rank.Shard;
 import dev.steppe.reconcile.ReconcileResult.DesiredUpdates;
 import dev.steppe.state.StateView;
@@ -58,9 +58,9 @@ final class DryRunPlanner {
      * What a job is planned on.
      *
      * @param queue the claims of waiting jobs; null if there are none, or this server does not lead
-     * @param scorers those of the engine's planners
+     * @param environment has the checks and scorers of the engine's planners
      */
-    record Basis(StateView view, @Nullable QueueView queue, List<Scorer> scorers) {
+    record Basis(StateView view, @Nullable QueueView queue, EngineEnvironment environment) {
         /** Claims name nodes by ordinals, which hold as long as no node changes. */
         Claims claims() {
             return queue != null && queue.view().nodeHash() == view.nodeHash() ? queue.claims() : Claims.NONE;
@@ -106,7 +106,8 @@ final class DryRunPlanner {
             return new DryRun("", view.index(), row.version(), List.of());
         }
         try {
-            Explanation explanation = new Planner(WHOLE, basis.scorers())
+            Explanation explanation = new Planner(
+                            WHOLE, ServerWiring.scorers(basis.environment()), ServerWiring.checks(basis.environment()))
                     .explain(
                             evaluation(row, view.index() + 1),
                             view,

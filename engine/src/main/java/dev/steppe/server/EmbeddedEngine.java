@@ -217,7 +217,7 @@ final class EmbeddedEngine implements Engine {
                 return DryRun.refused(EngineSender.DENIED);
             }
             return server.isRunning()
-                    ? DryRunPlanner.plan(job, new DryRunPlanner.Basis(view, server.queueView(), ServerWiring.scorers()))
+                    ? DryRunPlanner.plan(job, server.dryRunBasis(view))
                     : DryRun.refused(leader.endReason());
         };
         CompletableFuture<StateView> view = leader.current();

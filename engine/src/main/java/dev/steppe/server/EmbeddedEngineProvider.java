@@ -11,12 +11,18 @@ import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.quorum.Membership;
 import dev.steppe.runtime.IdleChoice;
+import dev.steppe.runtime.SteadyClock;
 import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.server.ServerConfig.RegionLane;
 import dev.steppe.server.ServerConfig.ServerLane;
 import dev.steppe.transport.tcp.NettyVersion;
+import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /** Creates embedded engines: one server, alone without a network, or one of a cluster. */
@@ -29,10 +35,19 @@ public final class EmbeddedEngineProvider implements EngineProvider {
 
     private static final RaftConfig.Timing TIMING = new RaftConfig.Timing(20, 1_000, 2_000);
 
+    /** Stands in messages; it is never opened. */
+    private static final Path NO_DIRECTORY = Path.of("(memory)");
+
+    /** The shortest segments that take the default's largest entry. */
+    private static final RaftConfig.Limits LIMITS_IN_MEMORY = RaftConfig.Limits.SMALL;
+
+    /** Snapshots only bound the memory of the log, as no follower reads it. */
+    private static final RaftConfig.Snapshots SNAPSHOTS_IN_MEMORY = new RaftConfig.Snapshots(64L << 20, 0, 0);
+
     @Override
     public Engine open(EngineConfig config) throws OperatingFault {
         Required.value("config", config);
-        ServerWorld world = ServerWorld.real();
+        ServerWorld world = worldOf(config);
         Cluster cluster = config.cluster();
         if (cluster == null) {
             return open(config, world, null);
@@ -63,11 +78,24 @@ public final class EmbeddedEngineProvider implements EngineProvider {
             requests.onEnd(fault, isDirectoryFree);
         };
         ServerWorld connected = loops == null ? world.withViews(changes) : world.with(loops.network(), changes);
-        RegionServer server = RegionServer.open(serverOf(config), connected, faults);
+        ServerTuning tuning = ServerTuning.NONE.with(config.environment());
+        RegionServer server = RegionServer.open(serverOf(config), tuning, connected, faults);
         return new EmbeddedEngine(server, requests, world.wallClock(), changes, loops);
     }
 
-    private static ServerConfig serverOf(EngineConfig config) {
+    /** The platform, with the embedder's clock for both time-outs and dates if there is one. */
+    private static ServerWorld worldOf(EngineConfig config) {
+        ServerWorld real = ServerWorld.real();
+        InstantSource clock = config.environment().clock();
+        if (clock == null) {
+            return real;
+        }
+        long startMs = clock.millis();
+        NanoClock elapsed = SteadyClock.of(() -> TimeUnit.MILLISECONDS.toNanos(clock.millis() - startMs));
+        return new ServerWorld(elapsed, clock::millis, real.entropy(), real.haltSwitch(), null, real.views());
+    }
+
+    static ServerConfig serverOf(EngineConfig config) {
         Cluster cluster = config.cluster();
         ServerConfig.Work work = new ServerConfig.Work(
                         layout(config), IdleChoice.BACK_OFF, config.planners(), config.heartbeatMs())
@@ -76,7 +104,7 @@ public final class EmbeddedEngineProvider implements EngineProvider {
                 cluster == null
                         ? raft(config, 1, List.of(new Member(1, "localhost", 0)), false)
                         : raft(config, cluster.memberId(), cluster.members(), cluster.isJoining()),
-                config.directory(),
+                Objects.requireNonNullElse(config.directory(), NO_DIRECTORY),
                 cluster == null ? ServerConfig.Lanes.NONE : lanes(config, cluster),
                 work,
                 config.watcher().settings(),
@@ -95,13 +123,15 @@ public final class EmbeddedEngineProvider implements EngineProvider {
         RaftConfig.Options options = RaftConfig.Options.DEFAULT
                 .withVotersWithin(RaftConfig.Options.ANY_DISTANCE)
                 .withLease(NO_TRUST_IN_CLOCKS_PPM);
+        boolean isInMemory = config.environment().isInMemory();
+        options = isInMemory ? options.with(SNAPSHOTS_IN_MEMORY) : options;
         return new RaftConfig(
                 CLUSTER_ID,
                 config.region(),
                 memberId,
                 members,
                 TIMING,
-                RaftConfig.Limits.DEFAULT,
+                isInMemory ? LIMITS_IN_MEMORY : RaftConfig.Limits.DEFAULT,
                 isJoining ? options.joining() : options);
     }
 

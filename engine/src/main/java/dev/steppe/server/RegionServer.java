@@ -140,11 +140,7 @@ public final class RegionServer implements AutoCloseable {
         return open(config, tuning, world, (fault, isReleased) -> {});
     }
 
-    static RegionServer open(ServerConfig config, ServerWorld world, FaultListener faults) throws OperatingFault {
-        return open(config, ServerTuning.NONE, world, faults);
-    }
-
-    private static RegionServer open(ServerConfig config, ServerTuning tuning, ServerWorld world, FaultListener faults)
+    static RegionServer open(ServerConfig config, ServerTuning tuning, ServerWorld world, FaultListener faults)
             throws OperatingFault {
         Required.value("config", config);
         Required.value("world", world);
@@ -247,10 +243,15 @@ public final class RegionServer implements AutoCloseable {
      * each group.
      */
     public DryRun explain(Job job) {
-        return DryRunPlanner.planIn(
-                region,
-                Required.value("job", job),
-                new DryRunPlanner.Basis(view(), queueView(), ServerWiring.scorers()));
+        return DryRunPlanner.planIn(region, Required.value("job", job), dryRunBasis(view()));
+    }
+
+    DryRunPlanner.Basis dryRunBasis(StateView view) {
+        return new DryRunPlanner.Basis(view, queueView(), tuning.environment());
+    }
+
+    ServerParts parts() {
+        return parts;
     }
 
     /** The jobs that wait for capacity in the newest state, read on the calling thread. Any thread. */

@@ -6,6 +6,7 @@ import dev.steppe.leader.FederationTasks;
 import dev.steppe.leader.LeaderAgent;
 import dev.steppe.leader.PendingRegistrations;
 import dev.steppe.metrics.ServerMeter;
+import dev.steppe.planner.Planner;
 import dev.steppe.raft.node.RaftNode;
 import dev.steppe.runtime.AgentHost;
 import dev.steppe.runtime.FailStop;
@@ -30,6 +31,7 @@ record ServerParts(
         @Nullable Archive archive,
         ServerMeter meter,
         LongSupplier requestedSnapshotIndex,
+        List<Planner> planners,
         List<Agent> agents) {
     private static final long SNAPSHOT_WAIT_NS = TimeUnit.SECONDS.toNanos(5);
 

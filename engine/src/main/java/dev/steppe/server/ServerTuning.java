@@ -1,21 +1,27 @@
 package dev.steppe.server;
 
+import dev.steppe.api.EngineEnvironment;
 import dev.steppe.base.Internal;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.leader.HeartbeatConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of an agent's server that {@link ServerConfig} does not offer to embedders.
+ * The settings of a server that {@link ServerConfig} does not offer.
  *
  * @param heartbeats null = they follow from {@link ServerConfig.Work#heartbeatMs()}
  * @param archiveMaxBytes the disk space for collected allocations, from 1 MiB; 0 = as {@link ServerConfig.Work} has it
  * @param expiredTokenMs the retention of a token after its expiry
  * @param stateMaxBytes the heap that this server gives to the state
+ * @param environment where the log is, and the checks and scorers that an embedder adds; its clock is not read
  */
 @Internal
 public record ServerTuning(
-        @Nullable Heartbeats heartbeats, long archiveMaxBytes, long expiredTokenMs, long stateMaxBytes) {
+        @Nullable Heartbeats heartbeats,
+        long archiveMaxBytes,
+        long expiredTokenMs,
+        long stateMaxBytes,
+        EngineEnvironment environment) {
     /** Changes nothing. */
     public static final ServerTuning NONE = new ServerTuning(null, 0, AclTables.EXPIRED_TOKEN_AGE_MS);
 
@@ -31,12 +37,21 @@ public record ServerTuning(
 
     /** With the budget of an embedded server, which holds two states while it installs a snapshot or rolls back. */
     public ServerTuning(@Nullable Heartbeats heartbeats, long archiveMaxBytes, long expiredTokenMs) {
-        this(heartbeats, archiveMaxBytes, expiredTokenMs, Runtime.getRuntime().maxMemory() / 3);
+        this(
+                heartbeats,
+                archiveMaxBytes,
+                expiredTokenMs,
+                Runtime.getRuntime().maxMemory() / 3,
+                EngineEnvironment.DEFAULT);
     }
 
     /** The same with another budget. */
     public ServerTuning withStateMaxBytes(long bytes) {
-        return new ServerTuning(heartbeats, archiveMaxBytes, expiredTokenMs, bytes);
+        return new ServerTuning(heartbeats, archiveMaxBytes, expiredTokenMs, bytes, environment);
+    }
+
+    ServerTuning with(EngineEnvironment newEnvironment) {
+        return new ServerTuning(heartbeats, archiveMaxBytes, expiredTokenMs, stateMaxBytes, newEnvironment);
     }
 
     /** Null if nodes never time out. */

@@ -1,5 +1,6 @@
 package dev.steppe.server;
 
+import dev.steppe.api.EngineEnvironment;
 import dev.steppe.archive.Archive;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.CommandOutcome;
@@ -20,6 +21,7 @@ import dev.steppe.raft.node.NodeWorld;
 import dev.steppe.raft.node.RaftNode;
 import dev.steppe.raft.node.flight.EntryWatch;
 import dev.steppe.raft.quorum.Membership;
+import dev.steppe.raft.storage.memory.MemoryDisk;
 import dev.steppe.rank.Scorer;
 import dev.steppe.region.FederationState;
 import dev.steppe.region.RegionDirectory;
@@ -40,6 +42,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
 import org.jspecify.annotations.Nullable;
 
@@ -108,7 +111,7 @@ final class ServerWiring {
         try {
             if (archive != null) {
                 archive.open();
-            } else {
+            } else if (!tuning.environment().isInMemory()) {
                 Archive.delete(config.directory().resolve(ARCHIVE_FOLDER));
             }
             return wire(raft, archive);
@@ -124,7 +127,9 @@ final class ServerWiring {
     private RaftNode<CommandOutcome> open(StateMachine<CommandOutcome> fsm, @Nullable Archive archive)
             throws OperatingFault {
         try {
-            return RaftNode.open(config.raft(), config.directory(), nodeWorld(), fsm, agentWiring);
+            return tuning.environment().isInMemory()
+                    ? RaftNode.open(config.raft(), new MemoryDisk().hold(), nodeWorld(), fsm, agentWiring)
+                    : RaftNode.open(config.raft(), config.directory(), nodeWorld(), fsm, agentWiring);
         } catch (OperatingFault | RuntimeException | Error fault) {
             if (archive != null) {
                 archive.abandon(); // A snapshot may have opened it before the fault.
@@ -200,9 +205,10 @@ final class ServerWiring {
         node.leaseOnlyIf(() -> agentWiring.published().get().follows(ApplyRule.LEADERS_HOLD_LEASES));
         ShiftedLog raft = new ShiftedLog(node, agentWiring.published());
         long ticketBase = TICKET_BASE_MIN + world.entropy().get().nextBelow(TICKET_BASE_RANGE);
+        AgentWiring.Scheduling scheduling = scheduling();
         AgentWiring.Agents wired = agentWiring.wire(
                 raft,
-                scheduling(),
+                scheduling,
                 plugin(),
                 new AgentWiring.Environment(
                         world.wallClock(),
@@ -242,6 +248,7 @@ final class ServerWiring {
                 archive,
                 meter,
                 agentWiring::requestedSnapshotIndex,
+                scheduling.planners(),
                 agents);
     }
 
@@ -249,20 +256,27 @@ final class ServerWiring {
         ServerConfig.Work work = config.work();
         int entryMaxBytes = config.raft().maxEntryBytes();
         PlannerConfig planning = PlannerConfig.DEFAULT.withEntryBytes(entryMaxBytes);
-        List<Scorer> scorers = scorers();
+        List<Scorer> scorers = scorers(tuning.environment());
+        PluginChecks checks = checks(tuning.environment());
         List<Planner> planners = new ArrayList<>();
         for (int i = 0; i < config.plannerCount(); i++) {
-            planners.add(new Planner(planning.at(i, work.planners()), scorers));
+            planners.add(new Planner(planning.at(i, work.planners()), scorers, checks));
         }
         return new AgentWiring.Scheduling(
                 planners, work.closing(), entryMaxBytes, tuning.heartbeatConfig(work), work.retention());
     }
 
-    /** New scorers of the embedder, for planners that belong together. */
-    static List<Scorer> scorers() {
-        return ServiceLoader.load(Scorer.class, ServerWiring.class.getClassLoader()).stream()
-                .map(ServiceLoader.Provider::get)
-                .toList();
+    /** For planners that belong together: new instances of the installed scorers, then those of the environment. */
+    static List<Scorer> scorers(EngineEnvironment environment) {
+        Stream<Scorer> installed = ServiceLoader.load(Scorer.class, ServerWiring.class.getClassLoader()).stream()
+                .map(ServiceLoader.Provider::get);
+        return Stream.concat(installed, environment.scorers().stream()).toList();
+    }
+
+    /** The installed checks, then those of the environment. */
+    static PluginChecks checks(EngineEnvironment environment) {
+        return new PluginChecks(Stream.concat(PluginChecks.installed().all().stream(), environment.checks().stream())
+                .toList());
     }
 
     private AgentWiring.@Nullable Plugin plugin() throws OperatingFault {

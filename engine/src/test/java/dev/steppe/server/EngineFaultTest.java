@@ -96,7 +96,7 @@ final class EngineFaultTest {
 
     private void open(ThreadLayout layout, ServerWorld world, Consumer<EngineFault> listener) throws OperatingFault {
         OpenRequests requests = new OpenRequests(EngineConfig.in(directory).with(listener));
-        server = RegionServer.open(ServerFixture.config(directory, layout, 1, 0), world, requests);
+        server = RegionServer.open(ServerFixture.config(directory, layout, 1, 0), ServerTuning.NONE, world, requests);
         engine = new EmbeddedEngine(server, requests, world.wallClock(), new ChangeFeed("local", true));
     }
 

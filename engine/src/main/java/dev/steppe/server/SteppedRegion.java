@@ -1,0 +1,310 @@
+package dev.steppe.server;
+
+import dev.steppe.api.EngineConfig;
+import dev.steppe.api.EngineThreads;
+import dev.steppe.applier.PlanAnswer;
+import dev.steppe.applier.PlanCommitter;
+import dev.steppe.base.Internal;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.codec.CommandCodec;
+import dev.steppe.command.Command;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.leader.HeartbeatConfig;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.placement.Plan;
+import dev.steppe.model.retention.HistoryLimits;
+import dev.steppe.model.retention.Retention;
+import dev.steppe.planner.Planner;
+import dev.steppe.raft.api.ProposalListener;
+import dev.steppe.raft.api.ProposeVerdict;
+import dev.steppe.runtime.HaltSwitch;
+import dev.steppe.runtime.IdleChoice;
+import dev.steppe.runtime.ManualClock;
+import dev.steppe.runtime.ThreadLayout;
+import dev.steppe.server.planning.ServerWatch;
+import dev.steppe.state.StateView;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.Agent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A region of one production server for tools, benchmarks and tests. It works only when its owner steps it, and its
+ * clock moves only in {@link #advance}, so equal calls with an equal seed give an equal state. A fault of the server is
+ * an {@code IllegalStateException} of the call that meets it. Owned by the thread that opened it.
+ */
+@Internal
+public final class SteppedRegion implements AutoCloseable {
+    /** The wall clock at the start: 2027-01-15T08:00Z. */
+    private static final long START_MS = 1_800_000_000_000L;
+    /** An agent that reacts to the clock may pass work on without counting it. */
+    private static final int IDLE_STEPS = 2;
+    /** The budget is part of the state, which must not depend on the heap. */
+    private static final long STATE_MAX_BYTES = 1L << 40;
+
+    private final ManualClock clock = new ManualClock(TimeUnit.MILLISECONDS.toNanos(START_MS));
+    private final CommandCodec codec = new CommandCodec();
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    private final RegionServer server;
+    private final long strideMs;
+    private @Nullable PlanCommitter committer;
+    private @Nullable Throwable faultCause;
+
+    /** The settings of a region: by default a log in memory, one planner and no heartbeats. */
+    public static final class Builder {
+        private final EngineConfig.Builder config =
+                EngineConfig.builder().inMemory().threads(EngineThreads.INVOKED);
+        private int plannerCount = 1;
+        private long seed;
+        private ServerWatch watch = ServerWatch.NONE;
+        private ServerWorld.ViewListener views = view -> {};
+        private HaltSwitch haltSwitch = (exitCode, message, cause) -> {};
+
+        private Builder() {}
+
+        /** Forces the log to this directory, and recovers what it holds. */
+        public Builder directory(Path directory) {
+            config.directory(directory);
+            return this;
+        }
+
+        /** 0..64; without planners the caller plans, and calls {@link #commit}. */
+        public Builder planners(int count) {
+            plannerCount = count;
+            return this;
+        }
+
+        /** See {@link EngineConfig#heartbeatMs()}. */
+        public Builder heartbeatMs(long intervalMs) {
+            config.heartbeats(Duration.ofMillis(intervalMs));
+            return this;
+        }
+
+        public Builder retention(Retention retention) {
+            config.retention(retention);
+            return this;
+        }
+
+        /** Needs a directory. */
+        public Builder history(HistoryLimits history) {
+            config.history(history);
+            return this;
+        }
+
+        public Builder seed(long newSeed) {
+            seed = newSeed;
+            return this;
+        }
+
+        public Builder watch(ServerWatch newWatch) {
+            watch = newWatch;
+            return this;
+        }
+
+        public Builder views(ServerWorld.ViewListener listener) {
+            views = listener;
+            return this;
+        }
+
+        /** Pressed at a fault, before the exception is thrown. */
+        public Builder haltSwitch(HaltSwitch newSwitch) {
+            haltSwitch = newSwitch;
+            return this;
+        }
+
+        /** A region whose server leads, at the newest level. */
+        public SteppedRegion open() throws OperatingFault {
+            SteppedRegion region = new SteppedRegion(this);
+            region.stepUntil(() -> region.server.hasLed() && region.view().level() == ApplyRule.NEWEST_LEVEL);
+            region.settle();
+            return region;
+        }
+    }
+
+    private SteppedRegion(Builder builder) throws OperatingFault {
+        EngineConfig engine = builder.config.build();
+        ServerConfig embedded = EmbeddedEngineProvider.serverOf(engine);
+        ServerConfig.Work work = new ServerConfig.Work(
+                        ThreadLayout.INVOKED, IdleChoice.BACK_OFF, builder.plannerCount, engine.heartbeatMs())
+                .with(engine.retention(), engine.history());
+        HaltSwitch haltSwitch = (exitCode, message, cause) -> {
+            faultCause = cause;
+            builder.haltSwitch.halt(exitCode, message, cause);
+        };
+        ServerWorld world = new ServerWorld(
+                        clock, clock, ServerWorld.real().entropy(), haltSwitch, null, builder.views, builder.watch)
+                .seeded(builder.seed);
+        server = RegionServer.open(
+                new ServerConfig(embedded.raft(), embedded.directory(), embedded.lanes(), work, new TreeMap<>()),
+                ServerTuning.NONE.with(engine.environment()).withStateMaxBytes(STATE_MAX_BYTES),
+                world);
+        strideMs = engine.heartbeatMs() == 0
+                ? Long.MAX_VALUE
+                : Math.max(1, HeartbeatConfig.every(engine.heartbeatMs()).pauseMs());
+    }
+
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    public RegionServer server() {
+        return server;
+    }
+
+    /** The newest committed state. */
+    public StateView view() {
+        return server.view();
+    }
+
+    /** The term that commands of the leader carry. */
+    public long term() {
+        return server.status().term() + view().shift().term();
+    }
+
+    /** The log time of the next entry. */
+    public long nowMs() {
+        return server.parts().raft().entryTimeMs() + view().shift().logTimeMs();
+    }
+
+    /** In the order of one duty cycle, for an owner that runs them itself. */
+    public List<Agent> agents() {
+        return server.parts().agents();
+    }
+
+    /** The planners that the agents began with; an agent replaces its planner after the state has shrunk. */
+    public List<Planner> planners() {
+        return server.parts().planners();
+    }
+
+    /** Submits a job as a client does; later steps complete the future. */
+    public CompletableFuture<Answer> submit(Job job) {
+        return request(requestId -> new GatewayMessage.Submit(requestId, job, Command.ANY_INDEX, clock.time()));
+    }
+
+    /** Proposes a command of a client or an operator; later steps complete the future. */
+    public CompletableFuture<Answer> propose(Command command) {
+        return request(requestId -> new GatewayMessage.Propose(requestId, command));
+    }
+
+    /** See {@link RegionServer#request}. */
+    public CompletableFuture<Answer> request(LongFunction<Ask> request) {
+        return server.request(request);
+    }
+
+    /** See {@link #write(List)}. */
+    public CommandOutcome write(Command command) {
+        return write(List.of(command)).get(0);
+    }
+
+    /** Appends any commands to the log, past the leader's checks of requests, and steps until they are applied. */
+    public List<CommandOutcome> write(List<? extends Command> commands) {
+        Outcomes outcomes = new Outcomes();
+        for (Command command : commands) {
+            int lengthBytes = codec.encode(command, buffer, 0);
+            stepUntil(() -> isAppended(lengthBytes, outcomes));
+        }
+        stepUntil(() -> outcomes.applied.size() == commands.size());
+        return outcomes.applied;
+    }
+
+    private boolean isAppended(int lengthBytes, Outcomes outcomes) {
+        ProposeVerdict verdict = server.parts().raft().propose(buffer, 0, lengthBytes, outcomes);
+        if (verdict != ProposeVerdict.ACCEPTED && verdict != ProposeVerdict.BACK_PRESSURED) {
+            throw new IllegalStateException("the log refuses a command of " + lengthBytes + " bytes: " + verdict);
+        }
+        return verdict == ProposeVerdict.ACCEPTED;
+    }
+
+    /** The only voter loses a command only by a fault, which the next step throws. */
+    private static final class Outcomes implements ProposalListener<CommandOutcome> {
+        private final List<CommandOutcome> applied = new ArrayList<>();
+
+        @Override
+        public void onApplied(long index, long term, CommandOutcome outcome) {
+            applied.add(outcome);
+        }
+
+        @Override
+        public void onLost(String reason) {}
+
+        @Override
+        public void onUnknown(String reason) {}
+    }
+
+    /**
+     * Verifies and commits the caller's plans in order, in a region without planners. Answers are in no fixed order.
+     */
+    public List<PlanAnswer> commit(List<Plan> plans) {
+        if (server.plannerCount() > 0) {
+            throw new IllegalStateException("the region's own planners commit its plans: open it with planners(0)");
+        }
+        if (committer == null) {
+            committer = new PlanCommitter(this::view, term());
+        }
+        return committer.commit(plans, this::write);
+    }
+
+    /** Runs one duty cycle of every agent; returns the amount of work. */
+    public int step() {
+        int workCount = server.doWork();
+        if (!server.isRunning()) {
+            throw new IllegalStateException(
+                    Objects.requireNonNullElse(server.fault(), "the region is closed"), faultCause);
+        }
+        return workCount;
+    }
+
+    /** Steps until the server has done all that it can without more time passing. */
+    public StateView settle() {
+        stepsReach(() -> false);
+        return view();
+    }
+
+    private void stepUntil(BooleanSupplier condition) {
+        if (!stepsReach(condition)) {
+            throw new IllegalStateException("the log makes no progress after index " + view().index());
+        }
+    }
+
+    /** False if the server becomes idle first. */
+    private boolean stepsReach(BooleanSupplier condition) {
+        int idleCount = 0;
+        while (!condition.getAsBoolean()) {
+            if (idleCount == IDLE_STEPS) {
+                return false;
+            }
+            idleCount = step() == 0 ? idleCount + 1 : 0;
+        }
+        return true;
+    }
+
+    /**
+     * Settles, moves the clock, and settles again; whatever falls due in between happens at the end. With heartbeats
+     * the clock moves in strides, since the leader does not hold a long pause of its own against the nodes.
+     */
+    public void advance(long durationMs) {
+        settle();
+        for (long leftMs = durationMs; leftMs != 0; leftMs -= Math.min(leftMs, strideMs)) {
+            clock.advanceNs(TimeUnit.MILLISECONDS.toNanos(Math.min(leftMs, strideMs)));
+            settle();
+        }
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+}
