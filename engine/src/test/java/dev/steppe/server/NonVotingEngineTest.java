@@ -60,8 +60,13 @@ final class NonVotingEngineTest {
     @Test
     void theOnlyVoterCannotBecomeNonVoting() throws Exception {
         try (ClusterFixture cluster = ClusterFixture.of(1, directory)) {
-            must(cluster.engine(1).register(ServerFixture.node("n1")));
             cluster.close(1);
+            // A new group has its members from the configuration until its first heartbeat writes them to the log.
+            try (SteppedRegion region = SteppedRegion.builder()
+                    .directory(cluster.config(1).directory())
+                    .open()) {
+                region.advance(1_000);
+            }
             cluster.members.add(cluster.newMember(2));
             Cluster nonVoting = Cluster.member(1, cluster.members).nonVoting();
 
