@@ -63,7 +63,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 region           | DETERMINISTIC | model.* codec command deadline fsm keyvalue region.spi state
                 replication      | DETERMINISTIC | model.* command keyvalue region state
                 metrics          | AGENT         | applier
-                server.planning  | IO            | applier model.job raft.node.flight
+                server.planning  | IO            | applier metrics model.job raft.node.flight
                 leader           | AGENT         | model.* access applier codec command deadline feasible fsm gateway keyvalue metrics planner queue raft.api raft.api.machine raft.quorum reconcile region region.spi replication runtime server.planning state state.table transport verify
                 multiregion      | DETERMINISTIC | model.* deadline region.spi
                 server           | IO            | *

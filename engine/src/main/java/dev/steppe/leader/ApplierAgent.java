@@ -195,7 +195,7 @@ final class ApplierAgent implements WakeableAgent {
             if (submitted != null) {
                 meter.onAnswered(
                         submitted.timer(), response, published.get().shift().index());
-                watch.answered(submitted.plan().job(), response);
+                watch.answered(submitted.plan().job(), response, submitted.timer());
                 undelivered.add(new Undelivered(submitted, response));
             }
         }

@@ -1,6 +1,7 @@
 package dev.steppe.leader;
 
 import dev.steppe.applier.PlanAnswer;
+import dev.steppe.metrics.StageTimer;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.runtime.CallbackFault;
 import dev.steppe.server.planning.ServerWatch;
@@ -32,9 +33,9 @@ public record GuardedWatch(ServerWatch watch) implements ServerWatch {
     }
 
     @Override
-    public void answered(JobKey job, PlanAnswer response) {
+    public void answered(JobKey job, PlanAnswer response, StageTimer timer) {
         try {
-            watch.answered(job, response);
+            watch.answered(job, response, timer);
         } catch (Throwable e) {
             CallbackFault.threw(watch, e);
         }

@@ -38,6 +38,11 @@ public final class StageTimer {
         }
     }
 
+    /** When the latest stage ended. */
+    public long endNs() {
+        return sinceNs;
+    }
+
     /** The time in {@code stage} so far. */
     public long spentNs(Stage stage) {
         return spentNs[stage.ordinal()];

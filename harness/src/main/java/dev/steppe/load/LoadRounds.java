@@ -19,7 +19,7 @@ public final class LoadRounds implements AutoCloseable {
 
     /** Starts the servers and prepares the region; {@link LoadOptions#jobs} is not used. */
     public static LoadRounds open(LoadOptions options, ServerWorld world) throws OperatingFault {
-        return open(options, world, new StageRecorder(options.servers().replicas(), world.clock()), () -> {});
+        return open(options, world, new StageRecorder(), () -> {});
     }
 
     /** The same; {@code poll} is called often while the calling thread waits. */

@@ -30,7 +30,7 @@ final class LoadRun {
     /** {@code session} gets the progress each second, on the calling thread. */
     LoadRun(LoadOptions options, ServerWorld world, LoadSession session) {
         this.options = options;
-        this.recorder = new StageRecorder(options.servers().replicas(), world.clock());
+        this.recorder = new StageRecorder();
         this.world = world;
         this.session = session;
         startNs = world.clock().nanoTime();

@@ -1,6 +1,6 @@
 package dev.steppe.load;
 
-import dev.steppe.load.JobTimings.Stage;
+import dev.steppe.metrics.Stage;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.steppe.load;
 
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
-import dev.steppe.load.JobTimings.Stage;
+import dev.steppe.metrics.Stage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.steppe.load;
 
-import dev.steppe.load.JobTimings.Stage;
+import dev.steppe.metrics.Stage;
 import jdk.jfr.Category;
 import jdk.jfr.Event;
 import jdk.jfr.Label;

@@ -1,50 +1,39 @@
 package dev.steppe.load;
 
 import dev.steppe.applier.PlanAnswer;
-import dev.steppe.load.JobTimings.Stage;
-import dev.steppe.metrics.IndexTimes;
+import dev.steppe.metrics.Stage;
+import dev.steppe.metrics.StageTimer;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.server.planning.ServerWatch;
-import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
-import org.agrona.concurrent.NanoClock;
 
 /**
- * Measures how long jobs spend in each stage. Called by the agents of every server of a region; the results are
- * thread-safe. A committed plan is recorded once in each stage, with the total time of its job since the intended
- * submission; a force is recorded each time the leader waited for its disk.
+ * Sums up the times that the servers of a region measure for each stage. Called by their agents; the results are
+ * thread-safe. A committed plan is recorded once in each stage, and a force each time the leader waited for its disk.
  *
- * <p>A job's {@link JobTimings} are handed from agent to agent through the same mailboxes as its evaluation and plan.
+ * <p>A server's timer starts when the evaluation is ready. The time before, since the job was due, is added to QUEUE
+ * and TOTAL, so that a server cannot hide a delay by accepting jobs late.
  */
 final class StageRecorder implements ServerWatch, JobTracker {
-    private static final int TIMED_ENTRY_COUNT = 1 << 15;
-
     static final int DIGITS = 3;
     /** Longer times are capped: histograms that grow would cost the measured threads more than their work. */
     static final long SPENT_MAX_NS = TimeUnit.HOURS.toNanos(1);
 
-    private static final Map<Station, Stage> STAGE_BEFORE = new EnumMap<>(Map.of(
-            Station.LEASED, Stage.QUEUE,
-            Station.SIGHTED, Stage.SNAPSHOT,
-            Station.PLANNED, Stage.PLAN,
-            Station.TAKEN, Stage.PLAN_QUEUE,
-            Station.VERIFIED, Stage.VERIFY));
+    private static final Stage[] STAGES = Stage.values();
 
-    private final NanoClock clock;
-    private final List<MemberTimes> members = new ArrayList<>();
-    private final Map<JobKey, JobTimings> timings = new ConcurrentHashMap<>();
+    private final Map<JobKey, OpenJob> openJobs = new ConcurrentHashMap<>();
     private volatile Tally tally = new Tally();
     private volatile int leaderId = 1;
 
-    /** When one member wrote, committed and applied its newest entries. */
-    private record MemberTimes(IndexTimes written, IndexTimes committed, IndexTimes applied) {}
+    /** A job that is submitted, and not fully placed. */
+    private record OpenJob(long dueNs, AtomicInteger unplacedCount) {}
 
     /** The measurements since the last {@link #begin}. */
     private static final class Tally {
@@ -59,20 +48,9 @@ final class StageRecorder implements ServerWatch, JobTracker {
         private final AtomicLong lastAppliedNs = new AtomicLong();
 
         private Tally() {
-            for (Stage stage : Stage.values()) {
+            for (Stage stage : STAGES) {
                 stages.put(stage, new Recorder(SPENT_MAX_NS, DIGITS));
             }
-        }
-    }
-
-    /** Watches members 1 to {@code memberCount}. */
-    StageRecorder(int memberCount, NanoClock clock) {
-        this.clock = clock;
-        for (int i = 0; i < memberCount; i++) {
-            members.add(new MemberTimes(
-                    new IndexTimes(TIMED_ENTRY_COUNT),
-                    new IndexTimes(TIMED_ENTRY_COUNT),
-                    new IndexTimes(TIMED_ENTRY_COUNT)));
         }
     }
 
@@ -83,12 +61,11 @@ final class StageRecorder implements ServerWatch, JobTracker {
 
     @Override
     public void submits(JobKey job, int count, long startNs) {
-        timings.put(job, new JobTimings(startNs, count));
+        openJobs.put(job, new OpenJob(startNs, new AtomicInteger(count)));
     }
 
     @Override
     public void written(int memberId, long lastIndex, int byteCount) {
-        members.get(memberId - 1).written().reached(lastIndex, clock.nanoTime());
         if (memberId == leaderId) {
             tally.logBytes.addAndGet(byteCount);
         }
@@ -106,57 +83,41 @@ final class StageRecorder implements ServerWatch, JobTracker {
     @Override
     public void committed(int memberId, long index) {
         leaderId = memberId;
-        members.get(memberId - 1).committed().reached(index, clock.nanoTime());
     }
 
     @Override
-    public void applied(int memberId, long index) {
-        members.get(memberId - 1).applied().reached(index, clock.nanoTime());
-    }
-
-    @Override
-    public void reached(Station station, JobKey job) {
-        JobTimings jobTimings = timings.get(job);
-        Stage stage = STAGE_BEFORE.get(station);
-        if (jobTimings != null && stage != null) {
-            jobTimings.spent(stage, clock.nanoTime());
-        }
-    }
-
-    @Override
-    public void answered(JobKey job, PlanAnswer response) {
+    public void answered(JobKey job, PlanAnswer response, StageTimer timer) {
         Tally now = tally;
         now.planCount.incrementAndGet();
         if (response instanceof PlanAnswer.Committed committed) {
-            committed(now, job, committed.index(), committed.placedCount());
+            committed(now, job, timer, committed.placedCount());
         } else {
             now.rejectedCount.incrementAndGet();
             if (response instanceof PlanAnswer.Partial partial) {
-                committed(now, job, partial.index(), partial.placedCount());
+                committed(now, job, timer, partial.placedCount());
             }
         }
     }
 
-    private void committed(Tally now, JobKey job, long index, int placedCount) {
-        MemberTimes leader = members.get(leaderId - 1);
-        long appliedNs = leader.applied().at(index);
-        JobTimings jobTimings = timings.get(job);
-        if (jobTimings != null) {
-            jobTimings.spent(Stage.APPEND, leader.written().at(index));
-            jobTimings.spent(Stage.QUORUM, leader.committed().at(index));
-            jobTimings.spent(Stage.APPLY, appliedNs);
-            for (Stage stage : Stage.values()) {
+    private void committed(Tally now, JobKey job, StageTimer timer, int placedCount) {
+        OpenJob open = openJobs.get(job);
+        if (open != null) {
+            long beforeReadyNs = Math.max(0, timer.endNs() - timer.spentNs(Stage.TOTAL) - open.dueNs());
+            for (Stage stage : STAGES) {
                 if (stage != Stage.FORCE) {
-                    record(stage, jobTimings.spentNs(stage));
-                    StageEvent.record(stage, job.id(), jobTimings.spentNs(stage));
+                    long spentNs =
+                            timer.spentNs(stage) + (stage == Stage.QUEUE || stage == Stage.TOTAL ? beforeReadyNs : 0);
+                    record(stage, spentNs);
+                    StageEvent.record(stage, job.id(), spentNs);
                 }
             }
-            if (jobTimings.placed(placedCount)) {
-                timings.remove(job);
+            if (open.unplacedCount().addAndGet(-placedCount) <= 0) {
+                openJobs.remove(job);
                 now.placedJobCount.incrementAndGet();
             }
         }
-        now.lastAppliedNs.accumulateAndGet(appliedNs, (left, right) -> right - left > 0 || left == 0 ? right : left);
+        now.lastAppliedNs.accumulateAndGet(
+                timer.endNs(), (left, right) -> right - left > 0 || left == 0 ? right : left);
         now.placedCount.addAndGet(placedCount);
     }
 

@@ -1,7 +1,7 @@
 package dev.steppe.load;
 
-import dev.steppe.load.JobTimings.Stage;
 import dev.steppe.meter.ProcessorMeter;
+import dev.steppe.metrics.Stage;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -22,7 +22,7 @@ final class JobSubmitterTest {
             new MemoryNetwork(1 << 20, 1 << 20).join(new PeerIdentity(1, "load", PeerRole.CLIENT, 1, 1));
     private final JobSubmitter submitter = new JobSubmitter(
             new ProtocolChannel(GatewayClient.of("owner", List.of("server:1"), transport, clock, 1_000)),
-            new StageRecorder(1, clock),
+            new StageRecorder(),
             clock);
     private final BatchJobGenerator jobs = new BatchJobGenerator("job", 1);
 

@@ -3,10 +3,11 @@ package dev.steppe.load;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.applier.PlanAnswer;
-import dev.steppe.load.JobTimings.Stage;
+import dev.steppe.metrics.Stage;
+import dev.steppe.metrics.StageTimer;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.server.planning.ServerWatch.Station;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,29 +20,26 @@ import org.junit.jupiter.api.io.TempDir;
 /** One job passes all stages, each of which takes another time. */
 final class StageEventTest {
     private static final JobKey JOB = new JobKey("default", "one");
+    private static final long SUBMISSION_NS = 7;
 
     @TempDir
     private Path directory;
 
     private final AtomicLong nowNs = new AtomicLong(1_000);
-    private final StageRecorder recorder = new StageRecorder(1, nowNs::get);
+    private final StageRecorder recorder = new StageRecorder();
 
     private void placeJob(long index) {
         recorder.submits(JOB, 10, nowNs.get());
+        StageTimer timer = new StageTimer(nowNs::get);
+        timer.start(nowNs.addAndGet(SUBMISSION_NS));
         long stepNs = 100;
-        for (Station station : Station.values()) {
+        for (Stage stage : EnumSet.complementOf(EnumSet.of(Stage.FORCE, Stage.TOTAL))) {
             nowNs.addAndGet(stepNs);
-            recorder.reached(station, JOB);
+            timer.end(stage);
             stepNs *= 2;
         }
-        nowNs.addAndGet(stepNs);
-        recorder.written(1, index, 400);
         recorder.forced(1, 50);
-        nowNs.addAndGet(2 * stepNs);
-        recorder.committed(1, index);
-        nowNs.addAndGet(4 * stepNs);
-        recorder.applied(1, index);
-        recorder.answered(JOB, new PlanAnswer.Committed(index, 10));
+        recorder.answered(JOB, new PlanAnswer.Committed(index, 10), timer);
     }
 
     @Test
@@ -63,7 +61,7 @@ final class StageEventTest {
             spentNs.merge(stage, event.getDuration("spent").toNanos(), Long::sum);
         }
         assertEquals(Stage.values().length, spentNs.size(), spentNs::toString);
-        assertEquals(100, spentNs.get("queue"));
+        assertEquals(SUBMISSION_NS + 100, spentNs.get("queue"));
         assertEquals(3_200, spentNs.get("append"));
         long totalNs = spentNs.remove("total");
         spentNs.remove("force");

@@ -1,13 +1,14 @@
 package dev.steppe.server.planning;
 
 import dev.steppe.applier.PlanAnswer;
+import dev.steppe.metrics.StageTimer;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.raft.node.flight.EntryWatch;
 
 /**
  * Receives the progress of jobs from evaluation to allocation, as it happens: the log events of {@link EntryWatch}, and
- * the stages of each plan. No times are passed: an implementation that measures latency reads its own clock. Several
- * agents may call a method at once; it must be quick, and what it throws is logged.
+ * the stages of each plan, with the times that the server has measured. Several agents may call a method at once; it
+ * must be quick, and what it throws is logged.
  *
  * <p>A job reaches its stations as soon as its entry is appended, even if that entry is never committed.
  */
@@ -34,6 +35,14 @@ public interface ServerWatch extends EntryWatch {
 
     /** The outcome of a plan of {@code job}; called before the planner receives it. */
     default void answered(JobKey job, PlanAnswer response) {}
+
+    /**
+     * The same with the times of the plan's evaluation so far, which include APPLY if anything is committed. The timer
+     * may only be read, and only during this call. Calls {@link #answered(JobKey, PlanAnswer)} unless overridden.
+     */
+    default void answered(JobKey job, PlanAnswer response, StageTimer timer) {
+        answered(job, response);
+    }
 
     /** Member {@code memberId} has applied every entry up to {@code index}; called before the view is published. */
     default void applied(int memberId, long index) {}
