@@ -14,7 +14,7 @@ final class ArchitectureTest extends ArchitectureContract {
             model.timetable model.volume planner queue raft.api raft.api.machine raft.log raft.node
             raft.node.flight raft.quorum raft.recovery raft.snapshot raft.storage raft.storage.file rank
             reconcile runtime server server.planning sim sim.engine sim.region state state.table text transport
-            transport.tcp transport.tls
+            transport.tcp transport.tls workload
             """).packages("""
             agent.remote | IO |
             cli.options  | IO |
@@ -24,17 +24,16 @@ final class ArchitectureTest extends ArchitectureContract {
             meter        | IO |
             place.world  | IO |
             text.table   | IO |
-            workload     | IO |
             agent.dev    | IO | cluster
             demo         | IO | agent.dev cluster
             place        | IO | place.world
             replay       | IO | text.table
             bench.raft   | IO | doctor meter
-            bench.place  | IO | replay workload
+            bench.place  | IO | replay
             bench        | IO | bench.place bench.raft doctor
             cli.agent    | IO | agent.dev cli.options
             cli.operator | IO | agent.remote cli.agent cli.options
-            load         | IO | agent.remote cluster doctor meter text.table workload
+            load         | IO | agent.remote cluster doctor meter text.table
             cli.tools    | IO | agent.remote bench cli.agent cli.operator cli.options demo doctor load load.report \
                                 meter place place.world replay text.table
             cli          | IO | cli.agent cli.operator cli.tools

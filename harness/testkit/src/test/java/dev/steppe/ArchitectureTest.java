@@ -13,12 +13,13 @@ final class ArchitectureTest extends ArchitectureContract {
             raft.message raft.node raft.node.flight raft.quorum raft.snapshot
             raft.storage.memory rank region region.spi runtime server.planning state state.proposal
             transport transport.memory keyvalue model.acl model.quota replication model.condition model.refusal
-            raft.storage queue
+            raft.storage queue model.volume
             """).packages("""
             check.driver     | IO |
             check.scheduling | IO |
             fault            | IO |
             check            | IO | fault
+            workload         | IO | fault
             sim              | IO | check fault
             sim.engine       | IO | check fault sim
             sim.region       | IO | check fault sim
