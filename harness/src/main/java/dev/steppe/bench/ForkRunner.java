@@ -15,16 +15,17 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs forks on the runtime and the class path of this JVM, one at a time. A fork ends with this JVM. */
 final class ForkRunner {
-    private static final long LIMIT_MINUTES = 15;
     /** The exit code of a load test that missed its objective, which is a result. */
     private static final int MISSED_EXIT_CODE = 3;
 
     private static final int UNPLACED_EXIT_CODE = 2;
 
     private final Path directory;
+    private final int timeoutSeconds;
 
     /** Forks write to a subdirectory of {@code directory}, which is removed after each. */
-    ForkRunner(Path directory) {
+    ForkRunner(Path directory, int timeoutSeconds) {
+        this.timeoutSeconds = timeoutSeconds;
         this.directory = directory.toAbsolutePath().resolve("fork");
     }
 
@@ -52,24 +53,32 @@ final class ForkRunner {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ForkFlags.of(ManagementFactory.getRuntimeMXBean().getInputArguments()));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+        command.addAll(List.of("-cp", fork.classPath()));
         command.addAll(fork.program(directory));
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
         // Their options are among those of this JVM.
         builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
         Process process = builder.start();
-        Thread killer = new Thread(process::destroyForcibly, "steppe-bench-killer");
+        Thread killer = new Thread(() -> kill(process), "steppe-bench-killer");
         try {
             Runtime.getRuntime().addShutdownHook(killer);
-            if (!process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)) {
-                throw new OperatingFault("its JVM had not ended after " + LIMIT_MINUTES + " minutes");
+            if (!process.waitFor(timeoutSeconds, TimeUnit.SECONDS)) {
+                throw new OperatingFault("its JVM had not ended after " + timeoutSeconds + " s: raise --timeout");
             }
             return process.exitValue();
         } finally {
-            process.destroyForcibly().waitFor();
+            kill(process);
+            process.waitFor();
             forget(killer);
         }
+    }
+
+    /** With the processes that it has started, such as JMH's forks. */
+    private static void kill(Process process) {
+        List<ProcessHandle> started = process.descendants().toList();
+        process.destroyForcibly();
+        started.forEach(ProcessHandle::destroyForcibly);
     }
 
     /** If this JVM is ending, the fork has not failed, and nothing may be reported or started any more. */

@@ -1,6 +1,7 @@
 package dev.steppe.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.function.Function;
 
 /**
@@ -9,8 +10,10 @@ import java.util.function.Function;
  * @param name for programs; it ends with its unit. A rate is better when higher, any other figure when lower
  * @param label for people
  * @param source finds the figure in the document of a fork
+ * @param error finds half the width of its confidence interval, if the fork has one
  */
-record Metric(String name, String label, Role role, Function<JsonNode, JsonNode> source) {
+record Metric(
+        String name, String label, Role role, Function<JsonNode, JsonNode> source, Function<JsonNode, JsonNode> error) {
     /** What depends on the figure. */
     enum Role {
         /** It decides the verdict of a comparison. A fork in which it is not above 0 has measured nothing. */
@@ -19,6 +22,10 @@ record Metric(String name, String label, Role role, Function<JsonNode, JsonNode>
         MAIN_OR_NONE,
         /** It explains the others, and may be 0. */
         DETAIL
+    }
+
+    Metric(String name, String label, Role role, Function<JsonNode, JsonNode> source) {
+        this(name, label, role, source, document -> MissingNode.getInstance());
     }
 
     static Metric main(String name, String label, String pointer) {

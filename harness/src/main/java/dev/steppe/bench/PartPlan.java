@@ -14,13 +14,20 @@ import java.util.Locale;
  * @param description of the measurement, for the report
  * @param forks of one run; the first main metric of the first fork sums up the part
  */
-record PartPlan(Part part, String description, List<Fork> forks) {
+record PartPlan(String name, String title, String description, List<Fork> forks) {
     private static final int KNEE_FROM = 10_000;
     private static final int KNEE_TO = 500_000;
     private static final String OBJECTIVE = "p99=50ms";
 
     /** A JVM that is still cold misses the objective at the lowest rate, which ends the search. */
     private static final int WARM_SECONDS = 15;
+
+    private static final String IN_PROCESS =
+            " Servers and submitter share one process and one disk; HTTP and heartbeats are not included.";
+
+    PartPlan(Part part, String description, List<Fork> forks) {
+        this(part.text(), part.title(), description, forks);
+    }
 
     static PartPlan of(Part part, boolean isQuick, long seed) {
         return switch (part) {
@@ -40,7 +47,7 @@ record PartPlan(Part part, String description, List<Fork> forks) {
                 text(
                         "Three voters, linked over loopback, commit commands of %d bytes and force them to disk. The"
                                 + " client keeps one command or %,d in flight. Processor time and heap are those of all"
-                                + " voters and the client.",
+                                + " voters and the client, which share one process and one disk.",
                         LogMeasurement.COMMAND_BYTES, LogMeasurement.IN_FLIGHT_COUNT),
                 List.of(new Fork(
                         false,
@@ -86,7 +93,7 @@ record PartPlan(Part part, String description, List<Fork> forks) {
         return new PartPlan(
                 Part.C1M,
                 "Three servers place 1,000 jobs of 1,000 allocations on 5,000 nodes, as fast as they accept them, and"
-                        + " force their logs. The JVM is new, and warms up with 200 jobs.",
+                        + " force their logs. The JVM is new, and warms up with 200 jobs." + IN_PROCESS,
                 List.of(saturated(words("--profile c1m --seed %d", seed), "placement")));
     }
 
@@ -95,7 +102,7 @@ record PartPlan(Part part, String description, List<Fork> forks) {
                 Part.SMALL_JOBS,
                 text(
                         "Three servers place %,d jobs of one allocation on 5,000 nodes, as fast as they accept them,"
-                                + " and force their logs. The JVM is new, and HTTP is not involved.",
+                                + " and force their logs. The JVM is new." + IN_PROCESS,
                         jobCount),
                 List.of(saturated(words("--jobs %d --count 1 --seed %d", jobCount, seed), "job")));
     }
@@ -121,7 +128,7 @@ record PartPlan(Part part, String description, List<Fork> forks) {
                 text(
                         "In a full fleet, %,d jobs end one at a time, and each time three servers commit the node's"
                                 + " report and the placement of a waiting job. The cost should not grow with the queue."
-                                + " The leader's processor time includes polling while idle.",
+                                + " The leader's processor time includes polling while idle." + IN_PROCESS,
                         endedCount),
                 List.of(ending(endedCount, waitingCount, seed), ending(endedCount, 1_000, seed)));
     }
@@ -146,8 +153,9 @@ record PartPlan(Part part, String description, List<Fork> forks) {
                 text(
                         "The highest rate, up to %,d placements/s, at which three servers place 99 %% of the jobs"
                                 + " within 50 ms of their intended submission. Jobs of ten allocations arrive evenly"
-                                + " on 10,000 nodes, for %d s at each rate, after a warm-up.",
-                        KNEE_TO, stepSeconds),
+                                + " on 10,000 nodes, for %d s at each rate, after a warm-up." + IN_PROCESS,
+                        KNEE_TO,
+                        stepSeconds),
                 List.of(new Fork(
                         true,
                         words(

@@ -33,7 +33,11 @@ final class PartResult {
     /** Adds the documents of a run's forks; rejects them if a figure was not measured. */
     void add(List<JsonNode> documents) throws OperatingFault {
         for (int i = 0; i < documents.size(); i++) {
-            for (Metric metric : plan.forks().get(i).metrics()) {
+            List<Metric> metrics = plan.forks().get(i).metricsOf(documents.get(i));
+            if (metrics.isEmpty()) {
+                throw new OperatingFault("it measured nothing");
+            }
+            for (Metric metric : metrics) {
                 if (!metric.isMeasured(documents.get(i))) {
                     throw new OperatingFault("it measured nothing for \"" + metric.label() + "\"");
                 }
@@ -53,7 +57,7 @@ final class PartResult {
     }
 
     void fail(String reason) {
-        error = "The part " + plan.part().text() + " failed: " + reason;
+        error = "The part " + plan.name() + " failed: " + reason;
     }
 
     @Nullable
@@ -62,7 +66,7 @@ final class PartResult {
     }
 
     private Metric leading() {
-        return plan.forks().get(0).metrics().stream()
+        return plan.forks().get(0).metricsOf(runs.get(0).get(0)).stream()
                 .filter(metric -> metric.role() != Metric.Role.DETAIL)
                 .findFirst()
                 .orElseThrow();
@@ -84,17 +88,18 @@ final class PartResult {
 
     /** The facts of machine and JVM as a fork saw them. */
     Optional<JsonNode> environment() {
-        return runs.stream().map(run -> run.get(0).path("environment")).findFirst();
+        return runs.stream()
+                .map(run -> run.get(0).path("environment"))
+                .filter(JsonNode::isObject)
+                .findFirst();
     }
 
     void write(ObjectNode node) {
-        node.put("name", plan.part().text());
-        node.put("title", plan.part().title());
+        node.put("name", plan.name());
+        node.put("title", plan.title());
         node.put("description", plan.description());
         ArrayNode commands = node.putArray("commands");
-        plan.forks().stream()
-                .filter(Fork::isLoad)
-                .forEach(fork -> commands.add("steppe load " + String.join(" ", fork.arguments())));
+        plan.forks().forEach(fork -> fork.command().ifPresent(commands::add));
         node.put("othersPct", othersPct.isPresent() ? (Double) rounded(othersPct.getAsDouble()) : null);
         node.put("error", error);
         ArrayNode figures = node.putArray("figures");
@@ -104,7 +109,10 @@ final class PartResult {
         for (int i = 0; i < plan.forks().size(); i++) {
             int fork = i;
             List<JsonNode> documents = runs.stream().map(run -> run.get(fork)).toList();
-            plan.forks().get(i).metrics().forEach(metric -> write(figures.addObject(), metric, documents));
+            plan.forks()
+                    .get(i)
+                    .metricsOf(documents.get(0))
+                    .forEach(metric -> write(figures.addObject(), metric, documents));
         }
         List<JsonNode> sorted = runs.stream()
                 .map(run -> run.get(0))
@@ -124,6 +132,12 @@ final class PartResult {
         node.put("min", values.stream().min(Double::compare).orElseThrow());
         node.put("max", values.stream().max(Double::compare).orElseThrow());
         values.forEach(node.putArray("values")::add);
+        documents.stream()
+                .map(metric.error())
+                .filter(JsonNode::isNumber)
+                .mapToDouble(JsonNode::asDouble)
+                .max()
+                .ifPresent(error -> node.put("scoreError", rounded(error)));
     }
 
     private static double rounded(double value) {

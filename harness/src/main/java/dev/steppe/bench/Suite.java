@@ -1,5 +1,6 @@
 package dev.steppe.bench;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the parts, and writes their document; see {@code engine/docs/measure/bench.md}. The parts take turns, so that a
@@ -46,26 +48,29 @@ public final class Suite {
      * @param parts at least one
      * @param runCount of each part
      * @param label names the build further, such as by its commit; may be empty
+     * @param jmhJar a jar whose published JMH benchmarks follow the parts, or null
+     * @param timeoutSeconds for each JVM
      */
-    public record Options(Set<Part> parts, boolean isQuick, int runCount, long seed, String label) {
+    public record Options(
+            Set<Part> parts,
+            boolean isQuick,
+            int runCount,
+            long seed,
+            String label,
+            @Nullable Path jmhJar,
+            int timeoutSeconds) {
         /** The command that runs the same. */
         String command() {
             String only = EnumSet.copyOf(parts).stream().map(Part::text).collect(Collectors.joining(","));
             return "steppe bench" + (isQuick ? " --quick" : "")
                     + (parts.size() == Part.values().length ? "" : " --only " + only) + " --runs " + runCount
-                    + " --seed " + seed;
+                    + " --seed " + seed + (jmhJar == null ? "" : " --jmh " + jmhJar.getFileName());
         }
     }
 
     /** Writes below {@code directory}, which the caller removes; {@code progress} takes lines for people. */
-    public Suite(Options options, Path directory, Consumer<String> progress) {
-        this(
-                options,
-                EnumSet.copyOf(options.parts()).stream()
-                        .map(part -> PartPlan.of(part, options.isQuick(), options.seed()))
-                        .toList(),
-                directory,
-                progress);
+    public Suite(Options options, Path directory, Consumer<String> progress) throws OperatingFault, IOException {
+        this(options, plans(options), directory, progress);
     }
 
     Suite(Options options, List<PartPlan> plans, Path directory, Consumer<String> progress) {
@@ -73,6 +78,16 @@ public final class Suite {
         this.results = plans.stream().map(PartResult::new).toList();
         this.directory = directory;
         this.progress = progress;
+    }
+
+    private static List<PartPlan> plans(Options options) throws OperatingFault, IOException {
+        List<PartPlan> plans = new ArrayList<>();
+        EnumSet.copyOf(options.parts())
+                .forEach(part -> plans.add(PartPlan.of(part, options.isQuick(), options.seed())));
+        if (options.jmhJar() != null) {
+            plans.addAll(PublishedBenchmarks.of(options.jmhJar()));
+        }
+        return plans;
     }
 
     /** Runs everything, once for each suite; returns the document, also if parts have failed. */
@@ -87,7 +102,7 @@ public final class Suite {
                 run(
                         result,
                         "[" + (step + 1) + "/" + stepCount + "] "
-                                + result.plan().part().text());
+                                + result.plan().name());
             }
         }
         ObjectNode root = JsonNodeFactory.instance.objectNode();
@@ -118,12 +133,12 @@ public final class Suite {
         try {
             List<JsonNode> documents = new ArrayList<>();
             for (Fork fork : result.plan().forks()) {
-                documents.add(new ForkRunner(directory).run(fork));
+                documents.add(new ForkRunner(directory, options.timeoutSeconds()).run(fork));
             }
             result.add(documents);
             long seconds = TimeUnit.NANOSECONDS.toSeconds(SystemClocks.nano().nanoTime() - startNs);
             progress.accept(step + ": " + result.lastFigure() + " (" + seconds + " s)");
-        } catch (OperatingFault fault) {
+        } catch (OperatingFault | JsonProcessingException fault) {
             result.fail(String.valueOf(fault.getMessage()));
             progress.accept(step + ": failed");
         }

@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @StartsProcesses
 final class SuiteTest {
@@ -53,7 +55,7 @@ final class SuiteTest {
         PartPlan broken = new PartPlan(Part.C1M, "", List.of(new Fork(true, List.of("--nodes", "<b>"), List.of(RATE))));
         List<String> progress = new ArrayList<>();
         Suite suite = new Suite(
-                new Suite.Options(Set.of(Part.C1M, Part.DECISIONS), true, 1, 3, "<i>"),
+                new Suite.Options(Set.of(Part.C1M, Part.DECISIONS), true, 1, 3, "<i>", null, 900),
                 List.of(broken, PartPlan.decisions(1, List.of(400))),
                 directory,
                 progress::add);
@@ -68,9 +70,44 @@ final class SuiteTest {
         assertFalse(Files.exists(directory.resolve("fork")));
 
         Report report = new Report(List.of(new Run("", document)));
-        assertTrue(report.markdown().contains("| A million allocations | **failed** |"), report.markdown());
+        assertTrue(report.markdown().contains("> The part c1m failed"), report.markdown());
         assertTrue(report.html().contains("as the fleet grows"));
         assertTrue(report.html().contains("not &lt;b&gt;") && report.html().contains(", &lt;i&gt;"));
+    }
+
+    @Test
+    void reportsScoreErrorAndParametersOfJmhOnce() throws Exception {
+        Files.writeString(directory.resolve("published.json"), """
+                [{"name": "copy", "title": "Copying", "description": "No disk.", "arguments": ["Copy", "-f", "1"]}]""");
+        PartResult result = new PartResult(PublishedBenchmarks.of(directory).get(0));
+        assertThrows(OperatingFault.class, () -> result.add(List.of(JSON.createArrayNode())));
+        result.add(List.of(JSON.readTree("""
+                [{"benchmark": "a.b.Copy.bytes", "params": {"kind": "x.y", "length": "8"},
+                  "primaryMetric": {"score": 2.5, "scoreError": 0.25, "scoreUnit": "ms/op"}},
+                 {"benchmark": "a.b.Copy.rate",
+                  "primaryMetric": {"score": 7, "scoreError": "NaN", "scoreUnit": "ops/ms"}}]""")));
+        String page = new Report(List.of(new Run("", document(result)))).markdown();
+        assertTrue(page.contains("| Copy.bytes, kind=x.y, length=8 | 2.5 ms | 250 µs |"), page);
+        assertTrue(page.contains("| Copy.rate, operations/s | 7,000 | – |"), page);
+        assertTrue(page.contains("No disk.") && page.contains(" Copy -f 1\n"), page);
+        assertEquals(page.indexOf("2.5 ms"), page.lastIndexOf("2.5 ms"), page);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"{} | is no jar with a list", "[{ | is no JSON", "[{}] | entry 1 of published.json"})
+    void rejectsABadSelectionOfBenchmarks(String selection, String message) throws Exception {
+        Files.writeString(directory.resolve("published.json"), selection);
+        OperatingFault fault = assertThrows(OperatingFault.class, () -> PublishedBenchmarks.of(directory));
+        assertTrue(String.valueOf(fault.getMessage()).contains(message), fault::toString);
+    }
+
+    @Test
+    void endsAForkThatRunsTooLong() {
+        Fork endless = PartPlan.log(Integer.MAX_VALUE / 2, 1_000).forks().get(0);
+        OperatingFault fault = assertThrows(OperatingFault.class, () -> new ForkRunner(directory, 1).run(endless));
+        assertEquals("its JVM had not ended after 1 s: raise --timeout", fault.getMessage());
     }
 
     @Test

@@ -86,6 +86,23 @@ public final class BenchCommand implements Callable<Integer> {
     private @Nullable Path reportDirectory;
 
     @Option(
+            names = "--jmh",
+            paramLabel = "JAR",
+            description =
+                    "Also run the published JMH benchmarks of this jar, such as benchmarks/target/benchmarks.jar.")
+    private @Nullable Path jmhJar;
+
+    @Option(names = "--page", paramLabel = "FILE", description = "Also write the report's Markdown to this file.")
+    private @Nullable Path page;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "Fail a part whose JVM runs longer; default: 900.")
+    @Range(to = 86_400)
+    private int timeoutSeconds = 900;
+
+    @Option(
             names = "--compare",
             arity = "2",
             paramLabel = "RUN",
@@ -121,19 +138,24 @@ public final class BenchCommand implements Callable<Integer> {
                 isQuick,
                 Objects.requireNonNullElse(runCount, isQuick ? 1 : RUN_COUNT),
                 seed.choose(),
-                label);
+                label,
+                jmhJar,
+                timeoutSeconds);
         Path target = Objects.requireNonNullElse(reportDirectory, REPORT);
         try (DataDirectory data = directory.openBelow()) {
             if (DataDirectory.isInMemory(data.path())) {
                 throw new OperatingFault(data.path().getParent()
                         + " is in memory, where nothing is forced: name a directory on a disk with --dir");
             }
-            checkWritable(target);
             Suite suite = new Suite(options, data.path(), output::inform);
+            checkWritable(target);
             ObjectNode document = suite.run();
             Report report = new Report(List.of(new Run("", document)));
             write(target.resolve(DOCUMENT), document.toPrettyString() + "\n");
             write(target, report);
+            if (page != null) {
+                write(page, report.markdown());
+            }
             output.print(document::toPrettyString, out -> out.print(report.text()));
             output.inform("The report is " + target.resolve(PAGE));
             suite.errors().forEach(output::warn);
@@ -142,7 +164,8 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private int compare() throws OperatingFault, IOException {
-        for (String option : List.of("--quick", "--only", "--runs", "--label", "--seed", "--dir")) {
+        for (String option :
+                List.of("--quick", "--only", "--runs", "--label", "--seed", "--dir", "--jmh", "--page", "--timeout")) {
             if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new ParameterException(spec.commandLine(), "--compare runs nothing: leave out " + option);
             }
@@ -159,10 +182,12 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     /** Fails before the run, which is long. An earlier report is kept until the run ends. */
-    private static void checkWritable(Path target) throws IOException {
+    private void checkWritable(Path target) throws IOException {
         Files.createDirectories(target);
-        for (String name : List.of(PAGE, MARKDOWN, DOCUMENT)) {
-            Files.newOutputStream(target.resolve(name), StandardOpenOption.CREATE, StandardOpenOption.APPEND)
+        for (Path file : Stream.concat(
+                        Stream.of(PAGE, MARKDOWN, DOCUMENT).map(target::resolve), Stream.ofNullable(page))
+                .toList()) {
+            Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)
                     .close();
         }
     }

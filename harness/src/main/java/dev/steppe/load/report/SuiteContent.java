@@ -68,7 +68,8 @@ final class SuiteContent implements Report.Content {
     private static Page page(Run run) {
         List<SuitePart> parts = SuitePart.allOf(run);
         Page page = new Page("Steppe bench").note(setting(run));
-        page.warnings(warnings(run)).add(tiles(parts));
+        // Markdown has each figure once: neither tiles nor charts.
+        page.warnings(warnings(run)).add(() -> tiles(parts).html());
         String leading = leadingChart(run);
         page.add(chart(SuitePart.named(run, leading)));
         page.paragraph(method(run)).commands(List.of(run.setting("command")));
@@ -117,13 +118,13 @@ final class SuiteContent implements Report.Content {
 
     private static String method(Run run) {
         int runCount = run.document().path("runs").asInt();
-        return "The " + run.setting("suite") + " suite took "
+        return "This command generated the report, on the machine that the last section describes. The "
+                + run.setting("suite") + " suite took "
                 + Quantity.number(Math.rint(Run.number(run.document(), "elapsedMs") / 1_000)) + " s. "
                 + (runCount == 1
                         ? "Each part ran once, in a new JVM with the flags of an agent."
                         : "Each part ran " + runCount + " times, each time in a new JVM with the flags of an agent;"
-                                + " figures are medians.")
-                + " Servers and clients share that JVM, its processors and one disk.";
+                                + " figures are medians.");
     }
 
     private static List<String> warnings(Run run) {

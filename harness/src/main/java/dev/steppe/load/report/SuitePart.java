@@ -101,13 +101,21 @@ record SuitePart(JsonNode node) {
 
     Table table(String title) {
         boolean hasRanges = figures().stream().anyMatch(Measured::hasRange);
+        boolean hasErrors = figures().stream().anyMatch(figure -> figure.node().has("scoreError"));
+        List<String> fields = new ArrayList<>(hasRanges ? List.of("value", "min", "max") : List.of("value"));
+        List<String> header = new ArrayList<>(hasRanges ? List.of("median", "lowest", "highest") : List.of("result"));
+        if (hasErrors) {
+            fields.add("scoreError");
+            header.add("± at 99.9 %");
+        }
         List<List<String>> rows = new ArrayList<>();
         for (Measured figure : figures()) {
-            List<Double> values =
-                    hasRanges ? List.of(figure.value(), figure.min(), figure.max()) : List.of(figure.value());
             rows.add(Table.row(
-                    figure.label(), values.stream().map(figure::format).toList()));
+                    figure.label(),
+                    fields.stream()
+                            .map(field -> figure.format(Run.number(figure.node(), field)))
+                            .toList()));
         }
-        return new Table(title, hasRanges ? List.of("", "median", "lowest", "highest") : List.of("", "result"), rows);
+        return new Table(title, Table.row("", header), rows);
     }
 }
