@@ -134,11 +134,12 @@ final class SuiteTest {
     }
 
     @Test
-    void overlappingRangesAreNoDifference() throws Exception {
+    void comparesAllRunsByTheStatisticsOfTheGate() throws Exception {
         ObjectNode before = document(result(100, 200, 300));
-        assertTrue(compare(before, document(result(290, 400, 500))).startsWith("No difference"));
-        assertTrue(compare(before, document(result(310, 400, 500))).startsWith("Better"));
-        assertTrue(compare(before, document(result(70, 80, 90))).startsWith("Worse"));
+        assertTrue(compare(before, document(result(101, 198, 301))).startsWith("No difference"));
+        assertTrue(compare(before, document(result(400, 290, 250))).startsWith("Cannot tell"));
+        assertTrue(compare(before, document(result(120, 245, 360))).startsWith("Better"));
+        assertTrue(compare(before, document(result(80, 165, 240))).startsWith("Worse"));
     }
 
     @Test

@@ -25,7 +25,7 @@ record ChangeBars(List<ComparedFigure> figures) implements Block {
                     figure.ratio() < 1 ? 50 - widthPct : 50,
                     widthPct,
                     figure.ratioText(),
-                    figure.change().mark()));
+                    figure.mark()));
         }
         return html.append("</ul></figure>\n").toString();
     }

@@ -1,5 +1,6 @@
 package dev.steppe.load.report;
 
+import dev.steppe.gate.compare.Change;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.DoubleFunction;
@@ -32,12 +33,25 @@ record ComparedFigure(
                                 figure.format.apply(figure.before),
                                 figure.format.apply(figure.after),
                                 figure.ratioText(),
-                                figure.change.mark()))
+                                figure.mark()))
                         .toList());
     }
 
     ComparedFigure named(String otherName) {
         return new ComparedFigure(group, field, otherName, before, after, format, change);
+    }
+
+    /** Whether both runs have the figure, but do not tell whether it changed. */
+    boolean isUnclear() {
+        return change == Change.UNKNOWN && !Double.isNaN(before) && !Double.isNaN(after);
+    }
+
+    /** The word in tables; empty for a figure that is the same or missing. */
+    String mark() {
+        if (isUnclear()) {
+            return "unclear";
+        }
+        return change == Change.BETTER || change == Change.WORSE ? change.text() : "";
     }
 
     /** Not finite if a value is missing, or the first is 0. */

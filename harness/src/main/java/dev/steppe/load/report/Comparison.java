@@ -3,6 +3,7 @@ package dev.steppe.load.report;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.gate.compare.Change;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -46,20 +47,27 @@ record Comparison(
         if (count(Change.BETTER) > 0) {
             return Verdict.BETTER;
         }
-        return count(Change.SAME) > 0 ? Verdict.SAME : Verdict.UNKNOWN;
+        return count(Change.SAME) > 0 && unclearCount() == 0 ? Verdict.SAME : Verdict.UNKNOWN;
     }
 
     private long count(Change change) {
         return mainFigures.stream().filter(figure -> figure.change() == change).count();
     }
 
+    private long unclearCount() {
+        return mainFigures.stream().filter(ComparedFigure::isUnclear).count();
+    }
+
     private String reason() {
-        long knownCount = mainFigures.size() - count(Change.UNKNOWN);
+        long knownCount = mainFigures.size() - count(Change.UNKNOWN) + unclearCount();
         if (knownCount == 0) {
             return "the runs have no main figure in common.";
         }
         return "of " + knownCount + (knownCount == 1 ? " main figure, " : " main figures, ") + count(Change.WORSE)
-                + " worse and " + count(Change.BETTER) + " better, beyond a noise of " + Change.NOISE_PCT + " %.";
+                + " worse and " + count(Change.BETTER) + " better"
+                + (unclearCount() == 0
+                        ? "."
+                        : "; " + unclearCount() + " unclear, which more runs or the gate can decide.");
     }
 
     private String caveat() {
@@ -79,13 +87,9 @@ record Comparison(
         }
         text.append(verdict().heading).append(": ").append(reason()).append('\n');
         mainFigures.stream()
-                .filter(figure -> !figure.change().mark().isEmpty())
+                .filter(figure -> !figure.mark().isEmpty())
                 .forEach(figure -> text.append(String.format(
-                        Locale.ROOT,
-                        "  %-6s  %s: %s\n",
-                        figure.change().mark(),
-                        Markup.line(figure.name()),
-                        figure.values())));
+                        Locale.ROOT, "  %-7s  %s: %s\n", figure.mark(), Markup.line(figure.name()), figure.values())));
         return text + "\nbefore: " + Markup.line(before.origin()) + "\nafter:  " + Markup.line(after.origin()) + "\n";
     }
 

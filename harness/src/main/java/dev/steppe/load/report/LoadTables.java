@@ -1,6 +1,7 @@
 package dev.steppe.load.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.gate.compare.Change;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,7 +101,7 @@ final class LoadTables {
                 .map(figure -> {
                     double before = figure.value().applyAsDouble(parts.get(0));
                     double after = figure.value().applyAsDouble(parts.get(1));
-                    Change change = Change.of(before, after, figure.isHigherBetter());
+                    Change change = Change.of(List.of(before), List.of(after), figure.isHigherBetter());
                     return new ComparedFigure(
                             phase, figure.member(), figure.name(), before, after, figure.format(), change);
                 })

@@ -1,5 +1,6 @@
 package dev.steppe.load.report;
 
+import dev.steppe.gate.compare.Change;
 import dev.steppe.load.report.Difference.Kind;
 import dev.steppe.load.report.SuitePart.Measured;
 import java.util.ArrayList;
@@ -29,17 +30,12 @@ record SuiteComparison(Run before, Run after) {
         }
 
         private Change change(Measured figure) {
-            Measured first = before.figure(figure.name());
-            Measured second = after.figure(figure.name());
             if (before.isFailed() != after.isFailed()) {
                 return after.isFailed() ? Change.WORSE : Change.BETTER;
             }
-            if (first.hasRange() && second.hasRange() && first.min() <= second.max() && second.min() <= first.max()) {
-                return Change.SAME;
-            }
             return Change.of(
-                    first.value(),
-                    second.value(),
+                    before.figure(figure.name()).values(),
+                    after.figure(figure.name()).values(),
                     figure.node().path("better").asText().equals("higher"));
         }
 

@@ -56,7 +56,7 @@ final class SuiteContent implements Report.Content {
 
     private Page comparisonPage() {
         Page page = new Page("Steppe bench: comparison").add(comparison().verdict());
-        page.section("Figures").note("Where both reports have several runs, overlapping ranges count as noise.");
+        page.section("Figures");
         comparison().tables().forEach(page::add);
         List<Part> knees = new ArrayList<>();
         for (int i = 0; i < runs.size(); i++) {

@@ -10,11 +10,11 @@ record SuitePart(JsonNode node) {
     /**
      * A figure of the part.
      *
-     * @param value the median of the runs; not a number if it is missing, and so are {@code min} and {@code max}
+     * @param value the median of the runs; not a number if it is missing
      */
-    record Measured(JsonNode node, double value, double min, double max) {
+    record Measured(JsonNode node, double value) {
         static Measured of(JsonNode node) {
-            return new Measured(node, Run.number(node, "value"), Run.number(node, "min"), Run.number(node, "max"));
+            return new Measured(node, Run.number(node, "value"));
         }
 
         String name() {
@@ -30,8 +30,11 @@ record SuitePart(JsonNode node) {
             return node.path("main").asBoolean();
         }
 
-        boolean hasRange() {
-            return node.path("values").size() > 1;
+        /** Of each run. */
+        List<Double> values() {
+            List<Double> values = new ArrayList<>();
+            node.path("values").forEach(each -> values.add(each.asDouble()));
+            return values;
         }
 
         String format(double number) {
@@ -100,7 +103,8 @@ record SuitePart(JsonNode node) {
     }
 
     Table table(String title) {
-        boolean hasRanges = figures().stream().anyMatch(Measured::hasRange);
+        boolean hasRanges =
+                figures().stream().anyMatch(figure -> figure.values().size() > 1);
         boolean hasErrors = figures().stream().anyMatch(figure -> figure.node().has("scoreError"));
         List<String> fields = new ArrayList<>(hasRanges ? List.of("value", "min", "max") : List.of("value"));
         List<String> header = new ArrayList<>(hasRanges ? List.of("median", "lowest", "highest") : List.of("result"));

@@ -108,6 +108,7 @@ final class ReportTest {
     @ParameterizedTest
     @CsvSource({
         "1090, 3100, same, No difference: of 4 main figures",
+        "1200, 2900, unknown, Cannot tell: of 4 main figures",
         "2000, 2900, better, Better:",
         "1000, 2000, better, Better:",
         "500, 2900, worse, Worse:",

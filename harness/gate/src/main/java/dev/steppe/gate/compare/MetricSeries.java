@@ -153,6 +153,11 @@ final class MetricSeries {
         return worse.low() > (isDisturbed(pairs) ? limit(pairs) : 1) && worse.ratio() > limit(pairs);
     }
 
+    /** Whether the confidence interval reaches a change for the worse that must be seen. */
+    boolean mayHideRegression() {
+        return mayHideRegression(all());
+    }
+
     private boolean mayHideRegression(List<Pair> pairs) {
         if (pairs.size() < 2) {
             return pairs.isEmpty() || !agrees(pairs.get(0));
@@ -182,7 +187,7 @@ final class MetricSeries {
         if (isOverruled || (!isSuspect() && isClearlyBetter())) {
             return Verdict.PASS;
         }
-        return isUnconfirmed() || isDisturbed() || mayHideRegression(all()) ? Verdict.UNCLEAR : Verdict.PASS;
+        return isUnconfirmed() || isDisturbed() || mayHideRegression() ? Verdict.UNCLEAR : Verdict.PASS;
     }
 
     /** The metric with the verdict that both rounds lead to. */
