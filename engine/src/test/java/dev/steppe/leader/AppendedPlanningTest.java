@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
-import dev.steppe.leader.SteppedRegion.Server;
+import dev.steppe.leader.SteppedCluster.Server;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.raft.api.ChangeListener;
 import dev.steppe.raft.api.ProposeVerdict;
@@ -30,7 +30,7 @@ final class AppendedPlanningTest {
     private static final JobKey FIRST = JobKey.of("first");
     private static final JobKey SECOND = JobKey.of("second");
 
-    private SteppedRegion region;
+    private SteppedCluster region;
     private Server leader;
 
     @AfterEach
@@ -182,7 +182,7 @@ final class AppendedPlanningTest {
     }
 
     private void open(boolean isSpeculative) throws OperatingFault {
-        region = new SteppedRegion(isSpeculative);
+        region = new SteppedCluster(isSpeculative);
         leader = region.settledLeader();
         leader.propose(new Command.RegisterNodes(List.of(ServerFixture.node("n1"))));
         region.until(() -> leader.view().nodeCount() == 1 && leader.view().level() > 0);

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
-import dev.steppe.leader.SteppedRegion.Server;
+import dev.steppe.leader.SteppedCluster.Server;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
@@ -26,13 +26,13 @@ import org.junit.jupiter.api.Test;
 final class FailedTransferTest {
     private static final JobKey WEB = JobKey.of("web");
 
-    private SteppedRegion region;
+    private SteppedCluster region;
     private Server leader;
     private long term;
 
     @BeforeEach
     void open() throws OperatingFault {
-        region = new SteppedRegion(true);
+        region = new SteppedCluster(true);
         leader = region.settledLeader();
         term = leader.node.status().term();
         leader.propose(new Command.RegisterNodes(List.of(ServerFixture.node("n1"))));

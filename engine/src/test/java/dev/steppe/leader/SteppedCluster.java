@@ -39,7 +39,7 @@ import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.Agent;
 
 /** Three servers on the calling thread; messages arrive and time passes only when the test says so. */
-final class SteppedRegion implements AutoCloseable {
+final class SteppedCluster implements AutoCloseable {
     private static final String REGION = "north";
     private static final List<Integer> IDS = List.of(1, 2, 3);
     private static final RaftConfig.Limits LIMITS = new RaftConfig.Limits(1 << 20, 4_096, 256 << 10, 256 << 10);
@@ -138,7 +138,7 @@ final class SteppedRegion implements AutoCloseable {
     }
 
     /** @param isSpeculative false for servers that apply only committed entries */
-    SteppedRegion(boolean isSpeculative) throws OperatingFault {
+    SteppedCluster(boolean isSpeculative) throws OperatingFault {
         for (int id : IDS) {
             servers.add(new Server(id, isSpeculative));
         }
