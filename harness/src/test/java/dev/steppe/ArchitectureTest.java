@@ -10,9 +10,9 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.config agent.log agent.object agent.process agent.routes agent.snapshot agent.state agent.tls
             agent.variable applier capacity client client.link client.provider client.session codec command console feasible
             fsm gate gate.compare gate.run
-            gateway hcl jobfile jobspec keyvalue leader metrics model.condition model.config model.job
+            gateway hcl jobfile jobspec keyvalue metrics model.condition model.config model.job
             model.job.need model.job.policy model.keyvalue model.node model.placement model.rollout
-            model.timetable model.volume planner queue raft.api raft.api.machine raft.log raft.node
+            model.timetable model.volume planner raft.api raft.api.machine raft.log raft.node
             raft.node.flight raft.quorum raft.recovery raft.snapshot raft.storage raft.storage.file rank
             reconcile runtime server server.planning sim sim.engine sim.region state state.table text transport
             transport.tcp transport.tls workload

@@ -2,7 +2,6 @@ package dev.steppe.replay;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -12,6 +11,8 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.server.SteppedRegion;
+import dev.steppe.state.StateView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,7 +36,7 @@ public final class QueueReplay {
 
     private final Setup setup;
     private final List<Flavor> flavors;
-    private final QueueingRegion region = new QueueingRegion(this::onPlaced);
+    private final ReplayScheduler scheduler;
     private final Map<JobKey, Machine> waiting = new HashMap<>(); // look-up only, never iterated
     private final Map<Machine, Job> templates = new HashMap<>(); // look-up only, never iterated
     private final TreeMap<Long, List<Allocation>> ending = new TreeMap<>(); // by time
@@ -71,9 +72,10 @@ public final class QueueReplay {
 
     private record Machine(Flavor flavor, int lifetimeS, long arrivalS) {}
 
-    private QueueReplay(Setup setup, List<Flavor> flavors) {
+    private QueueReplay(Setup setup, List<Flavor> flavors) throws OperatingFault {
         this.setup = setup;
         this.flavors = flavors;
+        scheduler = new ReplayScheduler(SteppedRegion.builder().views(this::onView));
     }
 
     /** Replays the trace in a new region with this setting. */
@@ -82,15 +84,19 @@ public final class QueueReplay {
         List<Flavor> flavors = Flavor.read(trace.flavors(), trace.tables());
         try (ArrivalSequence arrivals =
                 ArrivalSequence.open(trace.arrivals(), flavors, trace.lifetimes(), trace.tables())) {
-            return new QueueReplay(setup, flavors).replay(arrivals, reservation);
+            QueueReplay replay = new QueueReplay(setup, flavors);
+            try {
+                return replay.replay(arrivals, reservation);
+            } finally {
+                replay.scheduler.close();
+            }
         }
     }
 
     private Report replay(ArrivalSequence arrivals, ReservationConfig reservation) throws OperatingFault, IOException {
         List<Node> nodes =
                 VmWorkload.nodes(setup.trace().nodeCount(), setup.trace().seed());
-        nodes.forEach(node -> region.apply(new Command.RegisterNodes(List.of(node))));
-        region.apply(new Command.WriteKeyValues(List.of(QueueSettings.OF_REGION.put("", reservation, 0))));
+        scheduler.start(nodes, reservation);
         boolean hasMore = arrivals.next();
         long firstS = arrivals.timeS();
         while (hasMore && arrivals.timeS() - firstS < setup.lengthS()) {
@@ -119,16 +125,15 @@ public final class QueueReplay {
     }
 
     /** Ends the machines whose lifetime is over by then, and starts their successors. */
-    private void runUntil(long untilS) {
+    private void runUntil(long untilS) throws OperatingFault {
         while (!ending.isEmpty() && ending.firstKey() <= untilS) {
             advanceTo(ending.firstKey());
             for (Allocation ended : ending.pollFirstEntry().getValue()) {
                 usedMhz -= ended.resources().cpuMhz();
-                region.apply(new Command.ReportAllocations(
+                scheduler.write(List.of(new Command.ReportAllocations(
                         ended.nodeId(),
                         List.of(new Command.ReportAllocations.Report(
-                                ended.id(), ClientStatus.COMPLETE, Health.UNKNOWN))));
-                region.settle();
+                                ended.id(), ClientStatus.COMPLETE, Health.UNKNOWN)))));
             }
         }
         advanceTo(untilS);
@@ -136,17 +141,17 @@ public final class QueueReplay {
 
     private void advanceTo(long timeS) {
         usedMhzS += (double) usedMhz * (timeS - nowS);
+        long passedMs = (timeS - nowS) * MS_PER_S;
         nowS = timeS;
-        region.advanceTo(timeS * MS_PER_S);
+        scheduler.region().advance(passedMs);
     }
 
-    private void submit(Machine machine) {
+    private void submit(Machine machine) throws OperatingFault {
         JobKey key = JobKey.of("machine-" + jobCount++);
         Job template =
                 templates.computeIfAbsent(new Machine(machine.flavor(), machine.lifetimeS(), 0), QueueReplay::job);
         waiting.put(key, machine);
-        region.apply(new Command.SubmitJob(template.named(key, key.id()), Command.ANY_INDEX, 0));
-        region.settle();
+        scheduler.write(List.of(new Command.SubmitJob(template.named(key, key.id()), Command.ANY_INDEX, 0)));
     }
 
     private static Job job(Machine machine) {
@@ -155,6 +160,14 @@ public final class QueueReplay {
         GroupPolicies limited = new GroupPolicies(
                 policies.reschedule(), policies.migrate(), policies.disconnect(), machine.lifetimeS() * MS_PER_S, null);
         return TraceJobs.job("machine", List.of(group.with(group.preferences(), limited, group.needs())));
+    }
+
+    private void onView(StateView view) {
+        for (Allocation row : view.journal().allocationRows()) {
+            if (row.createIndex() > view.journal().sinceIndex()) {
+                onPlaced(row);
+            }
+        }
     }
 
     private void onPlaced(Allocation allocation) {

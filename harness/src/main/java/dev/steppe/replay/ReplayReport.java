@@ -32,26 +32,11 @@ public record ReplayReport(
      * The speed in CPU time.
      *
      * @param decisions responses of the planner; more than pods if plans had to be repeated
-     * @param cpuNs for planning, verifying, applying and logging, without registering jobs
+     * @param cpuNs of the whole replay, from the first job on
      * @param plannerCpuNs the planner's part of {@code cpuNs}
      * @param p50Ns median planning time of a decision
      */
     public record Speed(long decisions, long cpuNs, long plannerCpuNs, long p50Ns, long p99Ns) {
-        /**
-         * The speed of {@code loop}, whose thread took {@code tookNs} of wall-clock time and was on the CPU for
-         * {@code cpuShare} of it. Reading the thread's CPU clock is too slow for each decision, so wall-clock time is
-         * scaled instead.
-         */
-        static Speed of(SchedulingLoop loop, double cpuShare, long tookNs) {
-            boolean isInOneThread = loop.plannerCpuNs() == 0;
-            return new Speed(
-                    loop.clock().decisionCount(),
-                    (long) (cpuShare * tookNs) + loop.plannerCpuNs() + loop.writerCpuNs(),
-                    isInOneThread ? (long) (cpuShare * loop.clock().totalNs()) : loop.plannerCpuNs(),
-                    loop.clock().percentileNs(50),
-                    loop.clock().percentileNs(99));
-        }
-
         /** Decisions per second of CPU time. */
         public long perCpuSecond() {
             return decisions * 1_000_000_000 / Math.max(1, cpuNs);

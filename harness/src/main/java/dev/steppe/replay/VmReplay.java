@@ -4,58 +4,42 @@ import dev.steppe.base.Invariant;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
-import dev.steppe.command.CommandOutcome;
+import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
-import dev.steppe.model.placement.Evaluation;
-import dev.steppe.planner.EvaluationRun;
+import dev.steppe.server.SteppedRegion;
+import dev.steppe.state.StateView;
 import dev.steppe.text.table.TableOptions;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /**
  * Places the virtual machines of a trace as they arrive and ends them after their lifetime. Used once, by one thread.
  *
  * <p>At each time of the trace, the clients first report the machines that ended; then all orders of that time are
- * processed, while those of the next time are read and registered. Machines without a node are not retried. Finished
- * jobs and allocations stay in the state, since nothing collects garbage here.
+ * processed. Machines without a node are not retried. Finished jobs and allocations stay in the state, since the
+ * region's clock stands still.
  */
-public final class VmReplay implements SchedulingLoop.Listener {
-    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
-
-    private static final int NODES_AT_ONCE = 1_000;
-    private static final int JOBS_AT_ONCE = 64;
+public final class VmReplay {
+    private static final int JOBS_PER_PLANNER = 64;
 
     private final List<Flavor> flavors;
-    private final VmWorkload world;
-    private final RegionLog log;
-    private final SchedulingLoop loop;
+    private final ReplayScheduler scheduler;
     private final AllocationCurve curve;
-    private final Map<JobKey, VmOrder> orders = new HashMap<>(); // looked up, never iterated
     private final TreeMap<Long, List<Allocation>> leaving = new TreeMap<>(); // by time
-    private final long vcpuTotal;
     private long nowS;
-    private boolean isAhead; // whether the orders of aheadS are registered, and not planned yet
-    private long aheadS;
     private boolean hasMore; // arrivals
     private int orderCount;
     private int arrivedCount;
     private int placedCount;
     private int leftCount;
-    private long registeringNs;
 
     /**
      * What is replayed, and where.
@@ -82,13 +66,10 @@ public final class VmReplay implements SchedulingLoop.Listener {
         }
     }
 
-    private VmReplay(Setup setup, List<Flavor> flavors, RegionLog log, long vcpuTotal) {
+    private VmReplay(List<Flavor> flavors, ReplayScheduler scheduler, long cpuMhz) {
         this.flavors = flavors;
-        this.log = log;
-        this.vcpuTotal = vcpuTotal;
-        world = new VmWorkload(flavors);
-        loop = new SchedulingLoop(log, setup.planners(), JOBS_AT_ONCE, this);
-        curve = new AllocationCurve(vcpuTotal * VmWorkload.MHZ_PER_VCPU);
+        this.scheduler = scheduler;
+        curve = new AllocationCurve(cpuMhz);
     }
 
     /** Replays the whole trace in a new region. */
@@ -96,86 +77,64 @@ public final class VmReplay implements SchedulingLoop.Listener {
         long startNs = System.nanoTime();
         List<Flavor> flavors = Flavor.read(setup.flavors(), setup.tables());
         Lifetimes lifetimes = setup.lifetimes();
-        try (RegionLog log = new UnloggedRegion();
-                ArrivalSequence arrivals = ArrivalSequence.open(setup.arrivals(), flavors, lifetimes, setup.tables())) {
+        try (ArrivalSequence arrivals = ArrivalSequence.open(setup.arrivals(), flavors, lifetimes, setup.tables());
+                ReplayScheduler scheduler =
+                        new ReplayScheduler(SteppedRegion.builder().planners(setup.planners()))) {
             List<Node> nodes = VmWorkload.nodes(setup.nodeCount(), setup.seed());
-            registerNodes(log, nodes);
+            scheduler.start(nodes, ReservationConfig.OFF);
             long cpuMhz =
                     nodes.stream().mapToLong(node -> node.capacity().cpuMhz()).sum();
-            VmReplay replay = new VmReplay(setup, flavors, log, cpuMhz / VmWorkload.MHZ_PER_VCPU);
-            try (SchedulingLoop loop = replay.loop) {
-                return replay.replay(arrivals, startNs, loop);
+            VmReplay replay = new VmReplay(flavors, scheduler, cpuMhz);
+            replay.hasMore = arrivals.next();
+            while (replay.hasMore) {
+                replay.playBatch(arrivals, JOBS_PER_PLANNER * setup.planners());
             }
+            long elapsedMs = (System.nanoTime() - startNs) / 1_000_000;
+            return new VmReplayReport(
+                    replay.report(), replay.orderCount, replay.leftCount, cpuMhz / VmWorkload.MHZ_PER_VCPU, elapsedMs);
         }
     }
 
-    private static void registerNodes(RegionLog log, List<Node> nodes) throws OperatingFault {
-        List<Command> parts = new ArrayList<>();
-        for (int from = 0; from < nodes.size(); from += NODES_AT_ONCE) {
-            parts.add(new Command.RegisterNodes(nodes.subList(from, Math.min(nodes.size(), from + NODES_AT_ONCE))));
-        }
-        for (CommandOutcome outcome : log.write(parts)) {
-            if (!(outcome instanceof CommandOutcome.Done)) {
-                throw new OperatingFault("the nodes cannot be registered: " + outcome);
-            }
-        }
-    }
-
-    private VmReplayReport replay(ArrivalSequence arrivals, long startNs, SchedulingLoop loop)
-            throws OperatingFault, IOException {
-        long startCpuNs = THREADS.getCurrentThreadCpuTime();
-        long loopNs = System.nanoTime();
-        hasMore = arrivals.next();
-        readAhead(arrivals);
-        while (isAhead) {
-            long registerNs = System.nanoTime();
-            nowS = aheadS;
-            isAhead = false;
-            loop.admit();
-            leave();
-            registeringNs += System.nanoTime() - registerNs;
-            while (loop.settle()) {
-                loop.plan(() -> readAhead(arrivals));
-            }
-        }
-        long endNs = System.nanoTime();
-        double cpuShare = (double) (THREADS.getCurrentThreadCpuTime() - startCpuNs) / (endNs - loopNs);
-        ReplayReport report = new ReplayReport(
+    private ReplayReport report() {
+        ReplayReport.Speed speed = scheduler.speed();
+        StateView view = scheduler.region().view();
+        return new ReplayReport(
                 arrivedCount,
                 placedCount,
                 0,
                 curve.rows(),
-                loop.conflictCount(),
-                VmAudit.violations(log.view(), flavors, (long) placedCount - leftCount),
-                log.durability(),
-                log.view().stateHash(),
-                ReplayReport.Speed.of(loop, cpuShare, endNs - loopNs - registeringNs));
-        return new VmReplayReport(report, orderCount, leftCount, vcpuTotal, (endNs - startNs) / 1_000_000);
+                scheduler.conflictCount(),
+                VmAudit.violations(view, flavors, (long) placedCount - leftCount),
+                "unforced",
+                view.stateHash(),
+                speed);
     }
 
-    /** Registers a job for each order of the next time of the trace, unless that was done. */
-    private void readAhead(ArrivalSequence arrivals) throws OperatingFault, IOException {
-        if (isAhead || !hasMore) {
-            return;
+    /** Places up to {@code ordersMax} orders of the next time of the trace. */
+    private void playBatch(ArrivalSequence arrivals, int ordersMax) throws OperatingFault, IOException {
+        long timeS = arrivals.timeS();
+        if (timeS != nowS) {
+            nowS = timeS;
+            scheduler.cancelWaiting();
+            leave();
         }
-        long startNs = System.nanoTime();
-        isAhead = true;
-        aheadS = arrivals.timeS();
+        List<VmOrder> orders = new ArrayList<>();
         List<Job> jobs = new ArrayList<>();
-        while (hasMore && arrivals.timeS() == aheadS) {
+        while (hasMore && arrivals.timeS() == nowS && orders.size() < ordersMax) {
             VmOrder order = next(arrivals);
-            Job job = world.job("order-" + orderCount++, order);
-            orders.put(job.key(), order);
-            jobs.add(job);
+            orders.add(order);
+            jobs.add(VmWorkload.job("order-" + orderCount++, order, flavors));
         }
-        loop.registerAhead(jobs);
-        registeringNs += System.nanoTime() - startNs;
+        StateView view = scheduler.submit(jobs);
+        for (int i = 0; i < jobs.size(); i++) {
+            count(orders.get(i), view.allocationsOfJob(jobs.get(i).key()));
+        }
     }
 
     private VmOrder next(ArrivalSequence arrivals) throws OperatingFault, IOException {
         VmOrder order = new VmOrder(flavors.size());
         long batchId = arrivals.batchId();
-        while (hasMore && arrivals.timeS() == aheadS && arrivals.batchId() == batchId) {
+        while (hasMore && arrivals.timeS() == nowS && arrivals.batchId() == batchId) {
             order.add(arrivals.flavor(), arrivals.lifetimeS());
             hasMore = arrivals.next();
         }
@@ -195,16 +154,12 @@ public final class VmReplay implements SchedulingLoop.Listener {
         }
         List<Command> reports = new ArrayList<>(byNode.size());
         byNode.forEach((nodeId, ended) -> reports.add(new Command.ReportAllocations(nodeId, ended)));
-        if (!reports.isEmpty()) {
-            log.write(reports);
-        }
+        scheduler.write(reports);
     }
 
-    @Override
-    public void answered(Evaluation evaluation, EvaluationRun.Step.Conclude response) {
-        VmOrder order = Objects.requireNonNull(orders.remove(evaluation.job()));
+    private void count(VmOrder order, List<Allocation> placed) {
         long placedMhz = 0;
-        for (Allocation allocation : log.view().allocationsOfJob(evaluation.job())) {
+        for (Allocation allocation : placed) {
             int lifetimeS =
                     order.lifetimeS(flavorOf(allocation), allocation.slot().ordinal());
             if (lifetimeS != ArrivalReader.STAYS) {

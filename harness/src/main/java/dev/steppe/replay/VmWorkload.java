@@ -1,37 +1,26 @@
 package dev.steppe.replay;
 
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.SplittableRandom;
 
 /**
  * Converts a trace to nodes and jobs. An order becomes a batch job with a group for each flavor; a virtual CPU is 1,000
  * MHz. Nodes have 128, 192 or 256 CPUs at random, with 4 GiB each, so that at the peak of the published trace 88 % of
- * the CPUs of 20,000 nodes are allocated. Owned by one thread, since it caches groups.
+ * the CPUs of 20,000 nodes are allocated. Stateless.
  */
 final class VmWorkload {
     static final int MHZ_PER_VCPU = 1_000;
 
     private static final int[] NODE_VCPUS = {128, 192, 256};
     private static final int MB_PER_VCPU = 4_096;
-    private static final int COUNT_REMEMBERED = 64;
 
-    private final List<Flavor> flavors;
-    private final TaskGroup[][] groups; // by flavor and count
-    /** For orders of one flavor, by their group. Look-up only, never iterated. */
-    private final IdentityHashMap<TaskGroup, Job> templates = new IdentityHashMap<>();
-
-    VmWorkload(List<Flavor> flavors) {
-        this.flavors = List.copyOf(flavors);
-        groups = new TaskGroup[flavors.size()][COUNT_REMEMBERED];
-    }
+    private VmWorkload() {}
 
     /** Generates nodes that depend only on their number and the seed. */
     static List<Node> nodes(int nodeCount, long seed) {
@@ -53,31 +42,14 @@ final class VmWorkload {
         return "node-" + "0".repeat(Math.max(0, 5 - digits.length())) + digits;
     }
 
-    Job job(String id, VmOrder order) {
+    static Job job(String id, VmOrder order, List<Flavor> flavors) {
         List<TaskGroup> wanted = new ArrayList<>(2);
         for (int flavor = 0; flavor < flavors.size(); flavor++) {
             if (order.count(flavor) > 0) {
-                wanted.add(group(flavor, order.count(flavor)));
+                wanted.add(newGroup(flavors.get(flavor), order.count(flavor)));
             }
         }
-        if (wanted.size() != 1 || wanted.get(0).count() >= COUNT_REMEMBERED) {
-            return TraceJobs.job(id, wanted);
-        }
-        // A server finds the template when it decodes a job, and nothing is decoded in a replay.
-        Job template = templates.computeIfAbsent(wanted.get(0), group -> TraceJobs.job(id, wanted));
-        return template.named(new JobKey(template.key().namespace(), id), id);
-    }
-
-    private TaskGroup group(int flavor, int count) {
-        if (count >= COUNT_REMEMBERED) {
-            return newGroup(flavors.get(flavor), count);
-        }
-        TaskGroup known = groups[flavor][count];
-        if (known == null) {
-            known = newGroup(flavors.get(flavor), count);
-            groups[flavor][count] = known;
-        }
-        return known;
+        return TraceJobs.job(id, wanted);
     }
 
     static TaskGroup newGroup(Flavor flavor, int count) {

@@ -1,9 +1,9 @@
 /**
  * How would Steppe have placed a published workload?
  *
- * <p>Reads the tables of a trace and submits its pods or virtual machines to the production planner, applier and state
- * machine, with or without a log. Reports how much was placed, how fast, and whether anything was allocated twice.
- * Owned by the calling thread.
+ * <p>Reads the tables of a trace and submits its pods or virtual machines to a region of one production server, with
+ * its log in memory or on disk. Reports how much was placed, how fast, and whether anything was allocated twice. Owned
+ * by the calling thread.
  *
  * <p>Not here: generated load with clients ({@code load}), options and output ({@code cli.tools}).
  */

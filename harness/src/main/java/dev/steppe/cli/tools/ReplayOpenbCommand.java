@@ -40,7 +40,7 @@ final class ReplayOpenbCommand implements Callable<Integer> {
     private static final int ROUNDS_MAX = 1_000;
     private static final long WARM_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** How plans are committed: with the forced log of a single server, or without a log. */
+    /** How plans are committed: with the forced log of a single server, or with a log in memory. */
     enum Commit {
         NONE,
         FORCED
@@ -90,7 +90,7 @@ final class ReplayOpenbCommand implements Callable<Integer> {
     @Option(
             names = "--commit",
             paramLabel = "WORD",
-            description = "none: without a log; forced: with the forced log of a single server.")
+            description = "none: with a log in memory; forced: with the forced log of a single server.")
     private Commit commit = Commit.NONE;
 
     @Option(
@@ -98,7 +98,7 @@ final class ReplayOpenbCommand implements Callable<Integer> {
             paramLabel = "N",
             description = {
                 "Number of repetitions, each in a new region and with the same result, to measure compiled code.",
-                "Default: as many as start within 5 s; one with a log."
+                "Default: as many as start within 5 s; one with a forced log."
             })
     @Range(to = ROUNDS_MAX)
     private @Nullable Integer rounds;
