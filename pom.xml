@@ -575,6 +575,15 @@
                 </excludes>
               </filter>
               <filter>
+                <!-- In the root of the jar, its licence would read as that of Steppe. THIRD-PARTY names it. -->
+                <artifact>org.openjdk.jmh:jmh-core</artifact>
+                <excludes>
+                  <exclude>LICENSE</exclude>
+                  <exclude>THIRD-PARTY</exclude>
+                  <exclude>*.xml</exclude>
+                </excludes>
+              </filter>
+              <filter>
                 <artifact>org.mvnpm:htm</artifact>
                 <includes>
                   <include>**/preact/standalone.module.js</include>
@@ -601,6 +610,12 @@
               </transformer>
               <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                 <resource>META-INF/io.netty.versions.properties</resource>
+              </transformer>
+              <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                <resource>META-INF/BenchmarkList</resource>
+              </transformer>
+              <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                <resource>META-INF/CompilerHints</resource>
               </transformer>
               <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                 <mainClass>${steppe.main.class}</mainClass>

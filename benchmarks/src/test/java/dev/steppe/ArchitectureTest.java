@@ -7,12 +7,11 @@ final class ArchitectureTest extends ArchitectureContract {
     @Override
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
-                agent.config agent.process applier archive bench.place bench.raft capacity client codec command feasible
-                console fsm gateway jobspec leader load meter
-                model.condition model.config model.job model.job.need model.job.policy model.node
-                model.placement model.retention model.rollout planner raft.api raft.api.machine raft.log raft.node
-                raft.node.flight raft.snapshot raft.storage raft.storage.file region replay runtime server
-                server.planning state state.page state.table transport transport.tcp transport.tls workload
+                agent.config agent.process applier archive bench.place bench.raft client codec command console feasible
+                fsm gate gate.fork gateway jobspec load meter model.condition model.config model.job model.job.need
+                model.job.policy model.node model.placement model.retention planner raft.api raft.api.machine raft.log
+                raft.snapshot raft.storage raft.storage.file replay runtime server server.planning state state.page
+                state.table transport transport.tcp transport.tls workload
                 """).packages("""
                 benchmarks.fixture  | IO |
                 benchmarks.api      | IO | benchmarks.fixture

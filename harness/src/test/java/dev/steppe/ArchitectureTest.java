@@ -9,11 +9,11 @@ final class ArchitectureTest extends ArchitectureContract {
         return PackageTable.under("dev.steppe").ofOtherModules("""
             agent.config agent.log agent.object agent.process agent.routes agent.snapshot agent.state agent.tls
             agent.variable applier capacity client client.link client.provider client.session codec command console feasible
-            fsm gate gate.compare gate.run
+            fsm gate gate.compare gate.fork gate.run
             gateway hcl jobfile jobspec keyvalue metrics model.condition model.config model.job
             model.job.need model.job.policy model.keyvalue model.node model.placement model.rollout
             model.timetable model.volume planner raft.api raft.api.machine raft.log raft.node
-            raft.node.flight raft.quorum raft.recovery raft.snapshot raft.storage raft.storage.file rank
+            raft.quorum raft.recovery raft.snapshot raft.storage raft.storage.file rank
             reconcile runtime server server.planning sim sim.engine sim.region state state.table text transport
             transport.tcp transport.tls workload
             """).packages("""
@@ -30,7 +30,7 @@ final class ArchitectureTest extends ArchitectureContract {
             place        | IO | place.world
             replay       | IO | text.table
             bench.raft   | IO | doctor meter
-            bench.place  | IO | replay
+            bench.place  | IO |
             bench        | IO | bench.place bench.raft doctor
             cli.agent    | IO | agent.dev cli.options
             cli.operator | IO | agent.remote cli.agent cli.options

@@ -85,7 +85,8 @@ record PartPlan(String name, String title, String description, List<Fork> forks)
         return new PartPlan(
                 Part.DECISIONS,
                 "The planner's processor time for one placement within a whole evaluation, in a fleet with 75 % of its"
-                        + " memory allocated. The baseline is a plain loop that scores every node from a table.",
+                        + " memory allocated. The baseline is a plain loop that scores every node from a table."
+                        + " Each figure is from one fork of the JMH benchmark DecisionBenchmark.",
                 List.of(new Fork(false, arguments, metrics)));
     }
 

@@ -1,23 +1,28 @@
 package dev.steppe.benchmarks.history;
 
 import dev.steppe.archive.Archive;
-import dev.steppe.base.OperatingFault;
+import dev.steppe.bench.place.CommandWriter;
+import dev.steppe.bench.place.Fleet;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.ClientRegion;
+import dev.steppe.benchmarks.fixture.Costs;
 import dev.steppe.benchmarks.fixture.Positional;
+import dev.steppe.command.Command;
 import dev.steppe.console.Range;
 import dev.steppe.console.TemporaryDirectories;
-import dev.steppe.fsm.HistorySink;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.model.retention.HistoryLimits;
-import dev.steppe.runtime.AgentHost;
-import dev.steppe.runtime.HaltSwitch;
-import dev.steppe.runtime.IdleChoice;
-import dev.steppe.runtime.ThreadLayout;
+import dev.steppe.server.SteppedRegion;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.lang.ref.Reference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -30,11 +35,11 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
+import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** The heap usage of running allocations, and what an archive of ended ones adds to it. */
-@Command(
+@CommandLine.Command(
         description = {
             "The heap usage of allocations. Their numbers are rounded up to whole jobs of 100.",
             "heap: the live bytes after a full collection. Expected: at most 64 bytes for each" + " allocation.",
@@ -43,11 +48,15 @@ import picocli.CommandLine.Option;
                     + " and the cost of look-ups. Expected: the same live set with and without an archive, pauses at"
                     + " most 1.5 times as long, and a look-up within 5 us."
         },
-        footer = "Generated: equal nodes, each with one job of 100 allocations. The archive is in" + " java.io.tmpdir.")
+        footer =
+                "Generated: equal nodes, and a job of 100 allocations for each. Log and archive are in java.io.tmpdir.")
 @Positional({"--measure", "--live", "--finished", "--seconds", "--gets"})
 public final class HistoryMain extends BenchmarkProgram {
-    /** The serial collector leaves dead objects in place, except in every fourth full collection. */
-    private static final int COLLECTIONS = 4;
+    /** Allocations of one job. */
+    private static final int JOB_ROWS = 100;
+
+    /** Nodes beside one for each job that stays: more than the jobs in progress need. */
+    private static final int SPARE_NODES = 50;
 
     private static final int HISTOGRAM_LINES = 25;
     /**
@@ -86,6 +95,8 @@ public final class HistoryMain extends BenchmarkProgram {
     @Range
     private int getCount = 1_000_000;
 
+    private int jobCount;
+
     HistoryMain() {}
 
     /** See {@code --help}. */
@@ -104,40 +115,60 @@ public final class HistoryMain extends BenchmarkProgram {
     }
 
     @Override
-    protected void measure() throws OperatingFault, IOException, InterruptedException {
+    protected void measure() throws IOException, InterruptedException {
         liveCount = wholeJobs(liveCount);
         finishedCount = wholeJobs(finishedCount);
-        if (measure == Measure.HEAP) {
-            heap();
-        } else if (finishedCount == 0) {
-            churn(null);
-        } else {
-            churnWithArchive();
+        Path folder = Files.createTempDirectory("steppe-history");
+        TemporaryDirectories.add(folder);
+        SteppedRegion.Builder builder = SteppedRegion.builder()
+                .directory(folder)
+                .history(new HistoryLimits(measure == Measure.HEAP ? 0 : finishedCount, 0));
+        try (ClientRegion region =
+                new ClientRegion(builder, Fleet.named("same" + (liveCount / JOB_ROWS + SPARE_NODES)))) {
+            long emptyBytes = Costs.liveBytes();
+            for (int i = 0; i < liveCount; i += JOB_ROWS) {
+                run(region, JobType.SERVICE);
+            }
+            if (measure == Measure.HEAP) {
+                printHeap(region.view().content().allocationCount(), emptyBytes);
+            } else {
+                churn(region, region.region().server().archive());
+            }
+        } finally {
+            TemporaryDirectories.delete(folder);
         }
+    }
+
+    /** Adds a job whose allocations are all running. */
+    private JobKey run(ClientRegion region, JobType type) {
+        Task task = Task.of("main", "docker", 250, 256);
+        Job job = Job.of("work-" + jobCount++, TaskGroup.of("workers", JOB_ROWS, task))
+                .withType(type);
+        region.submit(List.of(job));
+        region.report();
+        if (region.liveCount(job) != JOB_ROWS) {
+            throw new IllegalStateException("not all placed: " + job.key());
+        }
+        return job.key();
     }
 
     private static int wholeJobs(int allocationCount) {
-        return (allocationCount + LoggedFleet.JOB_ROWS - 1) / LoggedFleet.JOB_ROWS * LoggedFleet.JOB_ROWS;
+        return (allocationCount + JOB_ROWS - 1) / JOB_ROWS * JOB_ROWS;
     }
 
-    private void heap() {
-        LoggedFleet fleet = new LoggedFleet(liveCount, HistorySink.NONE);
-        long emptyBytes = liveBytes(fleet);
-        for (int i = 0; i < liveCount; i += LoggedFleet.JOB_ROWS) {
-            fleet.run(JobType.SERVICE);
-        }
-        long fullBytes = liveBytes(fleet);
+    private void printHeap(int allocationCount, long emptyBytes) {
+        long fullBytes = Costs.liveBytes();
         printf(
                 "%,d allocations: %,d bytes of live heap, %.0f each; without nodes and program %.0f each%n",
-                fleet.view().content().allocationCount(),
+                allocationCount,
                 fullBytes,
                 fullBytes / (double) liveCount,
                 (fullBytes - emptyBytes) / (double) liveCount);
-        println(histogram(fleet));
+        println(histogram());
     }
 
     /** The classes that use most of the heap. */
-    private static String histogram(LoggedFleet fleet) {
+    private static String histogram() {
         try {
             Object text = ManagementFactory.getPlatformMBeanServer()
                     .invoke(
@@ -148,44 +179,14 @@ public final class HistoryMain extends BenchmarkProgram {
             return text.toString().lines().limit(HISTOGRAM_LINES).collect(Collectors.joining("\n"));
         } catch (JMException e) {
             throw new IllegalStateException(e);
-        } finally {
-            Reference.reachabilityFence(fleet); // Otherwise the fleet might be collected before the measurement.
         }
     }
 
-    private void churnWithArchive() throws OperatingFault, IOException, InterruptedException {
-        Path folder = Files.createTempDirectory("steppe-history");
-        TemporaryDirectories.add(folder);
-        try (Archive archive = new Archive(folder, 1, new HistoryLimits(finishedCount, 0))) {
-            archive.open();
-            // As in a server, the thread that applies the log hands rows over to another, which writes them.
-            try (AgentHost writing = AgentHost.start(
-                    "history",
-                    ThreadLayout.DEDICATED,
-                    IdleChoice.BACK_OFF,
-                    HaltSwitch.process(),
-                    List.of(archive.agent()))) {
-                AllocationId last = churn(archive);
-                lookUp(archive, last);
-                if (!writing.isRunning()) {
-                    throw new IllegalStateException("the archive's agent ended");
-                }
-            }
-        } finally {
-            TemporaryDirectories.delete(folder);
-        }
-    }
-
-    /** Returns the last id that left the state. */
-    private AllocationId churn(@Nullable Archive archive) throws InterruptedException {
-        LoggedFleet fleet = new LoggedFleet(liveCount, archive == null ? HistorySink.NONE : archive.recorder());
-        for (int i = 0; i < liveCount; i += LoggedFleet.JOB_ROWS) {
-            fleet.run(JobType.SERVICE);
-        }
+    private void churn(ClientRegion region, @Nullable Archive archive) throws InterruptedException {
         ArrayDeque<JobKey> onTheWay = new ArrayDeque<>();
         AllocationId last = AllocationId.of(1, 1, 0);
         while (archive != null && archive.rowCount() < finishedCount) {
-            last = replaceOne(fleet, onTheWay, last);
+            last = replaceOne(region, onTheWay, last);
         }
         println("measuring");
         PauseWatch watch = new PauseWatch();
@@ -193,12 +194,12 @@ public final class HistoryMain extends BenchmarkProgram {
         long startNs = System.nanoTime();
         for (long dueNs = 0; dueNs < TimeUnit.SECONDS.toNanos(steadySeconds); dueNs += TURN_NS) {
             LockSupport.parkNanos(startNs + dueNs - System.nanoTime());
-            last = replaceOne(fleet, onTheWay, last);
-            collectedCount += LoggedFleet.JOB_ROWS;
+            last = replaceOne(region, onTheWay, last);
+            collectedCount += JOB_ROWS;
         }
         long tookNs = System.nanoTime() - startNs;
         Histogram pausesUs = watch.end();
-        if (archive != null && archive.find(last, 0).isEmpty()) { // Waits until everything is written.
+        if (archive != null && archive.find(last, 0).isEmpty()) {
             throw new IllegalStateException("not archived: " + last);
         }
         printf(
@@ -208,23 +209,41 @@ public final class HistoryMain extends BenchmarkProgram {
                 archive == null ? 0 : archive.rowCount(),
                 collectedCount,
                 tookNs / 1e9,
-                liveBytes(fleet) / 1e6,
+                Costs.liveBytes() / 1e6,
                 pausesUs.getTotalCount(),
                 pausesUs.getValueAtPercentile(50) / 1e3,
                 pausesUs.getValueAtPercentile(99) / 1e3,
                 pausesUs.getMaxValue() / 1e3);
-        return last;
+        if (archive != null) {
+            lookUp(archive, last);
+        }
     }
 
     /** Places one job, and finishes and removes the oldest in progress; returns the last removed id. */
-    private static AllocationId replaceOne(LoggedFleet fleet, ArrayDeque<JobKey> onTheWay, AllocationId last) {
-        onTheWay.addLast(fleet.run(JobType.BATCH));
+    private AllocationId replaceOne(ClientRegion region, ArrayDeque<JobKey> onTheWay, AllocationId last) {
+        onTheWay.addLast(run(region, JobType.BATCH));
         if (onTheWay.size() <= JOBS_ON_THE_WAY) {
             return last;
         }
         JobKey oldest = onTheWay.removeFirst();
-        fleet.finish(oldest);
-        var ids = fleet.collect(oldest);
+        List<Allocation> rows = region.view().allocationsOfJob(oldest);
+        region.write(CommandWriter.reports(rows, Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN));
+        region.report();
+        long index = region.view().index();
+        List<AllocationId> ids = rows.stream().map(Allocation::id).toList();
+        List<Long> evaluations = region.view().evaluationsOfJob(oldest).stream()
+                .map(Evaluation::id)
+                .toList();
+        region.write(new Command.Collect(
+                new Cutoffs(index, index, index, index, index),
+                List.of(oldest),
+                ids,
+                evaluations,
+                List.of(),
+                List.of()));
+        if (region.view().allocationCountOf(oldest) > 0) {
+            throw new IllegalStateException("not all collected: " + oldest);
+        }
         return ids.get(ids.size() - 1);
     }
 
@@ -232,11 +251,11 @@ public final class HistoryMain extends BenchmarkProgram {
     private void lookUp(Archive archive, AllocationId last) {
         SplittableRandom random = new SplittableRandom(1);
         long planCount = last.sequence() / AllocationId.of(1, 1, 0).sequence();
-        long oldestPlan = planCount - archive.rowCount() / LoggedFleet.JOB_ROWS + 1;
+        long oldestPlan = planCount - archive.rowCount() / JOB_ROWS + 1;
         Histogram ns = new Histogram(TimeUnit.SECONDS.toNanos(10), 3);
         for (int i = -getCount / 10; i < getCount; i++) {
-            AllocationId id = AllocationId.of(
-                    1, random.nextLong(oldestPlan, planCount + 1), random.nextInt(LoggedFleet.JOB_ROWS));
+            AllocationId id =
+                    AllocationId.of(last.term(), random.nextLong(oldestPlan, planCount + 1), random.nextInt(JOB_ROWS));
             long startNs = System.nanoTime();
             boolean isFound = archive.find(id, 0).isPresent();
             long tookNs = System.nanoTime() - startNs;
@@ -250,17 +269,5 @@ public final class HistoryMain extends BenchmarkProgram {
         printf(
                 "look-up by id, decoded: p50 %,d, p99 %,d ns, mean %,.0f ns%n",
                 ns.getValueAtPercentile(50), ns.getValueAtPercentile(99), ns.getMean());
-    }
-
-    /** Measured after full collections. */
-    private static long liveBytes(LoggedFleet fleet) {
-        try {
-            for (int i = 0; i < COLLECTIONS; i++) {
-                System.gc();
-            }
-            return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
-        } finally {
-            Reference.reachabilityFence(fleet); // Otherwise the fleet might be collected before the measurement.
-        }
     }
 }

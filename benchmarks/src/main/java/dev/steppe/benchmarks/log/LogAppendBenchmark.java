@@ -22,7 +22,7 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Appending to the log on real files. Workload: {@link AppendShape}. Baselines: {@code MappedAppendBenchmark} and
- * {@code ChannelAppendBenchmark}, whose methods have the same names. Expected: {@code benchmarks/MEASUREMENTS.md}.
+ * {@code ChannelAppendBenchmark}, whose methods have the same names.
  *
  * <p>{@code java -jar benchmarks/target/benchmarks.jar AppendBenchmark -f 3}; {@code -prof gc} adds the allocated
  * bytes. Files are in {@code java.io.tmpdir}, which {@code -jvmArgsAppend -Djava.io.tmpdir=/data} changes.
@@ -34,6 +34,8 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(3)
 @State(Scope.Thread)
 public class LogAppendBenchmark {
+    private static final int CUT_ENTRIES = 1_000;
+
     /** Length of a segment, MiB; the rounds of a fork should fit into one. */
     @Param("256")
     public int segmentMib;
@@ -42,14 +44,23 @@ public class LogAppendBenchmark {
     @Param
     public WriteStrategy strategy;
 
+    /** Entries that the log receives first, with a truncation after every round and regular compaction. */
+    @Param("0")
+    public int ageEntries;
+
     private OpenLogWorld world;
 
-    /** Opens a new log. */
+    /** Opens a log, and ages it. */
     @Setup(Level.Trial)
     public void open() throws OperatingFault, IOException {
         world = OpenLogWorld.open(segmentMib, strategy);
         if (!world.isDurable()) {
             System.out.println("# unforced: the file system of java.io.tmpdir cannot force");
+        }
+        for (int appended = 0; appended < ageEntries; appended += AppendShape.ROUND_ENTRIES) {
+            world.prepareFor(AppendShape.ROUND_ENTRIES + CUT_ENTRIES);
+            append(AppendShape.ROUND_ENTRIES);
+            world.cut(CUT_ENTRIES);
         }
     }
 

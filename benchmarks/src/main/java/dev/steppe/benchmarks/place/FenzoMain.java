@@ -1,29 +1,17 @@
 package dev.steppe.benchmarks.place;
 
-import dev.steppe.bench.place.InterleavedRuns;
-import dev.steppe.bench.place.PlaceWorld;
-import dev.steppe.benchmarks.fixture.BenchmarkProgram;
+import dev.steppe.benchmarks.fixture.JmhLauncher;
 import dev.steppe.benchmarks.fixture.Positional;
 import dev.steppe.console.Range;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * The CPU time of a placement by the planner and by Netflix Fenzo, with the same jobs and the same fleet, of which 75 %
- * is allocated ({@link PlaceWorld}). Fenzo schedules each job in one call on the last view: once evaluating every node,
- * and once accepting the first that would be nine tenths full. Counts all threads, measured in interleaved runs.
- */
-@Command(
-        description = {
-            "The CPU time of a placement by the planner and by Netflix Fenzo, on a fleet with 75 %% of"
-                    + " its memory allocated.",
-            "Needs the class path in peers.classpath, beside benchmarks.jar. Takes minutes."
-        },
-        footer = "Generated from a fixed seed: nodes of 32, 64 and 96 cores, and batch jobs with allocations"
-                + " of 40 sizes.")
+/** @deprecated Run {@link FenzoBenchmark} with JMH's arguments. */
+@Deprecated
+@Command(description = "Runs FenzoBenchmark: the planner and Netflix Fenzo. Needs the class path in peers.classpath.")
 @Positional({"--rounds", "--nodes", "--job-size"})
-public final class FenzoMain extends BenchmarkProgram {
+public final class FenzoMain extends JmhLauncher {
     @Option(names = "--rounds", paramLabel = "N", description = ROUNDS)
     @Range(to = SIZE_MAX)
     private int rounds = 3;
@@ -32,11 +20,9 @@ public final class FenzoMain extends BenchmarkProgram {
     @Range(from = 50, to = SIZE_MAX)
     private int nodeCount = 10_000;
 
-    @Option(names = "--job-size", paramLabel = "N", split = ",", description = "Allocations of a job; a row for each.")
-    @Range(to = PlaceWorld.ROUND)
+    @Option(names = "--job-size", paramLabel = "N", split = ",", description = "Allocations of each job.")
+    @Range(to = 1_024)
     private List<Integer> jobSizes = List.of(1, 64, 1_024);
-
-    FenzoMain() {}
 
     /** See {@code --help}. */
     public static void main(String[] arguments) {
@@ -44,24 +30,8 @@ public final class FenzoMain extends BenchmarkProgram {
     }
 
     @Override
-    protected void measure() {
-        println("| nodes | jobs of | planner, ns | Fenzo, every node | Fenzo, good enough"
-                + " | every node : planner | good enough : planner |\n|--:|--:|--:|--:|--:|--:|--:|");
-        for (int jobSize : jobSizes) {
-            print(jobSize);
-        }
-    }
-
-    private void print(int jobSize) {
-        InterleavedRuns runs = FenzoComparison.run(new PlaceWorld(nodeCount, jobSize), rounds);
-        printf(
-                "| %,d | %,d | %,.0f | %,.0f | %,.0f | %,.0f | %,.0f |%n",
-                nodeCount,
-                jobSize,
-                runs.ns("planner"),
-                runs.ns("every node"),
-                runs.ns("good enough"),
-                runs.ratio("every node", "planner"),
-                runs.ratio("good enough", "planner"));
+    protected List<String> runs() {
+        String sizes = " -p fleet=fleet" + nodeCount + values("jobSize", "", jobSizes) + iterations(rounds);
+        return List.of("FenzoBenchmark" + sizes + CPU, "DecisionBenchmark -p placer=PLANNER" + sizes + CPU);
     }
 }

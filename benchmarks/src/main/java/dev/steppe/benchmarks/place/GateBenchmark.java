@@ -1,25 +1,21 @@
 package dev.steppe.benchmarks.place;
 
-import dev.steppe.base.OperatingFault;
+import dev.steppe.bench.place.BatchWork;
 import dev.steppe.bench.place.Churn;
-import dev.steppe.bench.place.MixedWork;
-import dev.steppe.bench.place.MixedWork.Shape;
+import dev.steppe.bench.place.CommandWriter;
+import dev.steppe.bench.place.Fleet;
+import dev.steppe.bench.place.JobShape;
 import dev.steppe.bench.place.PlaceWorld;
-import dev.steppe.bench.place.PlannedRegion;
-import dev.steppe.bench.place.Preference;
+import dev.steppe.console.TemporaryDirectories;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
-import dev.steppe.raft.node.flight.EntryWatch;
-import dev.steppe.replay.LoggedRegion;
-import dev.steppe.runtime.HaltSwitch;
+import dev.steppe.server.SteppedRegion;
+import dev.steppe.server.planning.ServerWatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.openjdk.jmh.annotations.AuxCounters;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -60,7 +56,7 @@ import org.openjdk.jmh.runner.IterationType;
         })
 public class GateBenchmark {
     private static final long SEED = 20_261_224;
-    private static final int NODES = 1_000;
+    private static final Fleet FLEET = new Fleet(Fleet.Kind.FLEET, 1_000, SEED);
     private static final int LOAD_PERCENT = 75;
     private static final int PLANNERS = 2;
     private static final int JOB_SIZE = 64;
@@ -82,22 +78,22 @@ public class GateBenchmark {
     @State(Scope.Thread)
     public static class Region {
         private final LogUse use = new LogUse();
-        private final MixedWork work = new MixedWork(SEED + 1, Preference.NONE, Shape.of(JOB_SIZE));
+        private final BatchWork work = new BatchWork(SEED + 1, 1, JOB_SIZE, true);
         private Path directory = Path.of("");
-        private LoggedRegion log;
+        private CommandWriter writer;
         private Churn churn;
 
         /** Fills the fleet. The log is in memory where possible, since a disk would decide about the time. */
         @Setup
-        public void fill() throws OperatingFault, IOException {
+        public void fill() throws IOException {
             Path memory = Path.of("/dev/shm");
             directory = Files.isWritable(memory)
                     ? Files.createTempDirectory(memory, "steppe-gate-")
                     : Files.createTempDirectory("steppe-gate-");
-            log = LoggedRegion.open(directory.resolve("data"), HaltSwitch.process(), use);
-            PlannedRegion region = new PlannedRegion(MixedWork.nodes(SEED, NODES), log);
-            churn = new Churn(
-                    SEED, region, LOAD_PERCENT, PLANNERS, new MixedWork(SEED, Preference.NONE, Shape.of(JOB_SIZE)));
+            TemporaryDirectories.add(directory);
+            writer = CommandWriter.open(
+                    SteppedRegion.builder().directory(directory).planners(0).watch(use), FLEET);
+            churn = new Churn(SEED, writer, LOAD_PERCENT, PLANNERS, new BatchWork(SEED, 1, JOB_SIZE, true));
         }
 
         /** Lengthens a warm-up iteration. */
@@ -111,17 +107,13 @@ public class GateBenchmark {
         /** Deletes the log. */
         @TearDown
         public void delete() throws IOException {
-            log.close();
-            try (Stream<Path> files = Files.walk(directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            writer.close();
+            TemporaryDirectories.delete(directory);
         }
     }
 
     /** What the log has written so far. */
-    private static final class LogUse implements EntryWatch {
+    private static final class LogUse implements ServerWatch {
         private long bytes;
         private long forces;
         private long lastIndex;
@@ -180,7 +172,7 @@ public class GateBenchmark {
         @Setup
         public void record() {
             logs = List.of(
-                    RecordedLog.ofLoad(LOG_NODES, LARGE_JOBS, JOB_SIZE, PLANNERS),
+                    new RecordedLog(RecordedLog.dense(LOG_NODES), JobShape.LOAD, LARGE_JOBS, JOB_SIZE, PLANNERS),
                     RecordedLog.ofLoneJobs(LOG_NODES, LONE_JOBS));
         }
 
@@ -208,13 +200,13 @@ public class GateBenchmark {
     @State(Scope.Thread)
     public static class Decisions {
         private final Planner planner = new Planner(PlannerConfig.DEFAULT);
-        private List<Churn.Step> steps = List.of();
+        private PlaceWorld world;
         private int next;
 
         /** Records the evaluations. */
         @Setup
         public void record() {
-            steps = new PlaceWorld(NODES, JOB_SIZE).steps();
+            world = new PlaceWorld(Fleet.named("fleet1k"), JOB_SIZE);
         }
 
         /** Lengthens a warm-up iteration. */
@@ -227,11 +219,7 @@ public class GateBenchmark {
 
         /** Returns the number of placements. */
         private int planNext() {
-            Churn.Step step = steps.get(next++ % steps.size());
-            return Objects.requireNonNull(
-                            planner.attempt(step.evaluation(), step.view()).plan())
-                    .places()
-                    .size();
+            return world.plan(planner, next++ % world.steps().size());
         }
     }
 

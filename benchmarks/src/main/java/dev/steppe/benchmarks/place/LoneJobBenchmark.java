@@ -1,9 +1,10 @@
 package dev.steppe.benchmarks.place;
 
-import dev.steppe.bench.place.InterleavedRuns;
-import dev.steppe.benchmarks.fixture.Fleets;
-import java.util.Locale;
+import dev.steppe.bench.place.Fleet;
+import dev.steppe.benchmarks.fixture.BenchmarkMain;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -20,11 +21,7 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * What apply spends on a job that comes alone: two entries and two views. Workload: {@link RecordedLog#ofLoneJobs}.
- * Expected: at most 10 KB a job.
- *
- * <p>{@code java -jar benchmarks/target/benchmarks.jar LoneJobBenchmark -prof gc}, whose bytes include the registration
- * of the nodes. {@link #main} leaves those out, and measures another build if its {@code steppe.jar} comes first on the
- * class path.
+ * Deprecated: {@link ApplyBenchmark} measures the same with {@code -p jobSize=1 -p batchSize=1}.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SingleShotTime)
@@ -33,12 +30,10 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 20)
 @Fork(3)
 public class LoneJobBenchmark {
-    private static final String FLEET = "fleet5k";
     private static final int JOB_COUNT = 10_000;
-    private static final int ROUNDS = 20;
 
-    /** See {@link Fleets}. */
-    @Param(FLEET)
+    /** Only its number of nodes counts. */
+    @Param("fleet5k")
     public String fleet;
 
     private RecordedLog log;
@@ -46,7 +41,7 @@ public class LoneJobBenchmark {
     /** Records the log. */
     @Setup(Level.Trial)
     public void record() {
-        log = RecordedLog.ofLoneJobs(Fleets.nodeCount(fleet), JOB_COUNT);
+        log = RecordedLog.ofLoneJobs(Fleet.named(fleet).nodeCount(), JOB_COUNT);
     }
 
     /** Empties the state. */
@@ -62,16 +57,9 @@ public class LoneJobBenchmark {
         return log.applyJobs();
     }
 
-    /** Prints processor time and bytes a job, the medians of {@value #ROUNDS} rounds. */
-    public static void main(String[] arguments) {
-        RecordedLog log = RecordedLog.ofLoneJobs(Fleets.nodeCount(FLEET), JOB_COUNT);
-        InterleavedRuns runs = new InterleavedRuns()
-                .with("rewind", () -> {
-                    log.rewind();
-                    return 1;
-                })
-                .with("apply", log::applyJobs)
-                .run(ROUNDS, ROUNDS);
-        System.out.printf(Locale.ROOT, "%.1f us, %,.0f bytes a job%n", runs.ns("apply") / 1e3, runs.bytes("apply"));
+    /** Runs this benchmark, with JMH's arguments. */
+    public static void main(String[] arguments) throws IOException {
+        BenchmarkMain.main(Stream.concat(Stream.of("LoneJobBenchmark"), Stream.of(arguments))
+                .toArray(String[]::new));
     }
 }

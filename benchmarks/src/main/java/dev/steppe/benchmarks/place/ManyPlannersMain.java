@@ -1,6 +1,8 @@
 package dev.steppe.benchmarks.place;
 
 import dev.steppe.applier.PlanAnswer;
+import dev.steppe.bench.place.CommandWriter;
+import dev.steppe.bench.place.Fleet;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.benchmarks.fixture.Positional;
 import dev.steppe.command.Command;
@@ -8,11 +10,15 @@ import dev.steppe.console.Range;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobRules;
-import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.planner.Planner;
+import dev.steppe.server.SteppedRegion;
 import dev.steppe.server.planning.ServerWatch;
+import dev.steppe.state.StateView;
 import dev.steppe.workload.BatchJobGenerator;
-import dev.steppe.workload.FleetGenerator;
 import java.util.List;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
@@ -34,7 +40,6 @@ public final class ManyPlannersMain extends BenchmarkProgram {
     /** The warm-up takes turns with this many numbers of planners; runs with more planners are slow. */
     private static final int WARMED_MAX = 4;
 
-    private static final int NODES_AT_ONCE = 250;
     private static final int UNANSWERED_MAX = 1_024;
 
     @Option(names = "--nodes", paramLabel = "N", description = "Nodes of the fleet.")
@@ -63,6 +68,11 @@ public final class ManyPlannersMain extends BenchmarkProgram {
     @Option(names = "--warm-ups", paramLabel = "N", description = "Unmeasured runs of a whole server.")
     @Range(from = 0)
     private int warmUpCount = 8;
+
+    private int unansweredCount;
+    private GatewayMessage.@Nullable Answer refusal;
+    private long seenIndex;
+    private boolean hasPending;
 
     ManyPlannersMain() {}
 
@@ -99,15 +109,14 @@ public final class ManyPlannersMain extends BenchmarkProgram {
 
     @Override
     protected void measure() throws Exception {
-        List<Node> nodes = new FleetGenerator(SEED, FleetGenerator.DENSE).nodes(nodeCount);
         for (int i = 0; i < warmUpCount; i++) {
-            run(nodes, plannerCounts.get(i % Math.min(WARMED_MAX, plannerCounts.size())));
+            run(plannerCounts.get(i % Math.min(WARMED_MAX, plannerCounts.size())));
         }
         println("| planners | placements/s | planner, ns each | visited nodes each | copied nodes each"
                 + " | rejected plans | left | busy: planners | applier | apply | leader |"
                 + "\n|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|");
         for (int plannerCount : plannerCounts) {
-            println(run(nodes, plannerCount));
+            println(run(plannerCount));
         }
     }
 
@@ -116,34 +125,32 @@ public final class ManyPlannersMain extends BenchmarkProgram {
     }
 
     /** Returns a row of the table. */
-    private String run(List<Node> nodes, int plannerCount) throws Exception {
+    private String run(int plannerCount) throws Exception {
         PlanCounts counts = new PlanCounts();
-        try (SimulatedServer server = SimulatedServer.open(plannerCount, counts)) {
-            for (int from = 0; from < nodes.size(); from += NODES_AT_ONCE) {
-                List<Node> some = nodes.subList(from, Math.min(nodes.size(), from + NODES_AT_ONCE));
-                server.request(new GatewayMessage.Propose(from, new Command.RegisterNodes(some)));
-            }
-            server.cores().runUntil(() -> server.unansweredCount() == 0);
-            place(server, counts, "first"); // Each planner builds its index once.
+        SteppedRegion.Builder builder =
+                SteppedRegion.builder().planners(plannerCount).watch(counts);
+        try (SteppedRegion region = CommandWriter.open(builder, new Fleet(Fleet.Kind.DENSE, nodeCount, SEED))
+                .region()) {
+            SimulatedCores cores = new SimulatedCores(region.agents());
+            place(region, cores, counts, "first"); // Each planner builds its index once.
             System.gc();
-            long visitedCount = server.visitedNodeCount();
-            long copiedCount = server.copiedNodeCount();
+            long visitedCount = sum(region, Planner::visitedNodeCount);
+            long copiedCount = sum(region, Planner::copiedNodeCount);
             long planCount = counts.planCount;
             long rejectedCount = counts.rejectedCount;
-            long placedBefore = server.allocationCount();
-            double tookNs = place(server, counts, "measured");
-            double placedCount = server.allocationCount() - placedBefore;
+            long placedBefore = region.view().content().allocationCount();
+            double tookNs = place(region, cores, counts, "measured");
+            double placedCount = region.view().content().allocationCount() - placedBefore;
             if (placedCount == 0) {
                 throw measuredNothing("the unmeasured jobs filled the fleet; raise --nodes, or lower --allocations");
             }
-            SimulatedCores cores = server.cores();
             return format(
                     "| %d | %,.0f | %,.0f | %.1f | %.1f | %.1f %% | %,.0f | %.0f %% | %.0f %% | %.0f %% | %.0f %% |",
                     plannerCount,
                     placedCount * 1e9 / tookNs,
                     cores.busyNs("planner") / placedCount,
-                    (server.visitedNodeCount() - visitedCount) / placedCount,
-                    (server.copiedNodeCount() - copiedCount) / placedCount,
+                    (sum(region, Planner::visitedNodeCount) - visitedCount) / placedCount,
+                    (sum(region, Planner::copiedNodeCount) - copiedCount) / placedCount,
                     100.0 * (counts.rejectedCount - rejectedCount) / (counts.planCount - planCount),
                     (double) jobCount() * jobSize - placedCount,
                     100 * cores.busyNs("planner") / tookNs / plannerCount,
@@ -154,17 +161,43 @@ public final class ManyPlannersMain extends BenchmarkProgram {
     }
 
     /** Submits jobs as fast as they are accepted; returns the simulated time until the last plan has its response. */
-    private long place(SimulatedServer server, PlanCounts counts, String name) throws Exception {
+    private long place(SteppedRegion region, SimulatedCores cores, PlanCounts counts, String name) throws Exception {
         BatchJobGenerator jobs = new BatchJobGenerator(name, SEED);
         int[] submittedCount = {0};
-        return server.cores().runUntil(() -> {
-            while (submittedCount[0] < jobCount() && server.unansweredCount() < UNANSWERED_MAX) {
-                server.request(
-                        new GatewayMessage.Submit(++submittedCount[0], jobs.next(jobSize), Command.ANY_INDEX, 0));
+        seenIndex = -1;
+        return cores.runUntil(() -> {
+            while (submittedCount[0] < jobCount() && unansweredCount < UNANSWERED_MAX) {
+                unansweredCount++;
+                var request = new GatewayMessage.Submit(++submittedCount[0], jobs.next(jobSize), Command.ANY_INDEX, 0);
+                if (!region.server().ask(request, this::answered)) {
+                    throw new IllegalStateException("too many requests are waiting: " + unansweredCount);
+                }
             }
-            return server.unansweredCount() == 0
-                    && !server.hasPendingEvaluations()
-                    && counts.placedCount >= server.allocationCount();
+            if (refusal != null) {
+                throw new IllegalStateException("a job was not accepted: " + refusal);
+            }
+            return unansweredCount == 0
+                    && !hasPendingEvaluations(region.view())
+                    && counts.placedCount >= region.view().content().allocationCount();
         });
+    }
+
+    private void answered(GatewayMessage.Answer response) {
+        unansweredCount--;
+        refusal = response instanceof GatewayMessage.Accepted ? refusal : response;
+    }
+
+    /** Whether an evaluation waits for a planner or has one. Looks once at each view. */
+    private boolean hasPendingEvaluations(StateView view) {
+        if (view.index() != seenIndex) {
+            seenIndex = view.index();
+            hasPending = false;
+            view.forEachOpenEvaluation(evaluation -> hasPending |= evaluation.status() == Evaluation.Status.PENDING);
+        }
+        return hasPending;
+    }
+
+    private static long sum(SteppedRegion region, ToLongFunction<Planner> counter) {
+        return region.planners().stream().mapToLong(counter).sum();
     }
 }

@@ -1,13 +1,12 @@
 package dev.steppe.benchmarks.place;
 
+import dev.steppe.bench.place.BatchWork;
 import dev.steppe.bench.place.BestFitLoop;
 import dev.steppe.bench.place.BestFitLoop.Columns;
 import dev.steppe.bench.place.Churn;
+import dev.steppe.bench.place.CommandWriter;
+import dev.steppe.bench.place.Fleet;
 import dev.steppe.bench.place.FleetColumns;
-import dev.steppe.bench.place.MixedWork;
-import dev.steppe.bench.place.MixedWork.Shape;
-import dev.steppe.bench.place.PlannedRegion;
-import dev.steppe.bench.place.Preference;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.benchmarks.fixture.Positional;
 import dev.steppe.console.Range;
@@ -15,10 +14,12 @@ import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.server.SteppedRegion;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -57,22 +58,31 @@ public final class PackingMain extends BenchmarkProgram {
         for (int loadPercent : LOADS_PERCENT) {
             print(loadPercent, "exact best fit", exactPercentInUse(loadPercent), 0);
             for (int plannerCount : new int[] {1, 8}) {
-                Churn churn = new Churn(SEED, nodeCount, loadPercent, plannerCount, work(SEED));
-                churn.takeConflicts();
-                MixedWork work = work(SEED + 1);
-                for (int i = Math.max(1, churn.liveCount() / JOB_SIZE / plannerCount); i > 0; i--) {
-                    churn.replaceSome(work);
-                }
-                double inUse = percentInUse(FleetColumns.of(churn.region().view()));
-                String who = plannerCount == 1 ? "1 planner" : plannerCount + " planners";
-                print(loadPercent, who, inUse, 100 * churn.takeConflicts());
+                printPlanned(loadPercent, plannerCount);
             }
         }
     }
 
+    private void printPlanned(int loadPercent, int plannerCount) {
+        try (CommandWriter writer = CommandWriter.open(SteppedRegion.builder().planners(0), fleet())) {
+            Churn churn = new Churn(SEED, writer, loadPercent, plannerCount, work(SEED));
+            churn.takeConflicts();
+            BatchWork work = work(SEED + 1);
+            for (int i = Math.max(1, churn.liveCount() / JOB_SIZE / plannerCount); i > 0; i--) {
+                churn.replaceSome(work);
+            }
+            String who = plannerCount == 1 ? "1 planner" : plannerCount + " planners";
+            print(loadPercent, who, percentInUse(FleetColumns.of(writer.view())), 100 * churn.takeConflicts());
+        }
+    }
+
+    private Fleet fleet() {
+        return new Fleet(Fleet.Kind.FLEET, nodeCount, SEED);
+    }
+
     /** Jobs with one allocation of each size, equivalent to many small jobs planned on one view. */
-    private static MixedWork work(long seed) {
-        return new MixedWork(seed, Preference.NONE, new Shape(JOB_SIZE, 1, false, false));
+    private static BatchWork work(long seed) {
+        return new BatchWork(seed, JOB_SIZE, 1, false);
     }
 
     private void print(int loadPercent, String who, double inUsePercent, double refusedPercent) {
@@ -89,16 +99,16 @@ public final class PackingMain extends BenchmarkProgram {
 
     /** The same work, with each allocation on the fullest node that has capacity for it. */
     private double exactPercentInUse(int loadPercent) {
-        StateView view = new PlannedRegion(MixedWork.nodes(SEED, nodeCount)).view();
+        StateView view = new RecordedLog(fleet()).view();
         Columns columns = FleetColumns.of(view);
         BestFitLoop loop = new BestFitLoop(columns);
         SplittableRandom random = new SplittableRandom(SEED);
         List<int[]> live = new ArrayList<>(); // node, cpu, memory, disk
-        long leftMb = MixedWork.memoryMb(view) / 100 * loadPercent;
-        MixedWork work = work(SEED);
+        long leftMb = IntStream.of(columns.capacityMemory).asLongStream().sum() / 100 * loadPercent;
+        BatchWork work = work(SEED);
         FeasibilityMemo memo = new FeasibilityMemo(64);
         for (int unplacedCount = 0; leftMb > 0; ) {
-            long placedMb = place(loop, columns, memo, view, work.next(), live);
+            long placedMb = place(loop, columns, memo, view, work.get(), live);
             unplacedCount = placedMb == 0 ? unplacedCount + 1 : 0;
             if (unplacedCount == UNPLACED_MAX) {
                 throw measuredNothing(nodeCount + " nodes run out of CPU before " + loadPercent
@@ -112,7 +122,7 @@ public final class PackingMain extends BenchmarkProgram {
                 int[] last = live.remove(live.size() - 1);
                 change(columns, place == live.size() ? last : live.set(place, last), 1);
             }
-            place(loop, columns, memo, view, work.next(), live);
+            place(loop, columns, memo, view, work.get(), live);
         }
         return percentInUse(columns);
     }

@@ -1,9 +1,14 @@
 package dev.steppe.benchmarks.place;
 
+import dev.steppe.bench.place.DecisionBenchmark;
+import dev.steppe.bench.place.Fleet;
 import dev.steppe.bench.place.PlaceWorld;
 import dev.steppe.benchmarks.baseline.PageCopyLoop;
-import dev.steppe.benchmarks.fixture.Fleets;
+import dev.steppe.planner.Planner;
+import dev.steppe.planner.PlannerConfig;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -18,11 +23,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The cost of a placement as part of an evaluation: a new view is shown, the job is reconciled, a node is found, and
- * the rows of the plan are written. Workload: {@link PlaceWorld}. Baselines: a loop over every node
- * ({@code baseline.BestFitLoop}) and a copy of a megabyte. Expected: {@code benchmarks/MEASUREMENTS.md}.
- *
- * <p>{@code java -jar benchmarks/target/benchmarks.jar PlaceBenchmark}; {@link DecisionMain} compares CPU time.
+ * A placement by the planner and by plain loops, beside a copy of a megabyte. Deprecated: {@link DecisionBenchmark}
+ * measures the same, for any shape of job.
  */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -32,40 +34,47 @@ import org.openjdk.jmh.annotations.Warmup;
 @State(Scope.Thread)
 public class PlaceBenchmark {
     private static final int JOB_SIZE = 64;
-    private static final int COPY_PAGES = 100;
-    private static final int COPY_PAGE_BYTES = 10_000;
 
-    /** See {@link dev.steppe.benchmarks.fixture.Fleets}. */
+    /** See {@link Fleet}. */
     @Param({"fleet1k", "fleet10k"})
     public String fleet;
 
-    private final PageCopyLoop copy = new PageCopyLoop(COPY_PAGES, COPY_PAGE_BYTES);
+    private final PageCopyLoop copy = new PageCopyLoop(100, 10_000);
+    private final Planner planner = new Planner(PlannerConfig.DEFAULT);
     private PlaceWorld world;
+    private IntToLongFunction byPower;
+    private IntToLongFunction byTable;
 
     @Setup
     public void makeWorld() {
-        world = new PlaceWorld(Fleets.nodeCount(fleet), JOB_SIZE);
+        world = new PlaceWorld(Fleet.named(fleet), JOB_SIZE);
+        byPower = world.searchLoop(false);
+        byTable = world.searchLoop(true);
+    }
+
+    private static long round(IntToLongFunction placer) {
+        return IntStream.range(0, PlaceWorld.ROUND / JOB_SIZE).mapToLong(placer).sum();
     }
 
     /** The planner. */
     @Benchmark
     @OperationsPerInvocation(PlaceWorld.ROUND)
-    public int plan() {
-        return world.plan();
+    public long plan() {
+        return round(job -> world.plan(planner, job));
     }
 
     /** The plain loop with the formula. */
     @Benchmark
     @OperationsPerInvocation(PlaceWorld.ROUND)
     public long loopWithPower() {
-        return world.loop(false);
+        return round(byPower);
     }
 
     /** The plain loop with a table instead of the formula. */
     @Benchmark
     @OperationsPerInvocation(PlaceWorld.ROUND)
     public long loopWithTable() {
-        return world.loop(true);
+        return round(byTable);
     }
 
     /** Copies a megabyte, page by page. */

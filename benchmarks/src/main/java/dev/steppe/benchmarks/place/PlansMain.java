@@ -8,8 +8,7 @@ import picocli.CommandLine.Option;
 
 /** Shows whether two builds make the same plans, by the checksums of {@link RandomPlanning}. */
 @Command(
-        description = "A checksum of the plans for random work. Through fixture.PairedMain, which prints no ratios"
-                + " if the checksums are equal, it shows whether two builds make the same plans.",
+        description = "A checksum of the plans for random work. Two builds that print the same make the same plans.",
         footer = "Generated from each seed: 260 to 499 nodes, and new and changed jobs with preferences,"
                 + " distinct constraints, ports, canaries and preemption.")
 @Positional({"--seeds", "--rounds"})

@@ -1,9 +1,12 @@
 package dev.steppe.benchmarks.place;
 
 import dev.steppe.applier.PlanAnswer;
+import dev.steppe.applier.PlanCommitter;
 import dev.steppe.bench.place.CommandWriter;
-import dev.steppe.bench.place.MixedWork;
+import dev.steppe.bench.place.Fleet;
 import dev.steppe.command.Command;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.fsm.EngineFsm;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
@@ -22,13 +25,16 @@ import dev.steppe.planner.EvaluationRun;
 import dev.steppe.planner.EvaluationRun.PlanOutcome;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
-import dev.steppe.replay.UnloggedRegion;
+import dev.steppe.raft.api.machine.EntryPosition;
+import dev.steppe.state.StateStore;
+import dev.steppe.state.StateView;
 import dev.steppe.workload.FleetGenerator;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
@@ -41,37 +47,58 @@ import java.util.zip.CRC32;
 final class RandomPlanning {
     private static final String PLATFORM = "${attr." + FleetGenerator.PLATFORM + "}";
     private static final Pattern ALLOCATION_ID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+    private static final long TERM = 1;
     private static final int JOBS_AT_ONCE = 4;
     private static final int[] COUNTS = {0, 1, 1, 3, 20, 70, 400};
     private static final GroupNeeds PORT = new GroupNeeds(
             new NetworkAsk("", List.of(new NetworkAsk.Port("http", 0, 0, "", false))), List.of(), false, false);
 
     private final SplittableRandom random;
-    private final CommandWriter writer = new CommandWriter(new UnloggedRegion());
-    private final PlannedRegion region;
+    /** Not a server: its leader's entries and its clock would change indexes and times, which the checksum contains. */
+    private final EngineFsm fsm = new EngineFsm(newer -> view = newer);
+
+    private final PlanCommitter committer = new PlanCommitter(() -> this.view, TERM);
     private final List<Planner> planners = new ArrayList<>();
     private final List<Job> jobs = new ArrayList<>();
     /** The checksum has a label for each ID, since IDs depend on whether a refused plan takes a sequence number. */
     private final Map<String, String> labels = new HashMap<>();
 
     private final CRC32 checksum = new CRC32();
+    private StateView view = new StateStore().view();
+    private long logTimeMs;
     private long placeCount;
     private long stopCount;
     private long evictionCount;
 
     RandomPlanning(int seed) {
         random = new SplittableRandom(seed);
-        region = new PlannedRegion(MixedWork.nodes(seed, random.nextInt(260, 500)), writer.log());
+        write(new Command.RegisterNodes(new Fleet(Fleet.Kind.FLEET, random.nextInt(260, 500), seed).nodes()));
         int plannerCount = 1 + seed % 3;
         for (int i = 0; i < plannerCount; i++) {
             planners.add(new Planner(PlannerConfig.DEFAULT.at(i, plannerCount)));
         }
-        writer.write(List.of(new Command.SetSchedulerConfig(new SchedulerConfig(
+        write(new Command.SetSchedulerConfig(new SchedulerConfig(
                 seed % 4 == 3 ? SchedulerConfig.Algorithm.SPREAD : SchedulerConfig.Algorithm.BINPACK,
                 new SchedulerConfig.Preemption(true, false, false, true),
                 false,
                 false,
-                false))));
+                false)));
+    }
+
+    private CommandOutcome write(Command command) {
+        return write(List.of(command)).get(0);
+    }
+
+    /** Applies the commands and publishes one view, a millisecond after the last. */
+    private List<CommandOutcome> write(List<Command> commands) {
+        List<CommandOutcome> outcomes = new ArrayList<>();
+        long index = view.index();
+        logTimeMs++;
+        for (Command command : commands) {
+            outcomes.add(fsm.apply(new EntryPosition().at(++index, TERM, logTimeMs), command));
+        }
+        fsm.applied(index, logTimeMs);
+        return outcomes;
     }
 
     /** Plans some jobs; then allocations start or end, and sometimes a node goes down. */
@@ -96,8 +123,9 @@ final class RandomPlanning {
         for (int i = 0; i < JOBS_AT_ONCE; i++) {
             Job job = first + i < knownCount && random.nextBoolean() ? changed(first + i) : added();
             Planner planner = planners.get(random.nextInt(planners.size()));
-            runs.add(EvaluationRun.pipelined(planner, writer.submit(job), 0));
-            steps.add(runs.get(i).plan(region.view()));
+            var registered = (CommandOutcome.JobRegistered) write(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+            runs.add(EvaluationRun.pipelined(planner, Objects.requireNonNull(view.evaluation(registered.evalId())), 0));
+            steps.add(runs.get(i).plan(view));
         }
         for (int i = 0; i < JOBS_AT_ONCE; i++) {
             steps.set(i, commit(runs.get(i), steps.get(i)));
@@ -105,7 +133,7 @@ final class RandomPlanning {
         for (int i = 0; i < JOBS_AT_ONCE; i++) {
             EvaluationRun.Step step = steps.get(i);
             while (step instanceof EvaluationRun.Step.Await) {
-                step = commit(runs.get(i), runs.get(i).plan(region.view()));
+                step = commit(runs.get(i), runs.get(i).plan(view));
             }
             EvaluationRun.Step.Conclude end = (EvaluationRun.Step.Conclude) step;
             note(List.of(
@@ -124,20 +152,19 @@ final class RandomPlanning {
         placeCount += submit.plan().places().size();
         stopCount += submit.plan().stops().size();
         evictionCount += submit.plan().evictions().size();
-        long index = region.view().index();
-        PlanAnswer response = region.commit(List.of(submit.plan())).get(0);
-        if (region.view().index() == index) {
+        long index = view.index();
+        PlanAnswer response = committer.commit(submit.plan(), this::write);
+        if (view.index() == index) {
             // Some builds refuse a plan without an entry. Indexes are part of the checksum, so they must stay equal.
-            writer.write(List.of(new Command.RegisterNodes(List.of())));
+            write(new Command.RegisterNodes(List.of()));
         }
-        for (Allocation allocation :
-                region.view().allocationsOfJob(submit.plan().job())) {
+        for (Allocation allocation : view.allocationsOfJob(submit.plan().job())) {
             labels.putIfAbsent(allocation.id().toString(), "allocation " + labels.size());
         }
         PlanOutcome outcome = response instanceof PlanAnswer.Committed
                 ? PlanOutcome.FULL
                 : response instanceof PlanAnswer.Partial ? PlanOutcome.PARTIAL : PlanOutcome.REFUSED;
-        return run.answered(outcome, region.view().index());
+        return run.answered(outcome, view.index());
     }
 
     /** An update that is bound to no registration of its node counts as in the releases that lack this field. */
@@ -153,7 +180,7 @@ final class RandomPlanning {
         Job job = Job.of("job-" + jobs.size(), groups)
                 .withType(random.nextBoolean() ? JobType.BATCH : JobType.SERVICE)
                 .withPriority(random.nextInt(4) == 0 ? 80 : 40);
-        jobs.add(random.nextInt(10) == 0 ? MixedWork.allAtOnce(job) : job);
+        jobs.add(random.nextInt(10) == 0 ? job.toBuilder().allAtOnce(true).build() : job);
         return jobs.get(jobs.size() - 1);
     }
 
@@ -200,15 +227,13 @@ final class RandomPlanning {
         Job job = jobs.get(random.nextInt(jobs.size()));
         ClientStatus client = List.of(ClientStatus.RUNNING, ClientStatus.COMPLETE, ClientStatus.FAILED)
                 .get(random.nextInt(3));
-        List<Allocation> reported = new ArrayList<>(region.view().allocationsOfJob(job.key()));
+        List<Allocation> reported = new ArrayList<>(view.allocationsOfJob(job.key()));
         reported.removeIf(allocation -> allocation.isTerminal() || random.nextInt(4) == 0);
-        writer.report(reported, client, client == ClientStatus.RUNNING ? Health.HEALTHY : Health.UNKNOWN);
+        write(CommandWriter.reports(
+                reported, client, client == ClientStatus.RUNNING ? Health.HEALTHY : Health.UNKNOWN));
         if (random.nextInt(4) == 0) {
-            String nodeId = region.view()
-                    .nodeAt(random.nextInt(region.view().nodeCount()))
-                    .node()
-                    .id();
-            writer.write(List.of(new Command.SetNodeStatus(List.of(nodeId), NodeStatus.DOWN)));
+            String nodeId = view.nodeAt(random.nextInt(view.nodeCount())).node().id();
+            write(new Command.SetNodeStatus(List.of(nodeId), NodeStatus.DOWN));
         }
     }
 }

@@ -1,5 +1,8 @@
 package dev.steppe.benchmarks.place;
 
+import dev.steppe.bench.place.Fleet;
+import dev.steppe.bench.place.JobShape;
+import dev.steppe.benchmarks.fixture.ClientRegion;
 import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
@@ -9,9 +12,6 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.need.GroupNeeds;
-import dev.steppe.model.job.need.NetworkAsk;
-import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation;
@@ -23,8 +23,6 @@ import dev.steppe.planner.PlannerConfig;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
-import dev.steppe.workload.BatchJobGenerator;
-import dev.steppe.workload.FleetGenerator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,8 +30,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -45,55 +43,68 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class RecordedLog {
     private static final long SEED = 20_260_101;
     private static final long TERM = 1;
-    private static final int NODES_IN_REPORT = 16;
 
     private final CommandCodec codec = new CommandCodec();
     private final EntryPosition position = new EntryPosition();
     private final List<DirectBuffer> entries = new ArrayList<>();
-    private final int allocationCount;
+    private final int fleetEntryCount;
+    /** Mixed jobs may wait, or have nothing to place. */
+    private final boolean isMixed;
+
+    private int allocationCount;
     private EngineFsm fsm = newStateMachine();
     private StateView view = new StateStore().view();
     private int appliedCount;
     private long planCount;
 
-    private RecordedLog(int nodeCount, int jobCount, int batchSize, IntFunction<Job> jobs) {
-        append(new Command.RegisterNodes(new FleetGenerator(SEED, FleetGenerator.DENSE).nodes(nodeCount)));
-        Planner planner = new Planner(PlannerConfig.DEFAULT);
-        for (int from = 0; from < jobCount; from += batchSize) {
-            List<Command.SubmitJob> batch = IntStream.range(from, Math.min(jobCount, from + batchSize))
-                    .mapToObj(number -> new Command.SubmitJob(jobs.apply(number), Command.ANY_INDEX, 0))
-                    .toList();
-            place(submit(batch), planner);
-        }
-        allocationCount = view.content().allocationCount();
+    /** A log with only the fleet. */
+    RecordedLog(Fleet fleet) {
+        fleet.commands(fleet.nodeCount()).forEach(this::append);
+        fleetEntryCount = entries.size();
+        isMixed = fleet.kind() == Fleet.Kind.MIXED;
+    }
+
+    /** Jobs of {@code jobSize} allocations, which came {@code batchSize} at once. */
+    RecordedLog(Fleet fleet, JobShape shape, int jobCount, int jobSize, int batchSize) {
+        this(fleet);
+        placeAll(shape.jobs(fleet, jobSize), jobCount, batchSize);
+    }
+
+    /** The nodes of {@code steppe load}. */
+    static Fleet dense(int nodeCount) {
+        return new Fleet(Fleet.Kind.DENSE, nodeCount, SEED);
     }
 
     /** Jobs of one allocation that came one at a time, each with its own meta. */
     static RecordedLog ofLoneJobs(int nodeCount, int jobCount) {
         Job template = Job.batch("template", TaskGroup.of("work", 1, Task.of("run", "exec", 20, 32)));
-        return new RecordedLog(nodeCount, jobCount, 1, number -> {
-            String id = "job-" + (number + 1);
+        RecordedLog log = new RecordedLog(dense(nodeCount));
+        Supplier<Job> jobs = () -> {
+            String id = "job-" + (log.view.jobCount() + 1);
             return template.named(JobKey.of(id), id)
                     .withPlace(template.datacenters(), new TreeMap<>(Map.of("item", id)));
-        });
+        };
+        log.placeAll(jobs, jobCount, 1);
+        return log;
     }
 
-    /** The jobs of {@code steppe load}, with {@code jobSize} allocations each, which came {@code batchSize} at once. */
-    static RecordedLog ofLoad(int nodeCount, int jobCount, int jobSize, int batchSize) {
-        BatchJobGenerator jobs = new BatchJobGenerator("load", SEED);
-        return new RecordedLog(nodeCount, jobCount, batchSize, number -> jobs.next(jobSize));
-    }
-
-    /** Services of {@code jobSize} allocations with two dynamic ports and a deployment, which came four at once. */
-    static RecordedLog ofServices(int nodeCount, int jobCount, int jobSize) {
-        NetworkAsk ports = new NetworkAsk(
-                "",
-                List.of(new NetworkAsk.Port("http", 0, 0, "", false), new NetworkAsk.Port("admin", 0, 0, "", false)));
-        TaskGroup group = TaskGroup.of("web", jobSize, Task.of("server", "exec", 50, 64)).toBuilder()
-                .update(Update.DEFAULT)
-                .needs(new GroupNeeds(ports, List.of(), false, false))
-                .build();
-        return new RecordedLog(nodeCount, jobCount, 4, number -> Job.of("service-" + number, group));
+    private void placeAll(Supplier<Job> jobs, int jobCount, int batchSize) {
+        Planner planner = new Planner(PlannerConfig.DEFAULT);
+        for (int from = 0; from < jobCount; from += batchSize) {
+            List<Command.SubmitJob> batch = Stream.generate(
+                            () -> new Command.SubmitJob(jobs.get(), Command.ANY_INDEX, 0))
+                    .limit(Math.min(batchSize, jobCount - from))
+                    .toList();
+            place(submit(batch), planner);
+            int wantedCount = batch.stream()
+                    .mapToInt(submission -> submission.job().totalCount())
+                    .sum();
+            if (!isMixed && view.content().allocationCount() != allocationCount + wantedCount) {
+                throw new IllegalStateException(
+                        "not every job was placed: choose more nodes, or fewer or smaller jobs");
+            }
+            allocationCount = view.content().allocationCount();
+        }
     }
 
     /** Appends a report of this status for every allocation, node by node. */
@@ -107,11 +118,7 @@ final class RecordedLog {
                         .add(new Report(row.id(), client, Allocation.Health.HEALTHY, tasks));
             }
         }
-        List<Command.ReportAllocations> reports = new ArrayList<>();
-        byNode.forEach((nodeId, ofNode) -> reports.add(new Command.ReportAllocations(nodeId, ofNode)));
-        for (int from = 0; from < reports.size(); from += NODES_IN_REPORT) {
-            append(new Command.ReportNodes(reports.subList(from, Math.min(reports.size(), from + NODES_IN_REPORT))));
-        }
+        ClientRegion.entries(byNode).forEach(this::append);
     }
 
     /** Appends the stop of each job, and the plan that stops its allocations. */
@@ -120,7 +127,7 @@ final class RecordedLog {
         for (JobKey job : jobs()) {
             append(new Command.StopJob(job));
             List<Evaluation> evaluations = view.evaluationsOfJob(job);
-            plan(List.of(evaluations.get(evaluations.size() - 1)), planner);
+            plan(evaluations.subList(Math.max(0, evaluations.size() - 1), evaluations.size()), planner);
         }
     }
 
@@ -135,6 +142,9 @@ final class RecordedLog {
                     view.evaluationsOfJob(job).stream().map(Evaluation::id).toList(),
                     List.of(),
                     List.of()));
+        }
+        if (view.content().allocationCount() > 0) {
+            throw new IllegalStateException("not every allocation was collected");
         }
     }
 
@@ -153,8 +163,8 @@ final class RecordedLog {
     private void place(List<CommandOutcome> registrations, Planner planner) {
         plan(
                 registrations.stream()
-                        .map(registration -> Objects.requireNonNull(
-                                view.evaluation(((CommandOutcome.JobRegistered) registration).evalId())))
+                        .map(registration -> view.evaluation(((CommandOutcome.JobRegistered) registration).evalId()))
+                        .filter(Objects::nonNull)
                         .toList(),
                 planner);
     }
@@ -164,11 +174,10 @@ final class RecordedLog {
         List<Command.CommitPlans.Numbered> plans = new ArrayList<>();
         for (Evaluation evaluation : evaluations) {
             EvaluationRun run = EvaluationRun.pipelined(planner, evaluation, 0);
-            if (!(run.plan(view) instanceof EvaluationRun.Step.Submit submit)) {
-                throw new IllegalStateException("the fleet is full");
+            if (run.plan(view) instanceof EvaluationRun.Step.Submit submit) {
+                runs.add(run);
+                plans.add(new Command.CommitPlans.Numbered(++planCount, submit.plan()));
             }
-            runs.add(run);
-            plans.add(new Command.CommitPlans.Numbered(++planCount, submit.plan()));
         }
         append(new Command.CommitPlans(TERM, plans));
         runs.forEach(run -> run.answered(EvaluationRun.PlanOutcome.FULL, view.index()));
@@ -192,11 +201,11 @@ final class RecordedLog {
         return outcome;
     }
 
-    /** Starts again with a state that has only the nodes. */
+    /** Starts again with a state that has only the fleet. */
     void rewind() {
         fsm = newStateMachine();
         appliedCount = 0;
-        applyNext();
+        applyUntil(fleetEntryCount);
     }
 
     /** The state after the entries that were applied. */

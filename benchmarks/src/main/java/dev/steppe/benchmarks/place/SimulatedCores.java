@@ -29,10 +29,9 @@ final class SimulatedCores {
         }
     }
 
-    /** Starts the agents. */
+    /** The agents have started. */
     SimulatedCores(List<? extends Agent> agents) {
         for (Agent agent : agents) {
-            agent.onStart();
             cores.add(new Core(agent));
         }
         byClock.addAll(cores);
@@ -60,10 +59,5 @@ final class SimulatedCores {
                         || core.agent.roleName().startsWith(role + "-"))
                 .mapToLong(core -> core.busyNs)
                 .sum();
-    }
-
-    /** Ends the agents. */
-    void close() {
-        cores.forEach(core -> core.agent.onClose());
     }
 }

@@ -1,8 +1,8 @@
 /**
- * What does planning cost, and how well does it pack?
+ * What do scheduling and apply cost, and how well does the planner pack?
  *
- * <p>Compares the planner with plain loops over the same nodes ({@code baseline}) and with another scheduler
- * ({@code fenzo}). Not here: the log and clients, which {@code steppe load} measures.
+ * <p>Not here: the benchmark of the planner alone ({@code dev.steppe.bench.place} in the harness), and replication and
+ * HTTP, which {@code steppe load} measures.
  */
 @NullMarked
 package dev.steppe.benchmarks.place;

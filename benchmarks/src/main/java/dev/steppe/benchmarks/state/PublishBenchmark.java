@@ -1,25 +1,25 @@
 package dev.steppe.benchmarks.state;
 
 import dev.steppe.benchmarks.baseline.PageCopyLoop;
+import dev.steppe.benchmarks.fixture.Costs;
 import dev.steppe.state.StateView;
+import dev.steppe.state.page.PageCopies;
 import java.util.concurrent.TimeUnit;
+import org.openjdk.jmh.annotations.AuxCounters;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Measurement;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
-import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
+import org.openjdk.jmh.infra.BenchmarkParams;
 
 /**
- * The cost of writing 1,024 placements to the state of 10,000 nodes and of publishing the resulting view. Workload:
- * {@link BatchWorld}. Baseline: a copy of as many bytes as the written node pages have, 40 pages of 11,520 bytes =
- * 460,800 bytes. Expected, see {@code benchmarks/MEASUREMENTS.md}: the view alone takes 0.2 to 0.7 times as long as the
- * copy, the whole batch 70 to 260 times, which is 1.1 to 4.6 us a row.
+ * The cost of writing 1,024 placements to the state and of publishing the resulting view. Workload: {@link BatchWorld}.
+ * Baseline: a copy of as many bytes as the batch copies.
  *
  * <p>{@code java -jar benchmarks/target/benchmarks.jar PublishBenchmark}
  */
@@ -31,37 +31,52 @@ import org.openjdk.jmh.annotations.Warmup;
 public class PublishBenchmark {
     /** A batch that is written but not yet published. */
     @State(Scope.Thread)
-    public static class WrittenBatch {
-        /** Writes the batch. */
-        @Setup(Level.Iteration)
-        public void write(BatchWorld world) {
-            world.placeAll();
+    public static class WrittenBatch extends BatchWorld {
+        @Override
+        public void turnOver() {
+            super.turnOver();
+            placeAll();
         }
     }
 
-    /** As many byte pages as a batch writes. */
+    /** As many byte pages as a batch copies. */
     @State(Scope.Thread)
-    public static class Pages {
-        private PageCopyLoop loop;
+    public static class Pages extends BatchWorld {
+        private PageCopyLoop loop = new PageCopyLoop(0, 0);
 
-        /** Counts the pages of the first batch. */
-        @Setup(Level.Iteration)
-        public void count(BatchWorld world) {
-            loop = new PageCopyLoop(world.writtenPageCount(), BatchWorld.NODE_PAGE_BYTES);
+        @Override
+        public void load() {
+            super.load();
+            turnOver();
+            PageCopies copies = placeAndPublish();
+            loop = new PageCopyLoop((int) copies.pageCount(), (int) (copies.bytes() / copies.pageCount()));
         }
+    }
+
+    /** What a batch copies; see {@link Costs}. */
+    @State(Scope.Thread)
+    @AuxCounters(AuxCounters.Type.EVENTS)
+    public static class Copied {
+        public double copiedPages;
+        public double copiedBytes;
     }
 
     /** 1,024 rows and the view: the cost of an entry full of plans, without verification. */
     @Benchmark
-    public StateView placesAndPublishes(BatchWorld world) {
-        world.placeAll();
-        return world.publish();
+    public StateView placesAndPublishes(
+            BatchWorld world, Copied copied, Costs.Allocated allocated, BenchmarkParams run) {
+        PageCopies before = world.view().copies();
+        allocated.measure(1, world::placeAndPublish);
+        PageCopies copies = world.view().copies().since(before);
+        copied.copiedPages = copies.pageCount() * Costs.share(run);
+        copied.copiedBytes = copies.bytes() * Costs.share(run);
+        return world.view();
     }
 
     /** The view and its journal alone. */
     @Benchmark
-    public StateView publishes(BatchWorld world, WrittenBatch written) {
-        return world.publish();
+    public StateView publishes(WrittenBatch written) {
+        return written.publish();
     }
 
     /** The copy alone. */

@@ -1,7 +1,10 @@
 package dev.steppe.bench.place;
 
 import dev.steppe.applier.PlanAnswer;
+import dev.steppe.command.Command;
+import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
@@ -12,6 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,15 +30,15 @@ public final class Churn {
     /** Rounds in a row that place nothing, after which the fleet counts as full. */
     private static final int EMPTY_ROUNDS_MAX = 200;
 
-    private final PlannedRegion region;
+    private final CommandWriter writer;
     private final SplittableRandom random;
     private final List<Planner> planners = new ArrayList<>();
     private final List<Allocation> live = new ArrayList<>();
-    private long liveMemoryMb;
+    private long placedCpuMhz;
+    private long placedMemoryMb;
     private long requestedCount;
     private long refusedCount;
     private long rejectedPlanCount;
-    private int emptyRoundCount;
 
     /** An evaluation and the view to plan it on. */
     public record Step(Evaluation evaluation, StateView view) {
@@ -40,28 +46,36 @@ public final class Churn {
         public Job job() {
             return Objects.requireNonNull(view.job(evaluation.job())).spec();
         }
+
+        /** The resources of an allocation of the job's first group. */
+        public Resources demand() {
+            return job().groups().get(0).resources();
+        }
     }
 
-    /** A fleet of {@code nodeCount} nodes with {@code loadPercent} of its memory allocated by {@code work}. */
-    public Churn(long seed, int nodeCount, int loadPercent, int plannerCount, MixedWork work) {
-        this(seed, new PlannedRegion(MixedWork.nodes(seed, nodeCount)), loadPercent, plannerCount, work);
-    }
-
-    /** The fleet of {@code region}, on which nothing runs yet. */
-    public Churn(long seed, PlannedRegion region, int loadPercent, int plannerCount, MixedWork work) {
+    /**
+     * Fills an empty region without planners with {@code work}, until {@code loadPercent} of its memory or CPU is used.
+     */
+    public Churn(long seed, CommandWriter writer, int loadPercent, int plannerCount, Supplier<Job> work) {
         random = new SplittableRandom(seed);
-        this.region = region;
+        this.writer = writer;
         for (int i = 0; i < plannerCount; i++) {
             planners.add(new Planner(PlannerConfig.DEFAULT.at(i, plannerCount)));
         }
-        long wantedMb = MixedWork.memoryMb(region.view()) / 100 * loadPercent;
-        while (liveMemoryMb < wantedMb) {
-            round(work);
+        BestFitLoop.Columns nodes = FleetColumns.of(writer.view());
+        long wantedMhz = IntStream.of(nodes.capacityCpu).asLongStream().sum() / 100 * loadPercent;
+        long wantedMb = IntStream.of(nodes.capacityMemory).asLongStream().sum() / 100 * loadPercent;
+        for (int emptyCount = 0; placedMemoryMb < wantedMb && placedCpuMhz < wantedMhz; ) {
+            emptyCount = round(nextJobs(work)).isEmpty() ? emptyCount + 1 : 0;
+            if (emptyCount == EMPTY_ROUNDS_MAX) {
+                throw new IllegalStateException("no job fits the fleet of " + nodes.capacityCpu.length
+                        + " nodes before it has its load: use more nodes");
+            }
         }
     }
 
     /** Each planner places {@code stepCount} jobs while as many allocations end; returns all steps. */
-    public List<Step> steps(MixedWork work, int stepCount) {
+    public List<Step> steps(Supplier<Job> work, int stepCount) {
         List<Step> steps = new ArrayList<>(stepCount * planners.size());
         while (steps.size() < stepCount * planners.size()) {
             steps.addAll(replaceSome(work));
@@ -70,14 +84,10 @@ public final class Churn {
     }
 
     /** Each planner places one job while as many allocations end; returns the steps that had a plan. */
-    public List<Step> replaceSome(MixedWork work) {
-        endSome(Math.min(live.size(), work.jobSize() * planners.size()));
-        return round(work);
-    }
-
-    /** The region after the last step. */
-    public PlannedRegion region() {
-        return region;
+    public List<Step> replaceSome(Supplier<Job> work) {
+        List<Job> jobs = nextJobs(work);
+        endSome(Math.min(live.size(), jobs.stream().mapToInt(Job::totalCount).sum()));
+        return round(jobs);
     }
 
     /** The number of running allocations. */
@@ -103,10 +113,26 @@ public final class Churn {
         return conflicts;
     }
 
-    private List<Step> round(MixedWork work) {
-        List<Job> jobs = new ArrayList<>();
-        planners.forEach(planner -> jobs.add(work.next()));
-        List<Step> submitted = region.submit(jobs);
+    private List<Job> nextJobs(Supplier<Job> work) {
+        return Stream.generate(work).limit(planners.size()).toList();
+    }
+
+    /** A periodic job has no evaluation, and so no step. */
+    private List<Step> submit(List<Job> jobs) {
+        List<Step> steps = new ArrayList<>();
+        for (CommandOutcome outcome : writer.write(jobs.stream()
+                .map(job -> new Command.SubmitJob(job, Command.ANY_INDEX, 0))
+                .toList())) {
+            Evaluation evaluation = writer.view().evaluation(((CommandOutcome.JobRegistered) outcome).evalId());
+            if (evaluation != null) {
+                steps.add(new Step(evaluation, writer.view()));
+            }
+        }
+        return steps;
+    }
+
+    private List<Step> round(List<Job> jobs) {
+        List<Step> submitted = submit(jobs);
         List<Integer> planned = new ArrayList<>();
         List<Plan> plans = new ArrayList<>();
         for (int i = 0; i < submitted.size(); i++) {
@@ -116,16 +142,16 @@ public final class Churn {
                 plans.add(plan);
             }
         }
-        emptyRoundCount = plans.isEmpty() ? emptyRoundCount + 1 : 0;
-        if (emptyRoundCount == EMPTY_ROUNDS_MAX) {
-            throw new IllegalStateException("no job fits the fleet of "
-                    + region.view().nodes().nodeCount() + " nodes before it has its load: use more nodes");
-        }
-        List<PlanAnswer> responses = plans.isEmpty() ? List.of() : region.commit(plans);
+        List<PlanAnswer> responses =
+                plans.isEmpty() ? List.of() : writer.region().commit(plans);
         List<Step> steps = new ArrayList<>();
         for (int i = 0; i < plans.size(); i++) {
             Step step = submitted.get(planned.get(i));
-            retry(planned.get(i), step.evaluation(), responses.get(i), work.jobSize());
+            retry(
+                    planned.get(i),
+                    step.evaluation(),
+                    responses.get(i),
+                    step.job().totalCount());
             note(step.evaluation());
             steps.add(step);
         }
@@ -138,11 +164,11 @@ public final class Churn {
         while (!(response instanceof PlanAnswer.Committed)) {
             rejectedPlanCount++;
             refusedCount += response instanceof PlanAnswer.Partial some ? some.refusedCount() : jobSize;
-            Plan plan = plan(planner, new Step(evaluation, region.view()));
+            Plan plan = plan(planner, new Step(evaluation, writer.view()));
             if (plan == null) {
                 return;
             }
-            response = region.commit(List.of(plan)).get(0);
+            response = writer.region().commit(List.of(plan)).get(0);
         }
     }
 
@@ -154,9 +180,10 @@ public final class Churn {
     }
 
     private void note(Evaluation answered) {
-        for (Allocation allocation : region.view().allocationsOfJob(answered.job())) {
+        for (Allocation allocation : writer.view().allocationsOfJob(answered.job())) {
             live.add(allocation);
-            liveMemoryMb += allocation.resources().memoryMb();
+            placedCpuMhz += allocation.resources().cpuMhz();
+            placedMemoryMb += allocation.resources().memoryMb();
         }
     }
 
@@ -166,8 +193,7 @@ public final class Churn {
             int place = random.nextInt(live.size());
             Allocation last = live.remove(live.size() - 1);
             ended.add(place == live.size() ? last : live.set(place, last));
-            liveMemoryMb -= ended.get(i).resources().memoryMb();
         }
-        region.complete(ended);
+        writer.write(CommandWriter.reports(ended, Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN));
     }
 }

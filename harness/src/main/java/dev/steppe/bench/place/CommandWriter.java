@@ -3,43 +3,55 @@ package dev.steppe.bench.place;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
-import dev.steppe.model.placement.Evaluation;
-import dev.steppe.replay.RegionLog;
+import dev.steppe.server.SteppedRegion;
+import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
-/** Writes the commands of operators and clients to a log, whose faults end the benchmark. Owned by one thread. */
-public record CommandWriter(RegionLog log) {
-    /** Applies the commands. */
-    public List<CommandOutcome> write(List<Command> commands) {
+/** Writes the commands of operators and clients to a region; a refusal ends the benchmark. Owned by one thread. */
+public record CommandWriter(SteppedRegion region) implements AutoCloseable {
+    private static final int NODES_AT_ONCE = 250;
+
+    /** Opens a region with the nodes and settings of {@code fleet}. */
+    public static CommandWriter open(SteppedRegion.Builder builder, Fleet fleet) {
         try {
-            return log.write(commands);
+            CommandWriter writer = new CommandWriter(builder.open());
+            writer.write(fleet.commands(NODES_AT_ONCE));
+            return writer;
         } catch (OperatingFault fault) {
             throw new IllegalStateException(fault.getMessage(), fault);
         }
     }
 
-    /** Their clients report this status for these allocations. */
-    public void report(List<Allocation> allocations, ClientStatus client, Allocation.Health health) {
+    /** A command for each allocation, in which its client reports this status. */
+    public static List<Command> reports(List<Allocation> allocations, ClientStatus client, Allocation.Health health) {
         List<Command> commands = new ArrayList<>();
         for (Allocation allocation : allocations) {
             var report = new Command.ReportAllocations.Report(allocation.id(), client, health);
             commands.add(new Command.ReportAllocations(allocation.nodeId(), List.of(report)));
         }
-        write(commands);
+        return commands;
     }
 
-    /** Registers a job; returns its evaluation. */
-    public Evaluation submit(Job job) {
-        CommandOutcome outcome =
-                write(List.of(new Command.SubmitJob(job, Command.ANY_INDEX, 0))).get(0);
-        if (!(outcome instanceof CommandOutcome.JobRegistered registered)) {
-            throw new IllegalStateException("a job was refused: " + outcome);
+    public StateView view() {
+        return region.view();
+    }
+
+    /** Returns when the commands are applied. */
+    public List<CommandOutcome> write(List<? extends Command> commands) {
+        List<CommandOutcome> outcomes = region.write(commands);
+        for (CommandOutcome outcome : outcomes) {
+            if (outcome instanceof CommandOutcome.Refused refused) {
+                throw new IllegalStateException("a command was refused: " + refused.sentence());
+            }
         }
-        return Objects.requireNonNull(log.view().evaluation(registered.evalId()));
+        return outcomes;
+    }
+
+    @Override
+    public void close() {
+        region.close();
     }
 }

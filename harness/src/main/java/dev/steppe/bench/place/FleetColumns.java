@@ -42,8 +42,10 @@ public final class FleetColumns {
         return isClassUsable;
     }
 
-    /** The nodes of these classes, ascending. */
-    public static int[] usableNodes(Columns columns, boolean[] isClassUsable) {
+    /** The nodes that the first group of the job may use, ascending. */
+    public static int[] usableNodes(Job job, StateView view) {
+        Columns columns = of(view);
+        boolean[] isClassUsable = usableClasses(new FeasibilityMemo(1), job, view, columns);
         return IntStream.range(0, columns.nodeClass.length)
                 .filter(i -> isClassUsable[columns.nodeClass[i]])
                 .toArray();

@@ -1,19 +1,25 @@
-package dev.steppe.benchmarks.baseline;
+package dev.steppe.bench.place;
 
-import dev.steppe.bench.place.BestFitLoop;
 import dev.steppe.bench.place.BestFitLoop.Columns;
-import dev.steppe.bench.place.Preference;
+import dev.steppe.model.job.Resources;
+import dev.steppe.state.StateView;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * Places the allocations of a group one by one with a plain loop over its feasible nodes. The score of a node is the
- * mean of: how full it is ({@link BestFitLoop}'s formula, by table), how many allocations of the group it has, and
- * {@link Preference}. Placements are kept until {@link #clear}. Allocates nothing; owned by one thread.
+ * mean of: how full it is ({@link BestFitLoop}'s formula, by table), how many allocations of the group it has, and the
+ * affinity or spread of its {@link JobShape}. Allocates nothing; owned by one thread.
  */
-public final class GroupLoop {
+final class GroupLoop {
     private static final int TABLE_STEPS = 4_096;
     private static final double SCORE_MAX = 18;
 
+    private final JobShape shape;
+    private final int count;
+    private final Resources demand;
     private final Columns nodes;
     private final int[] usable;
     private final int[] valueOf;
@@ -24,28 +30,38 @@ public final class GroupLoop {
     private final int[] ownOfValue;
     private final double[] powers = new double[TABLE_STEPS + 1];
 
-    /**
-     * Copies the free capacity of the nodes.
-     *
-     * @param usable feasible nodes, ascending
-     * @param valueOf by node, from 0: the value that {@link Preference} refers to
-     */
-    public GroupLoop(Columns nodes, int[] usable, int[] valueOf) {
-        this.nodes = nodes;
-        this.usable = usable.clone();
-        this.valueOf = valueOf.clone();
+    /** For the only group of the step's job, on the step's view. */
+    GroupLoop(Churn.Step step, Fleet fleet, JobShape shape) {
+        this.shape = shape;
+        count = step.job().totalCount();
+        demand = step.demand();
+        StateView view = step.view();
+        nodes = FleetColumns.of(view);
+        usable = FleetColumns.usableNodes(step.job(), view);
+        Map<String, Integer> zones = new HashMap<>(); // The zone of an affinity has the number 0.
+        step.job()
+                .groups()
+                .get(0)
+                .preferences()
+                .affinities()
+                .forEach(liked -> zones.put(liked.condition().right(), 0));
+        valueOf = new int[view.nodeCount()];
+        for (int i = 0; i < valueOf.length; i++) {
+            zones.putIfAbsent(fleet.zoneOf(view.nodeAt(i).node()), zones.size());
+            valueOf[i] =
+                    Objects.requireNonNull(zones.get(fleet.zoneOf(view.nodeAt(i).node())));
+        }
         freeCpu = nodes.freeCpu.clone();
         freeMemory = nodes.freeMemory.clone();
         freeDisk = nodes.freeDisk.clone();
         own = new int[freeCpu.length];
-        ownOfValue = new int[Arrays.stream(valueOf).max().orElse(0) + 1];
+        ownOfValue = new int[zones.size()];
         for (int i = 0; i <= TABLE_STEPS; i++) {
             powers[i] = Math.pow(10, (double) i / TABLE_STEPS);
         }
     }
 
-    /** Removes all placements. */
-    public void clear() {
+    private void clear() {
         System.arraycopy(nodes.freeCpu, 0, freeCpu, 0, freeCpu.length);
         System.arraycopy(nodes.freeMemory, 0, freeMemory, 0, freeMemory.length);
         System.arraycopy(nodes.freeDisk, 0, freeDisk, 0, freeDisk.length);
@@ -53,11 +69,15 @@ public final class GroupLoop {
         Arrays.fill(ownOfValue, 0);
     }
 
-    /** Places {@code count} allocations; returns how many found a node. */
-    public int place(int count, int requestedCpu, int requestedMemory, int requestedDisk, Preference preference) {
+    /** Forgets earlier placements and places the group; returns how many allocations found a node. */
+    int place() {
+        clear();
+        int requestedCpu = demand.cpuMhz();
+        int requestedMemory = demand.memoryMb();
+        int requestedDisk = demand.diskMb();
         int placed = 0;
         for (int i = 0; i < count; i++) {
-            int best = best(count, requestedCpu, requestedMemory, requestedDisk, preference);
+            int best = best(requestedCpu, requestedMemory, requestedDisk);
             if (best >= 0) {
                 freeCpu[best] -= requestedCpu;
                 freeMemory[best] -= requestedMemory;
@@ -70,7 +90,7 @@ public final class GroupLoop {
         return placed;
     }
 
-    private int best(int count, int requestedCpu, int requestedMemory, int requestedDisk, Preference preference) {
+    private int best(int requestedCpu, int requestedMemory, int requestedDisk) {
         int least = Integer.MAX_VALUE;
         int most = 0;
         for (int there : ownOfValue) {
@@ -83,12 +103,12 @@ public final class GroupLoop {
             boolean isOption = requestedCpu <= freeCpu[i]
                     && requestedMemory <= freeMemory[i]
                     && requestedDisk <= freeDisk[i]
-                    && (own[i] == 0 || preference != Preference.DISTINCT_HOSTS);
+                    && (own[i] == 0 || shape != JobShape.DISTINCT_HOSTS);
             if (isOption) {
-                double boost = preference == Preference.SPREAD
+                double boost = shape == JobShape.SPREAD
                         ? evenness(ownOfValue[valueOf[i]], least, most)
-                        : preference == Preference.AFFINITY && valueOf[i] == 0 ? 1 : 0;
-                double score = score(i, count, fullness(i, requestedCpu, requestedMemory), boost);
+                        : shape == JobShape.AFFINITY && valueOf[i] == 0 ? 1 : 0;
+                double score = score(i, fullness(i, requestedCpu, requestedMemory), boost);
                 if (score > bestScore) {
                     bestScore = score;
                     best = i;
@@ -99,7 +119,7 @@ public final class GroupLoop {
     }
 
     /** The mean of the terms that apply. */
-    private double score(int i, int count, double fullness, double boost) {
+    private double score(int i, double fullness, double boost) {
         double sum = fullness + boost;
         int termCount = boost == 0 ? 1 : 2;
         if (own[i] > 0) {
