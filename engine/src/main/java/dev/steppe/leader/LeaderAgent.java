@@ -68,6 +68,7 @@ public final class LeaderAgent implements WakeableAgent {
     private final Autopilot autopilot;
     private final StateBudget budget;
     private final DiskReclaimer disk;
+    private final ReplayLimiter replayLimiter;
     private final BiConsumer<Ask, Consumer<Answer>> ownRequests = this::sendToLeader;
     private Authorizer authorizer = new Authorizer();
     private final ServiceRequests services;
@@ -125,6 +126,7 @@ public final class LeaderAgent implements WakeableAgent {
         leaderTasks = parts.leaderTasks();
         budget = leaderTasks.admission().budget();
         disk = new DiskReclaimer(raft::snapshotNow, leaderTasks::proposeEmptyEntry);
+        replayLimiter = new ReplayLimiter(raft::snapshotNow);
         handler = parts.handler();
         group = new GroupRequests(raft, inbox, published);
         leadership = new LeadershipCheck(this::holdsLease, group::read, this::serveIfLeading);
@@ -531,6 +533,7 @@ public final class LeaderAgent implements WakeableAgent {
         StateView before = seen;
         seen = view;
         settled.onView(view);
+        replayLimiter.onView(view.journal().rowCount(), view.sizeBytes());
         if (leading) {
             if (continues) {
                 leaderTasks.onView(view);
