@@ -11,7 +11,7 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.variable applier capacity client client.link client.provider client.session codec command console feasible
             fsm gate gate.compare gate.fork gate.run
             gateway hcl jobfile jobspec keyvalue metrics model.condition model.config model.job
-            model.job.need model.job.policy model.keyvalue model.node model.placement model.rollout
+            model.job.need model.job.policy model.node model.placement model.quota model.rollout
             model.timetable model.volume planner raft.api raft.api.machine raft.log raft.node
             raft.quorum raft.recovery raft.snapshot raft.storage raft.storage.file rank
             reconcile runtime server server.planning sim sim.engine sim.region state state.table text transport
@@ -31,10 +31,10 @@ final class ArchitectureTest extends ArchitectureContract {
             replay       | IO | text.table
             bench.raft   | IO | doctor meter
             bench.place  | IO |
-            bench        | IO | bench.place bench.raft doctor
+            load         | IO | agent.remote cluster doctor meter text.table
+            bench        | IO | agent.remote bench.place bench.raft doctor load meter
             cli.agent    | IO | agent.dev cli.options
             cli.operator | IO | agent.remote cli.agent cli.options
-            load         | IO | agent.remote cluster doctor meter text.table
             cli.tools    | IO | agent.remote bench cli.agent cli.operator cli.options demo doctor load load.report \
                                 meter place place.world replay text.table
             cli          | IO | cli.agent cli.operator cli.tools

@@ -24,6 +24,8 @@ record Fork(
     /** The directory in a fork's directory for its data. */
     static final String DATA = "data";
 
+    static final String STEPPE_MAIN = "dev.steppe.cli.SteppeMain";
+
     Fork(boolean isLoad, List<String> arguments, List<Metric> metrics) {
         this(isLoad, arguments, metrics, null);
     }
@@ -63,7 +65,7 @@ record Fork(
             words.addAll(arguments);
             return words;
         }
-        List<String> words = new ArrayList<>(List.of("dev.steppe.cli.SteppeMain", "load"));
+        List<String> words = new ArrayList<>(List.of(STEPPE_MAIN, "load"));
         words.addAll(arguments);
         words.addAll(List.of("--dir", directory.resolve(DATA).toString(), "--report", directory.toString()));
         return words;

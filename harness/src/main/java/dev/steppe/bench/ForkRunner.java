@@ -49,17 +49,24 @@ final class ForkRunner {
         }
     }
 
-    private int execute(Fork fork, Path output) throws OperatingFault, IOException, InterruptedException {
+    /** A JVM with the flags of a fork; {@code program} is a main class and its arguments. */
+    static ProcessBuilder java(String classPath, List<String> program) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ForkFlags.of(ManagementFactory.getRuntimeMXBean().getInputArguments()));
-        command.addAll(List.of("-cp", fork.classPath()));
-        command.addAll(fork.program(directory));
-        ProcessBuilder builder =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        command.addAll(List.of("-cp", classPath));
+        command.addAll(program);
+        ProcessBuilder builder = new ProcessBuilder(command);
         // Their options are among those of this JVM.
         builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
-        Process process = builder.start();
+        return builder;
+    }
+
+    private int execute(Fork fork, Path output) throws OperatingFault, IOException, InterruptedException {
+        Process process = java(fork.classPath(), fork.program(directory))
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
         Thread killer = new Thread(() -> kill(process), "steppe-bench-killer");
         try {
             Runtime.getRuntime().addShutdownHook(killer);
@@ -91,7 +98,7 @@ final class ForkRunner {
     }
 
     /** The last line that is no frame of a stack trace, after a colon; empty if there is none. */
-    private static String lastLine(Path output) throws IOException {
+    static String lastLine(Path output) throws IOException {
         return new String(Files.readAllBytes(output), StandardCharsets.UTF_8)
                 .lines()
                 .filter(line -> !line.isBlank() && !line.startsWith("\t"))

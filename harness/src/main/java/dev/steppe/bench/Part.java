@@ -9,7 +9,8 @@ public enum Part {
     C1M("A million allocations"),
     SMALL_JOBS("Small jobs"),
     BACKLOG("Backlog"),
-    KNEE("Knee");
+    KNEE("Knee"),
+    REGION("A region of three processes");
 
     private final String title;
 

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.steppe.bench.Metric.Role;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a part runs, and how large.
@@ -29,7 +31,7 @@ record PartPlan(String name, String title, String description, List<Fork> forks)
         this(part.text(), part.title(), description, forks);
     }
 
-    static PartPlan of(Part part, boolean isQuick, long seed) {
+    static PartPlan of(Part part, boolean isQuick, long seed, @Nullable Path nomad) {
         return switch (part) {
             case LOG -> log(isQuick ? 3 : 5, 500);
             case DECISIONS -> decisions(5, isQuick ? List.of(1_000, 10_000) : List.of(1_000, 10_000, 100_000));
@@ -37,6 +39,7 @@ record PartPlan(String name, String title, String description, List<Fork> forks)
             case SMALL_JOBS -> smallJobs(isQuick ? 50_000 : 100_000, seed);
             case BACKLOG -> backlog(isQuick ? 500 : 1_000, isQuick ? 5_000 : 20_000, seed);
             case KNEE -> knee(isQuick ? 2 : 3, seed);
+            case REGION -> RegionPlan.of(isQuick, seed, nomad);
         };
     }
 

@@ -50,6 +50,7 @@ public final class Suite {
      * @param label names the build further, such as by its commit; may be empty
      * @param jmhJar a jar whose published JMH benchmarks follow the parts, or null
      * @param timeoutSeconds for each JVM
+     * @param nomad the program that the part {@code region} compares with, or null
      */
     public record Options(
             Set<Part> parts,
@@ -58,13 +59,15 @@ public final class Suite {
             long seed,
             String label,
             @Nullable Path jmhJar,
-            int timeoutSeconds) {
+            int timeoutSeconds,
+            @Nullable Path nomad) {
         /** The command that runs the same. */
         String command() {
             String only = EnumSet.copyOf(parts).stream().map(Part::text).collect(Collectors.joining(","));
             return "steppe bench" + (isQuick ? " --quick" : "")
                     + (parts.size() == Part.values().length ? "" : " --only " + only) + " --runs " + runCount
-                    + " --seed " + seed + (jmhJar == null ? "" : " --jmh " + jmhJar.getFileName());
+                    + " --seed " + seed + (jmhJar == null ? "" : " --jmh " + jmhJar.getFileName())
+                    + (nomad == null ? "" : " --nomad " + nomad.getFileName());
         }
     }
 
@@ -83,7 +86,7 @@ public final class Suite {
     private static List<PartPlan> plans(Options options) throws OperatingFault, IOException {
         List<PartPlan> plans = new ArrayList<>();
         EnumSet.copyOf(options.parts())
-                .forEach(part -> plans.add(PartPlan.of(part, options.isQuick(), options.seed())));
+                .forEach(part -> plans.add(PartPlan.of(part, options.isQuick(), options.seed(), options.nomad())));
         if (options.jmhJar() != null) {
             plans.addAll(PublishedBenchmarks.of(options.jmhJar()));
         }

@@ -1,19 +1,24 @@
 package dev.steppe.cluster;
 
+import dev.steppe.client.AssignedAllocation;
+import dev.steppe.client.SimulatedServices;
 import dev.steppe.client.link.GatewayClient;
+import dev.steppe.command.Command;
 import dev.steppe.command.Command.RegisterNodes;
 import dev.steppe.command.Command.ReportAllocations;
 import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Assigned;
 import dev.steppe.gateway.GatewayMessage.Assignment;
 import dev.steppe.gateway.GatewayMessage.AssignmentChanges;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
-import dev.steppe.model.placement.Allocation.ClientStatus;
-import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.History;
+import dev.steppe.server.ServerWorld;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,6 +26,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,14 +34,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
 import org.agrona.concurrent.Agent;
-import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates the clients on the nodes of one region: they register, send heartbeats, start their allocations, and report
- * each as healthy or unhealthy after its minimum healthy time. Only the workloads are simulated; messages use a real
- * link. Owned by the thread that also runs its {@link GatewayClient}.
+ * Simulates the clients on the nodes of one region: they register, send heartbeats, read the specification of each
+ * allocation, store the states of its tasks with its services, and report its status and health. Only the tasks are
+ * simulated; messages use a real link. Owned by the thread that also runs its {@link GatewayClient}.
  *
  * <p>For demos and load, where thousands of nodes share one thread and one connection with servers on real time. It
  * shows nothing about the real client, which runs in {@code sim.region}.
@@ -43,29 +50,30 @@ import org.agrona.concurrent.NanoClock;
 public final class SimulatedFleet implements Agent {
     /** Nodes in one registration. */
     private static final int REGISTER_MAX = 500;
-    /** How long allocations run that end by themselves. */
-    private static final long RUN_MS = 1_000;
+    /** Task states in one command. */
+    private static final int WRITE_MAX_BYTES = 64 << 10;
 
     private final GatewayClient client;
-    private final List<Node> nodes;
-    private final List<String> nodeIds;
+    private final SimulatedServices services;
+    private final List<Node> firstNodes;
     private final Function<Assignment, Behaviour> behaviour;
     private final Pace pace;
-    private final NanoClock clock;
-    private final Runnable onRegistered;
+    private final ServerWorld world;
+    /** The registered nodes, by id. */
+    private final Map<String, SimulatedNode> nodes = new LinkedHashMap<>();
     /** Nodes that are about to ask what they should run. */
     private final PriorityQueue<SimulatedNode> dueNodes =
             new PriorityQueue<>(Comparator.comparingLong(node -> node.nextWatchMs));
-    /** Workloads whose status may have changed; a workload may be in it several times. */
-    private final ArrayDeque<Workload> changed = new ArrayDeque<>();
-    /** Workloads whose status changes by itself. */
+    /** Allocations whose status may have changed; an allocation may be in it several times. */
+    private final ArrayDeque<SimulatedAllocation> changed = new ArrayDeque<>();
+    /** Allocations whose status changes by itself. */
     private final PriorityQueue<Due> due = new PriorityQueue<>(Comparator.comparingLong(Due::atMs));
 
-    private final List<SimulatedNode> simulatedNodes = new ArrayList<>();
-    private Consumer<Assignment> assignmentListener = assignment -> {};
+    private @Nullable ToLongFunction<Job> runTimesMs;
+    private volatile boolean isRegistered;
+    private volatile boolean isIdle;
     private volatile boolean isReconsidering;
     private long syncMs;
-    private int registeredCount;
     private int firstResponseCount;
     private int unansweredCount;
     private long nextBeatMs;
@@ -91,51 +99,33 @@ public final class SimulatedFleet implements Agent {
         RUNS_UNCHECKED,
         /** Runs until it is stopped, and is unhealthy. */
         IS_UNHEALTHY,
-        /** Runs for a second and succeeds. */
+        /** Runs for a second, or {@linkplain SimulatedFleet#followingJobs as its job says}, and succeeds. */
         ENDS
-    }
-
-    /**
-     * {@code failing} selects the allocations that never become healthy; {@code onRegistered} is called once, when all
-     * nodes are registered.
-     */
-    public SimulatedFleet(
-            GatewayClient client,
-            List<Node> nodes,
-            Predicate<Assignment> failing,
-            Pace pace,
-            NanoClock clock,
-            Runnable onRegistered) {
-        this(
-                client,
-                nodes,
-                pace,
-                clock,
-                onRegistered,
-                assignment -> failing.test(assignment) ? Behaviour.IS_UNHEALTHY : Behaviour.RUNS);
     }
 
     /** {@code behaviour} is called when a client starts an allocation or a version, and after {@link #reconsider}. */
     public SimulatedFleet(
             GatewayClient client,
+            String region,
             List<Node> nodes,
             Pace pace,
-            NanoClock clock,
-            Runnable onRegistered,
+            ServerWorld world,
             Function<Assignment, Behaviour> behaviour) {
         this.client = client;
-        this.nodes = List.copyOf(nodes);
-        this.nodeIds = this.nodes.stream().map(Node::id).toList();
+        this.services = new SimulatedServices(region);
+        this.firstNodes = List.copyOf(nodes);
         this.behaviour = behaviour;
         this.pace = pace;
         this.syncMs = pace.syncMs();
-        this.clock = clock;
-        this.onRegistered = onRegistered;
+        this.world = world;
     }
 
-    /** Passes on each assignment that the servers name, also a known one. Call it before the agent runs. */
-    public SimulatedFleet onAssignments(Consumer<Assignment> listener) {
-        assignmentListener = listener;
+    /**
+     * Lets specifications overrule the behaviour: batch jobs end after {@code newRunTimesMs}, and allocations of a
+     * deployment become healthy. Call it before the agent runs.
+     */
+    public SimulatedFleet followingJobs(ToLongFunction<Job> newRunTimesMs) {
+        runTimesMs = newRunTimesMs;
         return this;
     }
 
@@ -146,18 +136,22 @@ public final class SimulatedFleet implements Agent {
 
     @Override
     public void onStart() {
-        register();
+        registerFrom(0);
     }
 
     @Override
     public int doWork() {
-        if (registeredCount < nodes.size()) {
+        if (!isRegistered) {
             return 0;
         }
         long nowMs = nowMs();
         int workCount = 0;
         if (nowMs >= nextBeatMs) {
             nextBeatMs = nowMs + pace.beatMs();
+            List<String> nodeIds = nodes.values().stream()
+                    .filter(node -> !node.hasFailed)
+                    .map(node -> node.node.id())
+                    .toList();
             client.request(
                     requestId -> new GatewayMessage.Renew(requestId, nodeIds), response -> onRenewed(response, nowMs));
             workCount++;
@@ -168,10 +162,14 @@ public final class SimulatedFleet implements Agent {
         }
         if (isReconsidering) {
             isReconsidering = false;
-            simulatedNodes.forEach(node -> node.workloads.values().forEach(this::decideBehaviour));
+            nodes.values()
+                    .forEach(node -> node.allocations
+                            .values()
+                            .forEach(allocation -> behave(allocation, behaviour.apply(allocation.assignment))));
         }
         workCount += report(nowMs);
-        isUpToDate = firstResponseCount == nodes.size() && unansweredCount == 0 && changed.isEmpty() && due.isEmpty();
+        isIdle = unansweredCount == 0 && changed.isEmpty();
+        isUpToDate = isIdle && firstResponseCount == nodes.size() && due.isEmpty();
         return workCount;
     }
 
@@ -181,8 +179,30 @@ public final class SimulatedFleet implements Agent {
      */
     public void runAllocations(long newSyncMs) {
         syncMs = newSyncMs;
-        nodeIds.forEach(id -> simulatedNodes.add(new SimulatedNode(id)));
-        dueNodes.addAll(simulatedNodes);
+        nodes.values().forEach(this::beginWatching);
+    }
+
+    /** Registers another node, or a failed node again. For the thread of this agent. */
+    public void join(Node node) {
+        register(List.of(node), () -> {});
+    }
+
+    /** The node sends nothing until it {@linkplain #join joins} again. For the thread of this agent. */
+    public void fail(String nodeId) {
+        SimulatedNode node = nodes.get(nodeId);
+        if (node != null) {
+            node.hasFailed = true;
+        }
+    }
+
+    /** Whether the nodes of the constructor are registered. For any thread. */
+    public boolean isRegistered() {
+        return isRegistered;
+    }
+
+    /** Whether the nodes have nothing to send just now. For any thread. */
+    public boolean isIdle() {
+        return isIdle;
     }
 
     /** Determines the behaviour of the running allocations anew, before the next report. For any thread. */
@@ -201,7 +221,7 @@ public final class SimulatedFleet implements Agent {
     }
 
     private long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
+        return TimeUnit.NANOSECONDS.toMillis(world.clock().nanoTime());
     }
 
     private void onRenewed(Answer response, long sentMs) {
@@ -210,30 +230,59 @@ public final class SimulatedFleet implements Agent {
         }
     }
 
-    private void register() {
-        int to = Math.min(nodes.size(), registeredCount + REGISTER_MAX);
-        RegisterNodes next = new RegisterNodes(nodes.subList(registeredCount, to));
-        client.request(requestId -> new GatewayMessage.Propose(requestId, next), response -> {
-            if (response instanceof GatewayMessage.Accepted) {
-                registeredCount = to;
-                if (to == nodes.size()) {
-                    if (syncMs != Pace.NEVER) {
-                        runAllocations(syncMs);
-                    }
-                    onRegistered.run();
-                } else {
-                    register();
-                }
-            } else if (response instanceof GatewayMessage.Refused refused) {
-                throw new IllegalStateException("machines cannot register: " + refused.sentence());
-            } else {
-                register();
+    private void registerFrom(int from) {
+        int to = Math.min(firstNodes.size(), from + REGISTER_MAX);
+        register(firstNodes.subList(from, to), () -> {
+            isRegistered = to == firstNodes.size();
+            if (!isRegistered) {
+                registerFrom(to);
             }
         });
     }
 
+    private void register(List<Node> group, Runnable onAccepted) {
+        propose(new RegisterNodes(group), response -> {
+            if (response instanceof GatewayMessage.Accepted) {
+                for (Node registered : group) {
+                    SimulatedNode node = nodes.computeIfAbsent(registered.id(), id -> new SimulatedNode(registered));
+                    node.hasFailed = false;
+                    changed.addAll(node.allocations.values());
+                    beginWatching(node);
+                }
+                onAccepted.run();
+            } else if (response instanceof GatewayMessage.Refused refused) {
+                throw new IllegalStateException("machines cannot register: " + refused.sentence());
+            } else {
+                register(group, onAccepted);
+            }
+        });
+    }
+
+    private void propose(Command command, Consumer<Answer> onResponse) {
+        request(requestId -> new GatewayMessage.Propose(requestId, command), onResponse);
+    }
+
+    private void request(LongFunction<GatewayMessage.Ask> request, Consumer<Answer> onResponse) {
+        unansweredCount++;
+        client.request(request, response -> {
+            unansweredCount--;
+            onResponse.accept(response);
+        });
+    }
+
+    private void beginWatching(SimulatedNode node) {
+        if (!node.isWatching && syncMs != Pace.NEVER) {
+            node.isWatching = true;
+            dueNodes.add(node);
+        }
+    }
+
     private void watch(SimulatedNode node) {
-        client.request(requestId -> new GatewayMessage.Watch(requestId, node.id, node.seenIndex), response -> {
+        if (node.hasFailed) {
+            node.isWatching = false;
+            return;
+        }
+        client.request(requestId -> new GatewayMessage.Watch(requestId, node.node.id(), node.seenIndex), response -> {
             // An older response is of a server that does not know yet that it lost the leadership.
             if (response instanceof Assigned assigned && assigned.index() >= node.seenIndex) {
                 onAssigned(node, assigned);
@@ -254,9 +303,9 @@ public final class SimulatedFleet implements Agent {
             wanted.add(assignment.id());
             run(node, assignment, nowMs);
         }
-        for (Workload workload : List.copyOf(node.workloads.values())) {
-            if (!wanted.contains(workload.assignment.id())) {
-                stop(workload);
+        for (AllocationId id : List.copyOf(node.allocations.keySet())) {
+            if (!wanted.contains(id)) {
+                stop(node, id);
             }
         }
     }
@@ -265,147 +314,158 @@ public final class SimulatedFleet implements Agent {
         node.seenIndex = changes.index();
         long nowMs = nowMs();
         changes.assignments().forEach(assignment -> run(node, assignment, nowMs));
-        for (AllocationId id : changes.endedIds()) {
-            Workload workload = node.workloads.get(id);
-            if (workload != null) {
-                stop(workload);
-            }
-        }
+        changes.endedIds().forEach(id -> stop(node, id));
     }
 
-    /** Starts a workload that is new, or was updated in place: its health in the new version is not known yet. */
+    /** Starts an allocation that is new, or was updated in place: its health in the new version is not known yet. */
     private void run(SimulatedNode node, Assignment assignment, long nowMs) {
-        assignmentListener.accept(assignment);
-        Workload running = node.workloads.get(assignment.id());
+        SimulatedAllocation running = node.allocations.get(assignment.id());
         if (running == null || running.assignment.jobVersion() != assignment.jobVersion()) {
-            Workload started = new Workload(node, assignment, nowMs);
-            node.workloads.put(assignment.id(), started);
-            decideBehaviour(started);
+            SimulatedAllocation started =
+                    new SimulatedAllocation(assignment, nowMs, world.wallClock().time(), running);
+            node.allocations.put(assignment.id(), started);
+            behave(started, behaviour.apply(assignment));
+            readSpec(node, started);
+        } else if (running.tasks != null && running.tasks.isCanary()) {
+            readSpec(node, running); // A promotion changes the tags of its services.
         }
     }
 
-    private void decideBehaviour(Workload workload) {
-        workload.behaviour = behaviour.apply(workload.assignment);
-        changed.add(workload);
-        if (workload.behaviour != Behaviour.RUNS_UNCHECKED) {
-            long changeMs = workload.behaviour == Behaviour.ENDS ? RUN_MS : workload.assignment.minHealthyTimeMs();
-            due.add(new Due(workload.startMs + changeMs, workload));
+    private void readSpec(SimulatedNode node, SimulatedAllocation allocation) {
+        request(requestId -> new GatewayMessage.ReadSpec(requestId, allocation.assignment.id()), response -> {
+            if (response instanceof GatewayMessage.Spec spec) {
+                follow(spec, allocation);
+                allocation.tasks = tasks(spec, allocation, node.node);
+            } else if (response instanceof GatewayMessage.Refused) {
+                allocation.tasks = SimulatedAllocation.Tasks.NONE;
+            } else {
+                readSpec(node, allocation);
+            }
+            changed.add(allocation);
+        });
+    }
+
+    private void follow(GatewayMessage.Spec spec, SimulatedAllocation allocation) {
+        if (runTimesMs != null && spec.job().type().runsToCompletion()) {
+            allocation.runMs = runTimesMs.applyAsLong(spec.job());
+            behave(allocation, Behaviour.ENDS);
+        } else if (runTimesMs != null && spec.deploymentId() != 0) {
+            behave(allocation, Behaviour.RUNS);
         }
     }
 
-    private void stop(Workload workload) {
-        if (!workload.stopped) {
-            workload.stopped = true;
-            changed.add(workload);
+    private SimulatedAllocation.Tasks tasks(GatewayMessage.Spec spec, SimulatedAllocation allocation, Node node) {
+        Assignment assignment = allocation.assignment;
+        TaskGroup group = spec.job().group(assignment.slot().group()).orElse(null);
+        if (group == null) {
+            return SimulatedAllocation.Tasks.NONE;
         }
-        if (workload.hasReportedItsEnd()) {
-            workload.node.workloads.remove(workload.assignment.id());
+        AssignedAllocation assigned = new AssignedAllocation(
+                assignment.id(),
+                assignment.slot(),
+                spec.job(),
+                spec.jobVersion(),
+                spec.deploymentId(),
+                assignment.held(),
+                List.of(),
+                spec.isCanary());
+        return new SimulatedAllocation.Tasks(
+                group.tasks().stream().map(Task::name).toList(),
+                services.of(assigned, node, allocation.behaviour != Behaviour.IS_UNHEALTHY),
+                spec.isCanary());
+    }
+
+    private void behave(SimulatedAllocation allocation, Behaviour newBehaviour) {
+        allocation.behaviour = newBehaviour;
+        changed.add(allocation);
+        if (newBehaviour != Behaviour.RUNS_UNCHECKED) {
+            long changeMs =
+                    newBehaviour == Behaviour.ENDS ? allocation.runMs : allocation.assignment.minHealthyTimeMs();
+            due.add(new Due(allocation.startMs + changeMs, allocation));
+        }
+    }
+
+    private void stop(SimulatedNode node, AllocationId id) {
+        SimulatedAllocation allocation = node.allocations.get(id);
+        if (allocation != null) {
+            allocation.isStopped = true;
+            changed.add(allocation);
         }
     }
 
     private int report(long nowMs) {
-        Map<String, List<Workload>> updates = new TreeMap<>();
+        Map<String, List<SimulatedAllocation>> updates = new TreeMap<>();
         while (!due.isEmpty() && due.peek().atMs() <= nowMs) {
-            changed.add(due.remove().workload());
+            changed.add(due.remove().allocation());
         }
-        for (Workload workload = changed.poll(); workload != null; workload = changed.poll()) {
-            if (workload.hasUpdate(nowMs)) {
-                updates.computeIfAbsent(workload.assignment.nodeId(), node -> new ArrayList<>())
-                        .add(workload);
+        while (!changed.isEmpty()) {
+            SimulatedAllocation allocation = changed.remove();
+            Assignment assignment = allocation.assignment;
+            SimulatedNode node = Objects.requireNonNull(nodes.get(assignment.nodeId()));
+            if (node.hasFailed || !allocation.equals(node.allocations.get(assignment.id()))) {
+                continue;
+            }
+            if (allocation.isStopped && allocation.hasReportedItsEnd()) {
+                node.allocations.remove(assignment.id());
+            } else if (allocation.beginReport(nowMs)) {
+                updates.computeIfAbsent(assignment.nodeId(), id -> new ArrayList<>())
+                        .add(allocation);
             }
         }
-        updates.forEach((nodeId, updated) -> {
-            unansweredCount++;
-            List<Report> reports =
-                    updated.stream().map(workload -> workload.next).toList();
-            client.request(
-                    requestId -> new GatewayMessage.Propose(requestId, new ReportAllocations(nodeId, reports)),
-                    response -> {
-                        unansweredCount--;
-                        updated.forEach(workload -> onReported(workload, response));
-                        if (response instanceof GatewayMessage.Accepted) {
-                            reportedCount.addAndGet(updated.size());
-                        }
-                    });
-        });
+        updates.forEach((nodeId, updated) -> send(nodeId, updated, 0));
         return updates.size();
     }
 
-    private void onReported(Workload workload, Answer response) {
-        workload.isReporting = false;
-        changed.add(workload); // Its status may have changed meanwhile, or the report was lost.
-        if (response instanceof GatewayMessage.Accepted) {
-            workload.reported = workload.next;
-            if (workload.stopped && workload.reported.client() == ClientStatus.COMPLETE) {
-                workload.node.workloads.remove(workload.assignment.id(), workload);
+    /** As of a real client, the task states go first, here those from position {@code from} on. */
+    private void send(String nodeId, List<SimulatedAllocation> updated, int from) {
+        List<Write> writes = new ArrayList<>();
+        int position = from;
+        for (int sizeBytes = 0; sizeBytes < WRITE_MAX_BYTES && position < updated.size(); position++) {
+            Write write = updated.get(position).taskStates(world.wallClock().time());
+            if (write != null) {
+                writes.add(write);
+                sizeBytes += write.value().lengthBytes();
             }
         }
+        if (writes.isEmpty()) {
+            List<Report> reports =
+                    updated.stream().map(SimulatedAllocation::report).toList();
+            propose(
+                    new ReportAllocations(nodeId, reports),
+                    response -> onReported(updated, response instanceof GatewayMessage.Accepted));
+            return;
+        }
+        int to = position;
+        propose(new Command.WriteKeyValues(writes), response -> {
+            // The states of a collected allocation are refused, which must not hold up the report.
+            if (response instanceof GatewayMessage.Accepted || response instanceof GatewayMessage.Refused) {
+                send(nodeId, updated, to);
+            } else {
+                onReported(updated, false);
+            }
+        });
+    }
+
+    private void onReported(List<SimulatedAllocation> updated, boolean isAccepted) {
+        updated.forEach(allocation -> allocation.onResponse(isAccepted));
+        changed.addAll(updated); // Their status may have changed meanwhile, or the report was lost.
+        reportedCount.addAndGet(isAccepted ? updated.size() : 0);
     }
 
     /** A node and what it runs. */
     private static final class SimulatedNode {
-        private final String id;
-        private final Map<AllocationId, Workload> workloads = new LinkedHashMap<>();
+        private final Node node;
+        private final Map<AllocationId, SimulatedAllocation> allocations = new LinkedHashMap<>();
         private long seenIndex;
         private long nextWatchMs;
+        private boolean isWatching;
+        private boolean hasFailed;
 
-        private SimulatedNode(String id) {
-            this.id = id;
-        }
-    }
-
-    /** Look at the workload at this time. */
-    private record Due(long atMs, Workload workload) {}
-
-    /** An allocation running on a node. */
-    private static final class Workload {
-        private final SimulatedNode node;
-        private final Assignment assignment;
-        private final long startMs;
-        private Behaviour behaviour = Behaviour.RUNS;
-        private boolean stopped;
-        private boolean isReporting;
-        private Report reported;
-        private Report next;
-
-        private Workload(SimulatedNode node, Assignment assignment, long startMs) {
+        private SimulatedNode(Node node) {
             this.node = node;
-            this.assignment = assignment;
-            this.startMs = startMs;
-            this.reported = new Report(assignment.id(), ClientStatus.PENDING, Health.UNKNOWN);
-            this.next = reported;
-        }
-
-        /** Whether there is a new status to report; if so, it counts as being sent. */
-        private boolean hasUpdate(long nowMs) {
-            if (isReporting) {
-                return false;
-            }
-            next = now(nowMs);
-            isReporting = !next.equals(reported);
-            return isReporting;
-        }
-
-        private boolean hasReportedItsEnd() {
-            return behaviour == Behaviour.ENDS && !isReporting && reported.client() == ClientStatus.COMPLETE;
-        }
-
-        private Report now(long nowMs) {
-            if (behaviour == Behaviour.ENDS && !stopped && nowMs - startMs >= RUN_MS) {
-                return new Report(
-                        assignment.id(), ClientStatus.COMPLETE, Health.HEALTHY, new History.Tasks(0, true, 0));
-            }
-            if (behaviour == Behaviour.ENDS && reported.client() == ClientStatus.COMPLETE) {
-                return reported;
-            }
-            if (stopped) {
-                return new Report(assignment.id(), ClientStatus.COMPLETE, reported.health());
-            }
-            if (behaviour == Behaviour.RUNS_UNCHECKED || nowMs - startMs < assignment.minHealthyTimeMs()) {
-                return new Report(assignment.id(), ClientStatus.RUNNING, reported.health());
-            }
-            boolean isHealthy = behaviour != Behaviour.IS_UNHEALTHY;
-            return new Report(assignment.id(), ClientStatus.RUNNING, isHealthy ? Health.HEALTHY : Health.UNHEALTHY);
         }
     }
+
+    /** Look at the allocation at this time. */
+    private record Due(long atMs, SimulatedAllocation allocation) {}
 }

@@ -6,6 +6,7 @@ import dev.steppe.client.link.GatewayClient;
 import dev.steppe.cluster.Federation;
 import dev.steppe.cluster.FederationConfig;
 import dev.steppe.cluster.SimulatedFleet;
+import dev.steppe.cluster.SimulatedFleet.Behaviour;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
@@ -23,11 +24,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.agrona.concurrent.Agent;
 
 /** Runs one demo. Owned by the calling thread; the servers use their own threads. */
@@ -117,34 +116,34 @@ public final class DemoRun {
 
     private void withMachines(Federation federation, Steps steps) throws OperatingFault {
         List<Agent> agents = new ArrayList<>();
-        AtomicInteger registeredCount = new AtomicInteger();
+        List<SimulatedFleet> fleets = new ArrayList<>();
         GatewayClient operator = federation.client(options.regions().get(0), "operator", TIMEOUT_MS);
         agents.add(operator);
         for (String region : options.regions()) {
-            addMachines(federation, region, registeredCount, agents);
+            GatewayClient client = federation.client(region, "machines-" + region, TIMEOUT_MS);
+            agents.add(client);
+            fleets.add(machines(client, region));
         }
+        agents.addAll(fleets);
         try (AgentHost machines =
                 AgentHost.start("machines", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), agents)) {
             await(
-                    () -> registeredCount.get() == options.regions().size(),
+                    () -> fleets.stream().allMatch(SimulatedFleet::isRegistered),
                     machines,
                     "the machines of every region to register");
             steps.run(operator, machines);
         }
     }
 
-    private void addMachines(Federation federation, String region, AtomicInteger registeredCount, List<Agent> agents) {
-        Predicate<GatewayMessage.Assignment> failing =
-                assignment -> options.failing().filter(region::equals).isPresent() && assignment.specVersion() == 1;
-        GatewayClient client = federation.client(region, "machines-" + region, TIMEOUT_MS);
-        agents.add(client);
-        agents.add(new SimulatedFleet(
+    private SimulatedFleet machines(GatewayClient client, String region) {
+        boolean isFailing = options.failing().filter(region::equals).isPresent();
+        return new SimulatedFleet(
                 client,
+                region,
                 DemoNodes.of(job.first(), region, options.nodes()),
-                failing,
                 new SimulatedFleet.Pace(SYNC_MS, BEAT_MS),
-                world.clock(),
-                registeredCount::incrementAndGet));
+                world,
+                assignment -> isFailing && assignment.specVersion() == 1 ? Behaviour.IS_UNHEALTHY : Behaviour.RUNS);
     }
 
     private void roll(Federation federation, GatewayClient operator, AgentHost machines, long version, Job spec)

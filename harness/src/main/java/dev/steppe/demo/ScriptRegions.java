@@ -79,7 +79,7 @@ final class ScriptRegions implements AutoCloseable {
         for (String region : script.regions()) {
             GatewayClient client = federation.client(region, "machines-" + region, TIMEOUT_MS);
             ScriptedHealth own = new ScriptedHealth(
-                    client, nodes(region), world.clock(), version -> history.release(region, version));
+                    client, region, nodes(region), world, version -> history.release(region, version));
             health.put(region, own);
             agents.add(client);
             agents.add(own.fleet());

@@ -5,11 +5,11 @@ import dev.steppe.cluster.SimulatedFleet;
 import dev.steppe.cluster.SimulatedFleet.Behaviour;
 import dev.steppe.gateway.GatewayMessage.Assignment;
 import dev.steppe.model.node.Node;
+import dev.steppe.server.ServerWorld;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
-import org.agrona.concurrent.NanoClock;
 
 /** What the simulated nodes of one region report about health, which a script changes while they run. Any thread. */
 final class ScriptedHealth {
@@ -19,12 +19,12 @@ final class ScriptedHealth {
     private final LongFunction<String> releases;
     private final Set<String> broken = ConcurrentHashMap.newKeySet();
     private volatile boolean isMute;
-    private volatile boolean isRegistered;
 
     /** @param releases name of the release that a version has; empty if the version is not known yet */
-    ScriptedHealth(GatewayClient client, List<Node> nodes, NanoClock clock, LongFunction<String> releases) {
+    ScriptedHealth(
+            GatewayClient client, String region, List<Node> nodes, ServerWorld world, LongFunction<String> releases) {
         this.releases = releases;
-        fleet = new SimulatedFleet(client, nodes, PACE, clock, () -> isRegistered = true, this::behaviourOf);
+        fleet = new SimulatedFleet(client, region, nodes, PACE, world, this::behaviourOf);
     }
 
     /** To be run on the thread of its {@link GatewayClient}. */
@@ -33,7 +33,7 @@ final class ScriptedHealth {
     }
 
     boolean isRegistered() {
-        return isRegistered;
+        return fleet.isRegistered();
     }
 
     /** From now on {@code release} is unhealthy. */

@@ -1,5 +1,6 @@
 package dev.steppe.load;
 
+import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RefusedByAgent;
 import dev.steppe.base.OperatingFault;
 import java.io.IOException;
@@ -8,9 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests to a running region side by side, and again while its agent is busy. Thread-safe. */
+/** Sends requests to the HTTP API side by side, and again while its agent is busy. Thread-safe. */
 final class ApiConnections {
     /** Requests in flight. Nomad allows an address 100 connections by default. */
     private static final int CONNECTIONS_MAX = 64;
@@ -36,6 +38,17 @@ final class ApiConnections {
     /** Completes with the reason why {@code request} failed, or with null. */
     CompletableFuture<@Nullable OperatingFault> send(Request request) {
         return CompletableFuture.<@Nullable OperatingFault>supplyAsync(() -> attempt(request), senders);
+    }
+
+    /** The same; {@code onResponse} is that of a {@link SubmissionChannel}. */
+    void send(Request request, Consumer<String> onResponse) {
+        CompletableFuture<Void> unused = send(request)
+                .thenAccept(fault -> onResponse.accept(fault == null ? "" : String.valueOf(fault.getMessage())));
+    }
+
+    /** Submits to {@code agent} on these connections. */
+    SubmissionChannel to(AgentClient agent) {
+        return (submission, onResponse) -> send(() -> agent.put(submission.path(), submission.body()), onResponse);
     }
 
     private @Nullable OperatingFault attempt(Request request) {
@@ -73,10 +86,15 @@ final class ApiConnections {
         }
     }
 
-    /** Drops the requests that wait, and returns when those in flight have their responses or have timed out. */
-    void close() throws InterruptedException {
+    /** Drops the requests that wait. */
+    void cancel() {
         isClosed = true;
         senders.shutdown();
+    }
+
+    /** Drops the requests that wait, and returns when those in flight have their responses or have timed out. */
+    void close() throws InterruptedException {
+        cancel();
         senders.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
     }
 }

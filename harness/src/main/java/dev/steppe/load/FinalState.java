@@ -1,6 +1,7 @@
 package dev.steppe.load;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -21,7 +22,24 @@ import java.util.Set;
  * @param violations one message each
  */
 record FinalState(long placedCount, List<String> violations) {
-    private record Group(JobKey job, String name) {}
+    /** Allocations with distinct ordinals: those of a system job on one node, of one version beside canaries. */
+    private record Group(JobKey job, String name, String nodeId, long version) {
+        static Group of(Allocation allocation, StateView view) {
+            Allocation.Slot slot = allocation.slot();
+            JobVersion job = view.job(slot.job());
+            boolean isOnEveryNode = job != null && job.spec().type().isOnEveryNode();
+            boolean hasCanaries = job != null
+                    && job.spec()
+                            .group(slot.group())
+                            .filter(group -> group.update().canary() > 0)
+                            .isPresent();
+            return new Group(
+                    slot.job(),
+                    slot.group(),
+                    isOnEveryNode ? allocation.nodeId() : "",
+                    hasCanaries ? allocation.origin().jobVersion() : 0);
+        }
+    }
 
     /** Checks every node of {@code view} and counts the allocations of jobs whose ids begin with {@code jobPrefix}. */
     static FinalState of(StateView view, String jobPrefix) {
@@ -35,7 +53,7 @@ record FinalState(long placedCount, List<String> violations) {
             for (Allocation allocation : live) {
                 placedCount += allocation.slot().job().id().startsWith(jobPrefix) ? 1 : 0;
                 Allocation.Slot slot = allocation.slot();
-                BitSet taken = ordinals.computeIfAbsent(new Group(slot.job(), slot.group()), unused -> new BitSet());
+                BitSet taken = ordinals.computeIfAbsent(Group.of(allocation, view), unused -> new BitSet());
                 if (taken.get(slot.ordinal())) {
                     violations.add(slot.name() + " runs twice");
                 }

@@ -167,11 +167,14 @@ final class JobSubmitter implements WakeableAgent {
         now.submittedCount++;
         tracker.submits(submission.key(), submission.count(), intendedNs);
         channel.send(submission, refusal -> {
-            if (!refusal.isEmpty()) {
+            if (refusal.isEmpty()) {
+                tracker.onAccepted(submission.key());
+            } else {
                 problem = "job " + submission.key().id() + " was not accepted: " + refusal;
             }
             acceptedCount.addAndGet(submission.count());
             now.answeredCount.incrementAndGet();
+            signal.raise();
         });
     }
 }

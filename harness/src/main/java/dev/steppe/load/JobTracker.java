@@ -7,6 +7,9 @@ interface JobTracker {
     /** Must be called before {@code job} is submitted; {@code startNs} is the intended time. */
     void submits(JobKey job, int count, long startNs);
 
-    /** Jobs that are fully placed. */
+    /** The servers have accepted {@code job}. */
+    default void onAccepted(JobKey job) {}
+
+    /** Jobs that are fully placed, or no longer count in a closed loop for another reason. */
     long placedJobCount();
 }

@@ -113,7 +113,9 @@ public record LoadOptions(
                 nodes,
                 (int) Math.min(jobs, (long) warmUpJobs << Math.min(round - 1, Integer.SIZE - 1)),
                 count,
-                kind() == LoadProfile.SINGLE ? pace : new Pace.AsAccepted(),
+                kind() == LoadProfile.SINGLE
+                        ? pace
+                        : kind() == LoadProfile.MIXED ? LoadProfile.MIXED_PACE : new Pace.AsAccepted(),
                 servers,
                 0,
                 0,

@@ -17,7 +17,12 @@ public enum LoadProfile {
     /** Jobs end one at a time on a full fleet with a queue. */
     BACKLOG(250, 2_000, 1),
     /** Allocations of services become healthy one at a time, while many deployments are open. */
-    SERVICES(1_000, 2_000, 10);
+    SERVICES(1_000, 2_000, 10),
+    /** Jobs of every kind and size, with updates and node events; a rate counts jobs. */
+    MIXED(5_000, 20_000, 1);
+
+    /** The default pace of {@link #MIXED}: one job that is not planned yet for each connection. */
+    public static final LoadOptions.Pace MIXED_PACE = new LoadOptions.Pace.Closed(64);
 
     /** Default placements per second of {@link #STEADY}. */
     public static final double STEADY_RATE = 1_000;
@@ -40,7 +45,7 @@ public enum LoadProfile {
     /** What one of the profile's {@link Operations} is. */
     public String operation() {
         return switch (this) {
-            case C1M, C2M, STEADY, SINGLE -> "job";
+            case C1M, C2M, STEADY, SINGLE, MIXED -> "job";
             case DISPATCH -> "dispatch";
             case BACKLOG -> "job that ends";
             case SERVICES -> "health report";

@@ -1,6 +1,11 @@
 package dev.steppe.load;
 
 import dev.steppe.agent.config.ServerDefaults;
+import dev.steppe.agent.process.ServerAccess;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.agent.routes.ApiServer;
+import dev.steppe.agent.state.RegionAccess;
+import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.link.GatewayClient;
 import dev.steppe.cluster.Federation;
@@ -9,6 +14,7 @@ import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.load.LoadOptions.Pace;
 import dev.steppe.meter.Usage;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
@@ -25,10 +31,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.agrona.concurrent.Agent;
@@ -61,10 +69,16 @@ final class LoadRegion implements AutoCloseable {
     private final DutyCycleMeter invoked = new DutyCycleMeter();
     private final AtomicInteger unansweredCount = new AtomicInteger();
     private volatile String refusal = "";
-    private @Nullable HttpChannel http;
+    private final ApiConnections connections = new ApiConnections();
+    private @Nullable ApiServer api;
     private @Nullable Clients clients;
 
-    private record Clients(AgentHost host, SimulatedNodes machines, ProtocolChannel reports, JobSubmitter submitter) {}
+    private record Clients(
+            AgentHost host,
+            SimulatedNodes machines,
+            ProtocolChannel reports,
+            SubmissionChannel channel,
+            JobSubmitter submitter) {}
 
     /** Starts the servers; {@code poll} is called often while the calling thread waits. */
     LoadRegion(LoadOptions options, ServerWorld world, StageRecorder recorder, Runnable poll) throws OperatingFault {
@@ -83,24 +97,59 @@ final class LoadRegion implements AutoCloseable {
     }
 
     /** Starts the clients, and returns when {@code nodes} are registered. */
-    void connect(List<Node> nodes) throws OperatingFault {
-        if (options.via() == LoadOptions.Via.HTTP) {
-            http = HttpChannel.open(federation, leader(), world, options.directory());
-        }
+    void connect(List<Node> nodes, JobTracker tracker) throws OperatingFault {
         GatewayClient nodeClient = federation.client(NAME, "machines", TIMEOUT_MS);
         SimulatedNodes machines = options.clients() == LoadOptions.Clients.NONE
                 ? SimulatedNodes.silent(nodeClient, nodes)
-                : SimulatedNodes.live(nodeClient, nodes, world.clock());
+                : SimulatedNodes.live(nodeClient, NAME, nodes, world, options.kind());
         GatewayClient owner = federation.client(NAME, "owner", TIMEOUT_MS);
-        JobSubmitter submitter =
-                new JobSubmitter(http == null ? new ProtocolChannel(owner) : http, recorder, world.clock());
+        SubmissionChannel channel =
+                options.via() == LoadOptions.Via.HTTP ? connections.to(serveApi(leader())) : new ProtocolChannel(owner);
+        JobSubmitter submitter = new JobSubmitter(channel, tracker, world.clock());
         List<Agent> agents = new ArrayList<>(machines.agents());
         agents.add(owner);
         agents.add(submitter);
         AgentHost host =
                 AgentHost.start("clients", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), agents);
-        clients = new Clients(host, machines, new ProtocolChannel(nodeClient), submitter);
+        clients = new Clients(host, machines, new ProtocolChannel(nodeClient), channel, submitter);
         await(machines::areRegistered, "every machine to register");
+    }
+
+    /** Serves the API of {@code server} as an agent does, on a free port of the loopback interface. */
+    private AgentClient serveApi(RegionServer server) throws OperatingFault {
+        RegionAccess access = new ServerAccess(
+                NAME,
+                server,
+                listener -> federation.follow(NAME, server.status().memberId(), listener),
+                List.of(),
+                RegionAccess.Places.NONE,
+                VariableKeys.own(options.directory().resolve(VariableKeys.FILE_NAME)));
+        api = new ApiServer(List.of(access), world.wallClock()::time);
+        return AgentClient.of(api.listen(NAME, 0), "", "");
+    }
+
+    /** Passes the state after each command to {@code listener}, on a thread of the present leader. */
+    void follow(Consumer<StateView> listener) throws OperatingFault {
+        federation.follow(NAME, leader().status().memberId(), listener);
+    }
+
+    /** A new region starts at the oldest level, which has no quotas. */
+    void awaitNewestLevel() throws OperatingFault {
+        await(view -> view.level() == ApplyRule.NEWEST_LEVEL, "the servers to raise their level");
+    }
+
+    /** Sends a command with the rights of an operator. For any thread. */
+    void operate(Command command, Consumer<String> onResponse) {
+        CompletableFuture<Void> unused = servers()
+                .get(recorder.leaderId() - 1)
+                .request(requestId -> new GatewayMessage.Propose(requestId, command))
+                .thenAccept(response ->
+                        onResponse.accept(response instanceof GatewayMessage.Accepted ? "" : response.toString()));
+    }
+
+    /** For the thread of the submitter. */
+    SubmissionChannel channel() {
+        return clients().channel();
     }
 
     private Clients clients() {
@@ -321,8 +370,9 @@ final class LoadRegion implements AutoCloseable {
         if (clients != null) {
             clients.host().close();
         }
-        if (http != null) {
-            http.close();
+        connections.cancel();
+        if (api != null) {
+            api.close();
         }
         federation.close();
     }

@@ -66,6 +66,7 @@ public record LoadReport(
      * @param plansRejected plans that were rejected wholly or in part
      * @param violations broken invariants in the final state
      * @param stateHash of every replica
+     * @param mixed null unless the profile is {@code mixed}, whose waiting allocations do not count as submitted
      */
     public record Outcome(
             long submitted,
@@ -74,7 +75,8 @@ public record LoadReport(
             long plans,
             long plansRejected,
             List<String> violations,
-            long stateHash) {
+            long stateHash,
+            @Nullable MixedOutcome mixed) {
         /** Takes an ordered copy. */
         public Outcome {
             violations = List.copyOf(violations);

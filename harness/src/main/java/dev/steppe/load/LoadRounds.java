@@ -4,6 +4,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.meter.ProcessorMeter;
 import dev.steppe.meter.Usage;
 import dev.steppe.server.ServerWorld;
+import org.jspecify.annotations.Nullable;
 
 /** A region in the state of a profile, whose rounds the caller runs one by one. Owned by one thread. */
 public final class LoadRounds implements AutoCloseable {
@@ -25,10 +26,10 @@ public final class LoadRounds implements AutoCloseable {
     /** The same; {@code poll} is called often while the calling thread waits. */
     static LoadRounds open(LoadOptions options, ServerWorld world, StageRecorder recorder, Runnable poll)
             throws OperatingFault {
-        Scenario scenario = Scenario.of(options);
+        Scenario scenario = Scenario.of(options, world.clock());
         LoadRegion region = new LoadRegion(options, world, recorder, poll);
         try {
-            region.connect(scenario.nodes());
+            region.connect(scenario.nodes(), scenario.tracker(recorder));
             scenario.prepare(region);
             if (options.clients() == LoadOptions.Clients.RUNNING) {
                 region.runAllocations();
@@ -42,6 +43,12 @@ public final class LoadRounds implements AutoCloseable {
 
     LoadRegion region() {
         return region;
+    }
+
+    /** Null unless the profile is {@code mixed}. */
+    @Nullable
+    MixedOutcome mixed() {
+        return scenario instanceof MixedScenario mixed ? mixed.outcome() : null;
     }
 
     /** Must precede each {@link #run}, with the same count. */

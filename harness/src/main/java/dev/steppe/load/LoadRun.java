@@ -48,7 +48,9 @@ final class LoadRun {
         long nowNs = world.clock().nanoTime();
         if (nowNs - shownNs > PROGRESS_NS) {
             shownNs = nowNs;
-            session.report(recorder.placedCount(), timeline == null ? 0 : options.allocationCount(), nowNs - startNs);
+            // Jobs of mixed sizes are counted as jobs.
+            long placedCount = options.kind() == LoadProfile.MIXED ? recorder.placedJobCount() : recorder.placedCount();
+            session.report(placedCount, timeline == null ? 0 : options.allocationCount(), nowNs - startNs);
         }
         if (timeline != null) {
             timeline.tick();
@@ -67,8 +69,12 @@ final class LoadRun {
             startNs = world.clock().nanoTime();
             Operations operations = runRounds(rounds);
             measured.onPlaced();
-            if (options.clients() == LoadOptions.Clients.RUNNING) {
-                // The reports are a part of what the placements cost.
+            MixedOutcome mixed = rounds.mixed();
+            long placedCount = recorder.placedCount();
+            // The reports are a part of what the placements cost.
+            if (mixed != null) {
+                region.await(region.machines().catchingUp(world.clock()), "the machines to report");
+            } else if (options.clients() == LoadOptions.Clients.RUNNING) {
                 region.await(
                         () -> region.machines().reportedCount() - reportedCount >= recorder.placedCount(),
                         "the machines to report that the jobs run");
@@ -81,7 +87,7 @@ final class LoadRun {
             return new LoadReport(
                     options,
                     status.durability() == RaftStatus.Durability.FORCED ? "forced" : "unforced",
-                    outcome(region),
+                    mixed == null ? outcome(region) : outcome(region, mixed, placedCount, operations.elapsedNs()),
                     measured.stages(),
                     recorder.logUse(),
                     new LoadReport.Health(
@@ -133,7 +139,23 @@ final class LoadRun {
                 recorder.planCount(),
                 recorder.rejectedCount(),
                 violations,
-                view.stateHash());
+                view.stateHash(),
+                null);
+    }
+
+    /** Deployments and drains go on placing after the last job, which is not counted. */
+    private LoadReport.Outcome outcome(LoadRegion region, MixedOutcome mixed, long placedCount, long elapsedNs)
+            throws OperatingFault {
+        LoadReport.Outcome end = outcome(region);
+        return new LoadReport.Outcome(
+                placedCount,
+                placedCount,
+                elapsedNs,
+                end.plans(),
+                end.plansRejected(),
+                end.violations(),
+                end.stateHash(),
+                mixed);
     }
 
     private static long electionCount(LoadRegion region) {

@@ -31,7 +31,7 @@ public final class LoadSession {
      * How far a run has come.
      *
      * @param step what is done, such as {@code warm-up 2}; empty for the only measurement
-     * @param wanted allocations to be placed; 0 while none is
+     * @param wanted allocations to be placed, or jobs of the profile {@code mixed}; 0 while none is
      * @param elapsedNs since the first of them was submitted
      */
     public record Progress(String step, long placed, long wanted, long elapsedNs) {}

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes marked jobs and nodes from a running region. It removes what the region lists, not what a run remembers,
- * because a request without a response may have taken effect. Owned by one thread.
+ * Removes marked jobs, nodes and settings from a running region. It removes what the region lists, not what a run
+ * remembers, because a request without a response may have taken effect. Owned by one thread.
  */
 final class RemoteCleanup {
     /** A node is refused until the planners have stopped the allocations of all jobs on it. */
@@ -37,6 +37,26 @@ final class RemoteCleanup {
         this.world = world;
     }
 
+    /**
+     * Stops the jobs of all namespaces, and returns when that is planned. The leader of Nomad 1.11 crashes if a service
+     * is purged while a plan for its deployment is on the way.
+     */
+    void stopJobsOfNomad() throws OperatingFault, InterruptedException {
+        if (!region.isNomad()) {
+            return;
+        }
+        OperatingFault fault = removeUntilRefused(region.jobs(mark, "*"), region::stopJob);
+        if (fault != null) {
+            throw fault;
+        }
+        removeAll(
+                () -> {
+                    Thread.sleep(RETRY_MS);
+                    return region.pendingEvaluations(mark);
+                },
+                evaluation -> {});
+    }
+
     /** Returns how many jobs there were. */
     int removeJobs(String namespace) throws OperatingFault, InterruptedException {
         return removeAll(() -> region.jobs(mark, namespace), region::purgeJob);
@@ -45,6 +65,13 @@ final class RemoteCleanup {
     /** Returns how many nodes there were; their jobs must have been removed. */
     int removeNodes() throws OperatingFault, InterruptedException {
         return removeAll(() -> region.nodes(mark), region::purgeNode);
+    }
+
+    /** Removes namespaces, quotas and pools; their jobs and nodes must have been removed. */
+    void removeSettings() throws OperatingFault, InterruptedException {
+        for (String kind : List.of("namespace", "quota", "node/pool")) {
+            removeAll(() -> region.settings(mark, kind), region.in("")::delete);
+        }
     }
 
     private <T> int removeAll(Listing<T> listing, Removal<T> removal) throws OperatingFault, InterruptedException {

@@ -37,6 +37,8 @@ final class RemoteFleet implements AutoCloseable {
     private static final long POLL_MS = 10;
 
     private final ServerWorld world;
+    private final RunMark mark;
+    private final Map<String, String> owner;
     private final List<String> addresses;
     private final HaltSwitch.Recorder halts = new HaltSwitch.Recorder();
     private final TcpLoops loops;
@@ -46,9 +48,10 @@ final class RemoteFleet implements AutoCloseable {
     private volatile String linkRefusal = "";
 
     /** Begins to register {@code nodes} with {@code mark}. */
-    RemoteFleet(RemoteRegion region, RunMark mark, List<Node> nodes, ServerWorld world)
+    RemoteFleet(RemoteRegion region, RunMark mark, List<Node> nodes, ServerWorld world, LoadProfile profile)
             throws OperatingFault, InterruptedException {
         this.world = world;
+        this.mark = mark;
         String name = region.name();
         addresses = region.peers().stream().map(RemoteFleet::requestAddress).toList();
         TlsCredentials credentials = credentials(region.target().nodeTls(), name, world);
@@ -56,8 +59,7 @@ final class RemoteFleet implements AutoCloseable {
         long instance = Math.max(1, world.entropy().get().nextLong() & Long.MAX_VALUE);
         long memberId =
                 credentials == null ? instance : credentials.current().ownName().memberId();
-        Map<String, String> owner =
-                credentials == null ? Map.of() : Map.of(Node.CLIENT_ATTRIBUTE, Long.toString(memberId));
+        owner = credentials == null ? Map.of() : Map.of(Node.CLIENT_ATTRIBUTE, Long.toString(memberId));
         TcpConfig secured = TcpConfig.defaults("forward");
         loops = new TcpLoops("client-links", world.clock(), world.entropy().get(), halts);
         TcpTransport transport = new TcpTransport(
@@ -67,9 +69,14 @@ final class RemoteFleet implements AutoCloseable {
                 credentials,
                 refusal -> linkRefusal = refusal.sentence());
         client = GatewayClient.of("machines", addresses, transport, world.clock(), REQUEST_TIMEOUT_MS);
-        machines = SimulatedNodes.live(
-                client, nodes.stream().map(node -> mark.apply(node, owner)).toList(), world.clock());
+        machines =
+                SimulatedNodes.live(client, name, nodes.stream().map(this::own).toList(), world, profile);
         host = AgentHost.start("clients", ThreadLayout.SHARED, IdleChoice.BACK_OFF, halts, machines.agents());
+    }
+
+    /** {@code node} as it registers. */
+    Node own(Node node) {
+        return mark.apply(node, owner);
     }
 
     /** A server takes the requests of clients on the port after that of its log. */

@@ -117,16 +117,35 @@ final class RemoteRegion {
         return peers;
     }
 
-    /** The allocations of the jobs with {@code mark} that have a node. */
-    long placedCount(RunMark mark) throws OperatingFault, InterruptedException {
+    /** The allocations of the jobs with {@code mark} in {@code namespace} that have one of {@code statuses}. */
+    long allocationCount(RunMark mark, String namespace, List<String> statuses)
+            throws OperatingFault, InterruptedException {
         long[] count = {0};
-        forEachJob(mark, target.namespace(), job -> {
+        forEachJob(mark, namespace, job -> {
             for (JsonNode group : job.path("JobSummary").path("Summary")) {
-                count[0] +=
-                        group.path("Starting").asLong() + group.path("Running").asLong();
+                statuses.forEach(status -> count[0] += group.path(status).asLong());
             }
         });
         return count[0];
+    }
+
+    /** The paths of the namespaces, quotas or pools with {@code mark}; {@code kind} is as in their routes. */
+    List<String> settings(RunMark mark, String kind) throws OperatingFault, InterruptedException {
+        List<String> paths = new ArrayList<>();
+        try {
+            forEach(agent, "/v1/" + kind + "s?prefix=" + mark.prefix() + "&", row -> {
+                if (mark.isOnSetting(row)) {
+                    paths.add("/v1/" + kind + "/"
+                            + AgentClient.encoded(row.path("Name").asText()));
+                }
+            });
+        } catch (RefusedByAgent refusal) {
+            // A run cannot have created what the region lacks, or what the token may not even list.
+            if (!refusal.isMissing() && !refusal.isForbidden() && !refusal.isUnsupported()) {
+                throw refusal;
+            }
+        }
+        return paths;
     }
 
     /** The jobs with {@code mark} in {@code namespace}, which may be {@code *}. */
@@ -145,6 +164,26 @@ final class RemoteRegion {
             }
         });
         return ids;
+    }
+
+    /** Whether the agent is not one of Steppe, which describes its routes. */
+    boolean isNomad() throws OperatingFault, InterruptedException {
+        return agent.find("/v1/openapi.json") == null;
+    }
+
+    /** The ids of the pending evaluations of the jobs with {@code mark}. */
+    List<String> pendingEvaluations(RunMark mark) throws OperatingFault, InterruptedException {
+        List<String> ids = new ArrayList<>();
+        forEach(in("*"), "/v1/evaluations?status=pending&", evaluation -> {
+            if (evaluation.path("JobID").asText().startsWith(mark.prefix())) {
+                ids.add(evaluation.path("ID").asText());
+            }
+        });
+        return ids;
+    }
+
+    void stopJob(JobKey job) throws OperatingFault, InterruptedException {
+        in(job.namespace()).delete("/v1/job/" + AgentClient.encoded(job.id()));
     }
 
     void purgeJob(JobKey job) throws OperatingFault, InterruptedException {

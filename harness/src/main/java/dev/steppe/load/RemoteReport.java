@@ -28,9 +28,16 @@ public record RemoteReport(
      * @param elapsedNs from the first submission until the last job was planned, or accepted if there are no nodes
      * @param submit nanoseconds from each intended submission to its response
      * @param total the same to the news of its placement; equal to {@code submit} if there are no nodes
+     * @param mixed null unless the profile is {@code mixed}, whose waiting allocations do not count as submitted
      */
     public record Outcome(
-            long jobCount, long submitted, long placed, long elapsedNs, Histogram submit, Histogram total) {
+            long jobCount,
+            long submitted,
+            long placed,
+            long elapsedNs,
+            Histogram submit,
+            Histogram total,
+            @Nullable MixedOutcome mixed) {
         /** The rate of {@code count} things during the run. */
         public double perSecond(long count) {
             return elapsedNs == 0 ? 0 : count * 1e9 / elapsedNs;

@@ -2,28 +2,33 @@ package dev.steppe.load;
 
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.command.Command;
 import dev.steppe.load.LoadOptions.Pace;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.node.Node;
 import dev.steppe.runtime.AgentHost;
 import dev.steppe.runtime.IdleChoice;
 import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.workload.BatchJobGenerator;
 import dev.steppe.workload.FleetGenerator;
-import java.nio.charset.StandardCharsets;
+import dev.steppe.workload.Workload;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one load test in a running region, and removes its jobs and nodes however it ends. Owned by one thread. */
+/** Runs one load test in a running region, and removes what it has created however it ends. Owned by one thread. */
 final class RemoteRun {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(120);
     private static final long PROGRESS_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long POLL_MS = 10;
+    private static final List<String> LIVE = List.of("Starting", "Running");
+    private static final List<String> ONCE_PLACED = List.of("Starting", "Running", "Complete", "Failed", "Lost");
 
     private final LoadOptions options;
     private final RemoteRegion region;
@@ -31,12 +36,16 @@ final class RemoteRun {
     private final RemoteSession.Listener listener;
     private final String step;
     private final RunMark mark;
+    /** Of the jobs; {@code *} if the run has namespaces of its own. */
+    private final String namespace;
+
     private final AgentClient agent;
     private final ApiConnections connections = new ApiConnections();
-    private final RemoteJobs jobs;
+    private final SubmittedJobs jobs;
     private final JobSubmitter submitter;
     private @Nullable RemoteFleet fleet;
     private @Nullable EvaluationStream evaluations;
+    private @Nullable MixedLoad mixed;
 
     /** {@code step} names the run in its progress. */
     RemoteRun(
@@ -47,16 +56,21 @@ final class RemoteRun {
         this.listener = listener;
         this.step = step;
         mark = RunMark.of(world.entropy().get().nextLong());
-        agent = region.in(region.target().namespace());
-        jobs = new RemoteJobs(world.clock(), options.nodes() > 0);
-        submitter = new JobSubmitter(this::send, jobs, world.clock());
+        boolean isMixed = options.kind() == LoadProfile.MIXED;
+        namespace = isMixed ? "*" : region.target().namespace();
+        agent = region.in(isMixed ? "" : namespace);
+        jobs = new SubmittedJobs(options, world.clock());
+        submitter = new JobSubmitter(connections.to(agent), jobs, world.clock());
     }
 
     /** Throws {@link InterruptedException} if the listener cancels the run, after the clean-up. */
-    RemoteReport run() throws OperatingFault, InterruptedException {
+    RemoteReport run(boolean allowsOtherWork) throws OperatingFault, InterruptedException {
         int replicas = region.peers().size();
         String failure = "";
         try {
+            if (options.kind() == LoadProfile.MIXED) {
+                configure(RemoteOperator.features(options.nodes() > 0, allowsOtherWork));
+            }
             return measure(replicas);
         } catch (OperatingFault fault) {
             failure = fault.getMessage() + System.lineSeparator();
@@ -66,13 +80,22 @@ final class RemoteRun {
         }
     }
 
+    private void configure(Set<Workload.Feature> features) throws OperatingFault, InterruptedException {
+        RemoteOperator operator = new RemoteOperator(region, mark);
+        mixed = new MixedLoad(options, features, jobs, new MarkedRegion(operator), world.clock());
+        operator.configure(mixed.workload().settings(options.nodes()), options.nodes() > 0);
+    }
+
     private RemoteReport measure(int replicas) throws OperatingFault, InterruptedException {
         if (options.nodes() == 0) {
             submitAll(submissions());
+            listener.onEnd();
             return new RemoteReport(options, replicas, outcome(0), null, null);
         }
-        RemoteFleet nodes = new RemoteFleet(
-                region, mark, new FleetGenerator(options.seed(), FleetGenerator.DENSE).nodes(options.nodes()), world);
+        List<Node> plain = mixed == null
+                ? new FleetGenerator(options.seed(), FleetGenerator.DENSE).nodes(options.nodes())
+                : mixed.workload().nodes(options.nodes());
+        RemoteFleet nodes = new RemoteFleet(region, mark, plain, world, options.kind());
         fleet = nodes;
         nodes.awaitRegistered();
         boolean isRunning = options.clients() == LoadOptions.Clients.RUNNING;
@@ -82,7 +105,7 @@ final class RemoteRun {
         }
         IntFunction<Submission> submissions = submissions();
         evaluations = new EvaluationStream(
-                agent,
+                region.in(namespace),
                 evaluation -> {
                     jobs.onEvaluation(evaluation);
                     submitter.wakeupSignal().raise();
@@ -90,55 +113,52 @@ final class RemoteRun {
                 world.haltSwitch());
         ServerMeter meter = new ServerMeter(region.target(), nodes.apiAddresses(), listener::onWarning);
         submitAll(submissions);
-        if (isRunning) { // The reports are a part of what the placements cost.
+        // The reports are a part of what the placements cost.
+        if (mixed != null) {
+            await(nodes.machines().catchingUp(world.clock()), "the nodes to report");
+        } else if (isRunning) {
             await(() -> nodes.machines().reportedCount() >= jobs.placedCount(), "the nodes to report");
         }
+        listener.onEnd();
         RemoteReport.Servers servers = meter.measure();
-        return new RemoteReport(options, replicas, outcome(region.placedCount(mark)), servers, null);
+        long placedCount = region.allocationCount(mark, namespace, mixed == null ? LIVE : ONCE_PLACED);
+        return new RemoteReport(options, replicas, outcome(placedCount), servers, null);
     }
 
     private RemoteReport.Outcome outcome(long placedCount) {
         return new RemoteReport.Outcome(
                 submitter.answeredCount(),
-                submitter.acceptedCount(),
+                mixed == null ? submitter.acceptedCount() : placedCount,
                 placedCount,
                 jobs.lastNs() - submitter.startNs(),
                 jobs.submitTimes(),
-                jobs.totalTimes());
+                jobs.totalTimes(),
+                mixed == null ? null : mixed.outcome());
     }
 
     /** Makes the next submission with a number of allocations; submits the parent of dispatches now. */
     private IntFunction<Submission> submissions() throws OperatingFault, InterruptedException {
+        MixedLoad load = mixed;
+        if (load != null) {
+            return count -> load.next();
+        }
         BatchJobGenerator generator = new BatchJobGenerator("job", options.seed() + 1);
-        IntFunction<Job> next =
-                count -> mark.apply(generator.next(count), region.target().namespace(), options.nodes() > 0);
+        IntFunction<Job> next = count -> mark.apply(generator.next(count), namespace, options.nodes() > 0);
         if (options.kind() != LoadProfile.DISPATCH) {
             return count -> new Submission.OfJob(next.apply(count));
         }
         Job parent = Submission.OfChild.asParent(next.apply(options.count()));
-        put(new Submission.OfJob(parent));
+        Submission first = new Submission.OfJob(parent);
+        agent.put(first.path(), first.body());
         int[] childCount = {0};
         return count -> new Submission.OfChild(parent.key(), count, "item-" + childCount[0]++);
-    }
-
-    private void put(Submission submission) throws OperatingFault, InterruptedException {
-        agent.put(submission.path(), new String(submission.body(), StandardCharsets.UTF_8));
-    }
-
-    private void send(Submission submission, Consumer<String> onResponse) {
-        CompletableFuture<Void> unused = connections.send(() -> put(submission)).thenAccept(fault -> {
-            if (fault == null) {
-                jobs.onAccepted(submission.key().id());
-            }
-            onResponse.accept(fault == null ? "" : String.valueOf(fault.getMessage()));
-            submitter.wakeupSignal().raise();
-        });
     }
 
     private void submitAll(IntFunction<Submission> submissions) throws OperatingFault, InterruptedException {
         AgentHost host = AgentHost.start(
                 "submitter", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), List.of(submitter));
         try {
+            listener.onBegin();
             submitter.begin(submissions, options.jobs(), options.count(), options.pace());
             await(this::isOver, "the jobs to be planned");
         } finally {
@@ -148,9 +168,13 @@ final class RemoteRun {
 
     /** Whether all jobs are planned, or a closed loop has as many jobs waiting for capacity as it allows. */
     private boolean isOver() {
-        boolean isFull = options.pace() instanceof Pace.Closed closed && jobs.waitingJobCount() >= closed.jobCount();
+        boolean isFull = mixed == null
+                && options.pace() instanceof Pace.Closed closed
+                && jobs.waitingJobCount() >= closed.jobCount();
         long plannedCount = jobs.plannedJobCount();
-        return (isFull || plannedCount == options.jobs()) && submitter.answeredCount() == plannedCount;
+        return (isFull || plannedCount == options.jobs())
+                && submitter.answeredCount() == plannedCount
+                && (mixed == null || mixed.isAnswered());
     }
 
     private void await(BooleanSupplier done, String what) throws OperatingFault, InterruptedException {
@@ -177,7 +201,10 @@ final class RemoteRun {
             if (nowNs - shownNs > PROGRESS_NS && submitter.startNs() != 0) {
                 shownNs = nowNs;
                 listener.onProgress(new LoadSession.Progress(
-                        step, jobs.placedCount(), options.allocationCount(), nowNs - submitter.startNs()));
+                        step,
+                        mixed == null ? jobs.placedCount() : jobs.placedJobCount(),
+                        options.allocationCount(),
+                        nowNs - submitter.startNs()));
             }
         }
     }
@@ -188,6 +215,9 @@ final class RemoteRun {
         }
         if (!submitter.problem().isEmpty()) {
             throw new OperatingFault(submitter.problem());
+        }
+        if (mixed != null && !mixed.problem().isEmpty()) {
+            throw new OperatingFault(mixed.problem());
         }
         if (fleet != null) {
             fleet.check();
@@ -206,7 +236,10 @@ final class RemoteRun {
         try {
             try {
                 connections.close();
-                cleanup.removeJobs(region.target().namespace());
+                if (mixed != null) {
+                    cleanup.stopJobsOfNomad();
+                }
+                cleanup.removeJobs(namespace);
             } finally {
                 if (fleet != null) {
                     fleet.close();
@@ -215,11 +248,48 @@ final class RemoteRun {
             if (fleet != null && fleet.hasReachedServer()) {
                 cleanup.removeNodes();
             }
+            if (mixed != null) {
+                cleanup.removeSettings();
+            }
         } catch (OperatingFault fault) {
             throw new OperatingFault(
-                    failure + "jobs and nodes named " + mark.prefix() + "-* may be left (" + fault.getMessage()
+                    failure + "objects named " + mark.prefix() + "-* may be left (" + fault.getMessage()
                             + "): remove them with steppe load --address " + region.target() + " --clean",
                     fault);
+        }
+    }
+
+    /** Puts the run's mark on the mixed load. */
+    private final class MarkedRegion implements MixedLoad.Region {
+        private final RemoteOperator operator;
+
+        private MarkedRegion(RemoteOperator operator) {
+            this.operator = operator;
+        }
+
+        @Override
+        public Job own(Job job) {
+            return mark.apply(job, mark.name(job.key().namespace()), options.nodes() > 0);
+        }
+
+        @Override
+        public Node own(Node node) {
+            return Objects.requireNonNull(fleet).own(node);
+        }
+
+        @Override
+        public SubmissionChannel channel() {
+            return connections.to(agent);
+        }
+
+        @Override
+        public SimulatedNodes machines() {
+            return Objects.requireNonNull(fleet).machines();
+        }
+
+        @Override
+        public void operate(Command command, Consumer<String> onResponse) {
+            connections.send(() -> operator.drain(command), onResponse);
         }
     }
 }

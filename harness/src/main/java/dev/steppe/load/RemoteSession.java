@@ -14,11 +14,18 @@ public final class RemoteSession {
     private final RemoteRegion region;
     private final ServerWorld world;
     private final Listener listener;
+    private boolean allowsOtherWork;
 
     /** Called on the thread of the session. */
     public interface Listener {
         /** Called every second while jobs are submitted. */
         void onProgress(LoadSession.Progress progress);
+
+        /** The region is prepared, and the first job is about to be submitted. */
+        default void onBegin() {}
+
+        /** The jobs are planned and the nodes have reported; the clean-up has not begun. */
+        default void onEnd() throws OperatingFault, InterruptedException {}
 
         /** A figure could not be measured. */
         void onWarning(String message);
@@ -38,7 +45,8 @@ public final class RemoteSession {
     }
 
     /** Refuses a region that is unfit for the test, and otherwise places the jobs of the warm-up. */
-    public void prepare(LoadOptions options, boolean allowsOtherWork) throws OperatingFault, InterruptedException {
+    public void prepare(LoadOptions options, boolean newAllowsOtherWork) throws OperatingFault, InterruptedException {
+        allowsOtherWork = newAllowsOtherWork;
         if (!allowsOtherWork) {
             region.checkIdle();
         }
@@ -59,7 +67,7 @@ public final class RemoteSession {
         if (listener.isCancelled()) {
             throw new InterruptedException("the load run was cancelled");
         }
-        return new RemoteRun(options, region, world, listener, step).run();
+        return new RemoteRun(options, region, world, listener, step).run(allowsOtherWork);
     }
 
     /** As {@link LoadSession#ramp}. */
@@ -83,9 +91,12 @@ public final class RemoteSession {
         return best.with(new Ramp(objective, search.knee(), steps));
     }
 
-    /** Removes the jobs and nodes of all load runs, in all namespaces. */
+    /** Removes the jobs, nodes and settings of all load runs, in all namespaces. */
     public static Removed clean(RemoteTarget target, ServerWorld world) throws OperatingFault, InterruptedException {
         RemoteCleanup cleanup = new RemoteCleanup(new RemoteRegion(target), RunMark.ANY, world);
-        return new Removed(cleanup.removeJobs("*"), cleanup.removeNodes());
+        cleanup.stopJobsOfNomad();
+        Removed removed = new Removed(cleanup.removeJobs("*"), cleanup.removeNodes());
+        cleanup.removeSettings();
+        return removed;
     }
 }

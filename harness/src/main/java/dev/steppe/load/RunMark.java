@@ -18,11 +18,14 @@ import java.util.UUID;
  * The run's datacenters keep its jobs off real nodes. Its driver keeps other jobs off its nodes, even jobs of every
  * pool and datacenter. Its pool spares system jobs an evaluation for each registration.
  *
- * @param prefix begins the names of the run's jobs, nodes, datacenters and pool
+ * @param prefix begins the names of the run's jobs, nodes, datacenters, pools, namespaces and quotas
  */
 record RunMark(String prefix) {
     /** Matches what any run has made. */
     static final RunMark ANY = new RunMark("steppe-load-");
+
+    /** Of the pools, namespaces and quotas of a run. */
+    static final String DESCRIPTION = "Created by steppe load, which removes it again";
 
     private static final int DIGIT_COUNT = 8;
     private static final String DRIVER = "steppe-load";
@@ -34,17 +37,26 @@ record RunMark(String prefix) {
         return new RunMark(ANY.prefix + HexFormat.of().toHexDigits((int) entropy));
     }
 
+    /** The run's own object of this name. */
+    String name(String plain) {
+        return prefix + "-" + plain;
+    }
+
+    private String pool(String plain) {
+        return plain.equals(Job.DEFAULT_POOL) ? prefix : name(plain);
+    }
+
     /** {@code node} with the attributes {@code more}, and a UUID like that of a real client. */
     Node apply(Node node, Map<String, String> more) {
-        String name = prefix + "-" + node.name();
+        String name = name(node.name());
         TreeMap<String, String> attributes = new TreeMap<>(node.attributes());
         attributes.putAll(more);
         return node.toBuilder()
                 .id(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8))
                         .toString())
                 .name(name)
-                .datacenter(prefix + "-" + node.datacenter())
-                .nodePool(prefix)
+                .datacenter(name(node.datacenter()))
+                .nodePool(pool(node.nodePool()))
                 .attributes(attributes)
                 .equipment(node.equipment().toBuilder()
                         .drivers(new TreeMap<>(Map.of(DRIVER, true)))
@@ -52,14 +64,16 @@ record RunMark(String prefix) {
                 .build();
     }
 
-    /** {@code job} in {@code namespace}; without nodes the run has no pool, and the job keeps its own. */
+    /** {@code job} in {@code namespace}; without nodes the run has no pool in place of the default one. */
     Job apply(Job job, String namespace, boolean hasNodes) {
-        String id = prefix + "-" + job.key().id();
+        String id = name(job.key().id());
+        boolean keepsPool = job.nodePool().equals(Job.ALL_POOL)
+                || (!hasNodes && job.nodePool().equals(Job.DEFAULT_POOL));
         return job.toBuilder()
                 .key(new JobKey(namespace, id))
                 .name(id)
-                .datacenters(List.of(prefix + "-*"))
-                .nodePool(hasNodes ? prefix : job.nodePool())
+                .datacenters(job.datacenters().stream().map(this::name).toList())
+                .nodePool(keepsPool ? job.nodePool() : pool(job.nodePool()))
                 .groups(job.groups().stream().map(RunMark::withDriver).toList())
                 .build();
     }
@@ -68,7 +82,10 @@ record RunMark(String prefix) {
         List<Task> tasks = group.tasks().stream()
                 .map(task -> task.toBuilder().driver(DRIVER).build())
                 .toList();
-        return group.toBuilder().tasks(tasks).diskMb(DISK_MB).build();
+        return group.toBuilder()
+                .tasks(tasks)
+                .diskMb(Math.max(DISK_MB, group.diskMb()))
+                .build();
     }
 
     /** Whether a row of the API's list of jobs has this mark. A name alone may be a coincidence. */
@@ -79,6 +96,12 @@ record RunMark(String prefix) {
     /** Whether a row of the API's list of nodes has this mark. */
     boolean isOnNode(JsonNode node) {
         return isOnBoth(node.path("Name").asText(), node.path("Datacenter").asText());
+    }
+
+    /** Whether a row of the API's list of pools, namespaces or quotas has this mark. */
+    boolean isOnSetting(JsonNode row) {
+        return row.path("Name").asText().startsWith(prefix)
+                && row.path("Description").asText().equals(DESCRIPTION);
     }
 
     /** Whether both begin with the whole mark of the same run. */

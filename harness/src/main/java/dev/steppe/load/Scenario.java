@@ -3,6 +3,7 @@ package dev.steppe.load;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.model.node.Node;
 import java.util.List;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * What a profile does to a region, in rounds. Only the rounds count as operations; what keeps the region in the state
@@ -15,6 +16,11 @@ interface Scenario {
     /** The fleet. */
     List<Node> nodes();
 
+    /** What follows the submitted jobs; {@code recorder} must learn of each. */
+    default JobTracker tracker(JobTracker recorder) {
+        return recorder;
+    }
+
     /** Brings a region with only its nodes into the state of the profile. */
     void prepare(LoadRegion region) throws OperatingFault;
 
@@ -25,9 +31,10 @@ interface Scenario {
     int runRound(LoadRegion region, int wantedCount) throws OperatingFault;
 
     /** The scenario of the profile of {@code options}. */
-    static Scenario of(LoadOptions options) {
+    static Scenario of(LoadOptions options, NanoClock clock) {
         return switch (options.kind()) {
             case C1M, C2M, STEADY, SINGLE, DISPATCH -> new SubmissionScenario(options);
+            case MIXED -> new MixedScenario(options, clock);
             case BACKLOG -> new BacklogScenario(options);
             case SERVICES -> new ServicesScenario(options);
         };

@@ -5,9 +5,13 @@ import dev.steppe.cluster.SimulatedFleet;
 import dev.steppe.command.Command.RegisterNodes;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.node.Node;
+import dev.steppe.server.ServerWorld;
+import dev.steppe.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
@@ -45,17 +49,13 @@ final class SimulatedNodes {
     }
 
     /** Nodes whose simulated clients send heartbeats. */
-    static SimulatedNodes live(GatewayClient client, List<Node> nodes, NanoClock clock) {
+    static SimulatedNodes live(
+            GatewayClient client, String region, List<Node> nodes, ServerWorld world, LoadProfile profile) {
         SimulatedNodes machines = new SimulatedNodes(client);
         for (List<Node> group : groups(nodes)) {
-            machines.missingCount.incrementAndGet();
-            machines.fleets.add(new SimulatedFleet(
-                    client,
-                    group,
-                    BEATING,
-                    clock,
-                    machines.missingCount::decrementAndGet,
-                    assignment -> SimulatedFleet.Behaviour.RUNS_UNCHECKED));
+            SimulatedFleet fleet = new SimulatedFleet(
+                    client, region, group, BEATING, world, assignment -> SimulatedFleet.Behaviour.RUNS_UNCHECKED);
+            machines.fleets.add(profile == LoadProfile.MIXED ? fleet.followingJobs(Workload::runMs) : fleet);
         }
         machines.agents.addAll(machines.fleets);
         return machines;
@@ -91,6 +91,30 @@ final class SimulatedNodes {
         client.post(() -> fleets.forEach(fleet -> fleet.runAllocations(SYNC_MS)));
     }
 
+    /** Registers one more live node. */
+    void join(Node node) {
+        recover(node, 0);
+    }
+
+    /** The live node at position {@code ordinal} of the first nodes falls silent. */
+    void fail(Node node, int ordinal) {
+        client.post(() -> fleets.get(ordinal / GROUP_MAX).fail(node.id()));
+    }
+
+    /** The failed node registers again. */
+    void recover(Node node, int ordinal) {
+        client.post(() -> fleets.get(ordinal / GROUP_MAX).join(node));
+    }
+
+    /**
+     * Holds once the nodes have had the time to learn of what is placed by now, and have nothing to send. For runs in
+     * which reports cannot be counted, as nodes fail and allocations are replaced.
+     */
+    BooleanSupplier catchingUp(NanoClock clock) {
+        long learnedNs = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2 * SYNC_MS);
+        return () -> clock.nanoTime() - learnedNs > 0 && fleets.stream().allMatch(SimulatedFleet::isIdle);
+    }
+
     /** Whether the servers know that all allocations run that the nodes have been told to run. */
     boolean areUpToDate() {
         return fleets.stream().allMatch(SimulatedFleet::isUpToDate);
@@ -102,6 +126,6 @@ final class SimulatedNodes {
     }
 
     boolean areRegistered() {
-        return missingCount.get() == 0;
+        return missingCount.get() == 0 && fleets.stream().allMatch(SimulatedFleet::isRegistered);
     }
 }

@@ -29,7 +29,7 @@ sealed interface Submission {
     String path();
 
     /** Its body. */
-    byte[] body() throws OperatingFault;
+    String body() throws OperatingFault;
 
     /** A whole job. */
     record OfJob(Job job) implements Submission {
@@ -54,9 +54,12 @@ sealed interface Submission {
         }
 
         @Override
-        public byte[] body() throws OperatingFault {
+        public String body() throws OperatingFault {
             String document = new String(JobDocumentWriter.write(job), StandardCharsets.UTF_8);
-            return ("{\"Job\":" + document + "}").getBytes(StandardCharsets.UTF_8);
+            if (job.type().isOnEveryNode()) { // Nomad refuses this field for such a job, even with its default.
+                document = document.replace("\"StopOnClientAfter\":0,", "");
+            }
+            return "{\"Job\":" + document + "}";
         }
     }
 
@@ -99,8 +102,8 @@ sealed interface Submission {
         }
 
         @Override
-        public byte[] body() {
-            return ("{\"Meta\":{\"" + META_KEY + "\":\"" + item + "\"}}").getBytes(StandardCharsets.UTF_8);
+        public String body() {
+            return "{\"Meta\":{\"" + META_KEY + "\":\"" + item + "\"}}";
         }
     }
 }

@@ -55,7 +55,7 @@ final class SuiteTest {
         PartPlan broken = new PartPlan(Part.C1M, "", List.of(new Fork(true, List.of("--nodes", "<b>"), List.of(RATE))));
         List<String> progress = new ArrayList<>();
         Suite suite = new Suite(
-                new Suite.Options(Set.of(Part.C1M, Part.DECISIONS), true, 1, 3, "<i>", null, 900),
+                new Suite.Options(Set.of(Part.C1M, Part.DECISIONS), true, 1, 3, "<i>", null, 900, null),
                 List.of(broken, PartPlan.decisions(1, List.of(400))),
                 directory,
                 progress::add);
@@ -169,7 +169,7 @@ final class SuiteTest {
     @Test
     void loadUnderstandsTheOptionsOfEveryPart() {
         for (Part part : Part.values()) {
-            for (Fork fork : PartPlan.of(part, false, 3).forks()) {
+            for (Fork fork : PartPlan.of(part, false, 3, null).forks()) {
                 if (fork.isLoad()) {
                     List<String> words = fork.program(directory);
                     assertEquals(SteppeMain.class.getName(), words.get(0));

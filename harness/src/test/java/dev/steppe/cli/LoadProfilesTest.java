@@ -11,6 +11,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +87,22 @@ final class LoadProfilesTest {
     }
 
     @Test
+    @Tag("campaign")
+    void countsEachMixedJobAsWhatBecameOfIt() throws IOException {
+        JsonNode document = measure("--profile mixed --nodes 9 --jobs 300 --closed 8 --durability unforced", "job");
+        JsonNode mixed = document.get("mixed");
+        int[] counts = Stream.of("placed", "waitingForQuota", "waitingForNodes", "periodic")
+                .mapToInt(result -> mixed.get(result).asInt())
+                .toArray();
+        assertEquals(300, IntStream.of(counts).sum(), mixed::toString);
+        assertTrue(IntStream.of(counts).allMatch(count -> count > 0), mixed::toString);
+        assertTrue(mixed.get("updates").asInt() > 0, mixed::toString);
+        assertEquals(3, mixed.get("nodeEvents").asInt());
+        assertTrue(mixed.get("leftOut").isEmpty());
+        assertFalse(document.has("unplaced"));
+    }
+
+    @Test
     void failsIfTheServicesDoNotFit() {
         Run run = load("--profile services --nodes 1 --deployments 1 --count 1000");
         assertEquals(1, run.exitCode());
@@ -96,6 +115,8 @@ final class LoadProfilesTest {
         "--profile backlog --deployments 5, add --profile services",
         "--profile backlog --count 2, leave out --count",
         "--profile services --clients, leave out --clients",
+        "--profile mixed --count 2, leave out --count",
+        "--profile mixed --seconds 2, add --rate",
         "--profile single --rate 5, one operation at a time",
         "--profile dispatch --arrivals none.csv, leave out --arrivals"
     })

@@ -56,10 +56,10 @@ final class UpgradeLoad implements Agent, AutoCloseable {
 
     private final TcpLoops loops;
     private final GatewayClient client;
+    private final SimulatedFleet fleet;
     private final AgentHost host;
     private volatile boolean isStopped;
     private volatile int openCount;
-    private boolean isRegistered;
     private int jobCount;
     private int waitingCount;
 
@@ -75,12 +75,12 @@ final class UpgradeLoad implements Agent, AutoCloseable {
                 new TcpTransport(loops, self, TcpConfig.defaults("forward").withPlaintextLoopback()),
                 world.clock(),
                 20_000);
-        SimulatedFleet fleet = new SimulatedFleet(
+        fleet = new SimulatedFleet(
                 client,
+                SchedulingProcess.REGION,
                 IntStream.range(0, NODE_COUNT).mapToObj(UpgradeLoad::node).toList(),
                 new SimulatedFleet.Pace(20, 1_000),
-                world.clock(),
-                () -> isRegistered = true,
+                world,
                 this::onStarted);
         host = AgentHost.start("load", ThreadLayout.SHARED, IdleChoice.BACK_OFF, halt, List.of(client, fleet, this));
     }
@@ -111,7 +111,7 @@ final class UpgradeLoad implements Agent, AutoCloseable {
 
     @Override
     public int doWork() {
-        if (isStopped || !isRegistered || waitingCount >= WAITING_MAX) {
+        if (isStopped || !fleet.isRegistered() || waitingCount >= WAITING_MAX) {
             return 0;
         }
         if (jobCount % JOBS_PER_UPDATE == 0) {

@@ -75,10 +75,11 @@ final class NomadLoadTest {
             ApiClient nomadApi = new ApiClient(own);
             Eventually.holds("Nomad has a leader", () -> isReady(nomadApi));
             steppe("load --address " + own).isRefused(1, "add --submit-only");
-            for (String profile : List.of("single", "dispatch")) {
+            for (String profile : List.of("single", "dispatch", "mixed")) {
                 Run run = steppe("load --json --submit-only --jobs 5 --address " + own + " --profile " + profile);
                 assertEquals(5, run.document(0).get("jobs").asInt());
-                assertEquals(0, nomadApi.read("/v1/jobs").size());
+                assertEquals(0, nomadApi.read("/v1/jobs?namespace=*").size());
+                assertEquals(1, nomadApi.read("/v1/namespaces").size());
             }
         } finally {
             nomad.destroyForcibly().waitFor();

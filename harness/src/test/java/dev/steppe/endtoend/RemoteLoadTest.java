@@ -75,9 +75,11 @@ final class RemoteLoadTest {
 
     @AfterEach
     void isAsBefore() throws Exception {
-        assertEquals(List.of(), api.read("/v1/jobs").findValuesAsText("ID"));
+        assertEquals(List.of(), api.read("/v1/jobs?namespace=*").findValuesAsText("ID"));
         assertEquals(List.of("real"), api.read("/v1/nodes").findValuesAsText("Name"));
         assertEquals(2, api.read("/v1/node/pools").size());
+        assertEquals(List.of("default"), api.read("/v1/namespaces").findValuesAsText("Name"));
+        assertEquals(0, api.read("/v1/quotas").size());
         assertEquals(List.of(), agents.halts());
     }
 
@@ -120,6 +122,28 @@ final class RemoteLoadTest {
                             || stage.get("count").asInt() == 10,
                     stage::toString);
         }
+    }
+
+    @Test
+    @Tag("campaign")
+    void runsTheMixedProfileInNamespacesOfItsOwn() throws Exception {
+        JsonNode configuration =
+                api.read("/v1/operator/scheduler/configuration").get("SchedulerConfig");
+        JsonNode mixed = load("--profile mixed --nodes 9 --jobs 300 --closed 8 --warm-up 0")
+                .document(0)
+                .get("mixed");
+
+        for (String result : List.of("placed", "waitingForQuota", "waitingForNodes", "periodic", "updates")) {
+            assertTrue(mixed.get(result).asInt() > 0, mixed::toString);
+        }
+        assertEquals(
+                "[\"preemption\",\"reservations\",\"csi_volumes\"]",
+                mixed.get("leftOut").toString());
+        assertEquals(
+                configuration, api.read("/v1/operator/scheduler/configuration").get("SchedulerConfig"));
+        String real = api.read("/v1/nodes").at("/0/ID").asText();
+        assertEquals(
+                0, api.read("/v1/node/" + real + "/allocations?namespace=*").size());
     }
 
     @Test
@@ -197,6 +221,10 @@ final class RemoteLoadTest {
         submit("steppe-load-0123abcd-job-1", "service", "steppe-load-0123abcd-*");
         load("--nodes 1").isRefused(1, "remove what it left with --clean");
         submit("steppe-load-dashboard", "service", "steppe-load-lab");
+        api.write("/v1/namespace", """
+                {"Name": "steppe-load-0123abcd-shop", "Description": "Created by steppe load, which removes it again"}
+                """);
+        api.write("/v1/namespace", "{\"Name\": \"steppe-load-lab\"}");
         assertEquals(
                 1,
                 steppe("load --json --clean --address " + address)
@@ -204,6 +232,7 @@ final class RemoteLoadTest {
                         .get("jobs")
                         .asInt());
         api.done("DELETE", "/v1/job/steppe-load-dashboard?purge=true", "");
+        api.done("DELETE", "/v1/namespace/steppe-load-lab", "");
     }
 
     @Test

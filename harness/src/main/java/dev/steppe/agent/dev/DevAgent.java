@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -101,7 +100,7 @@ public final class DevAgent implements AutoCloseable {
             throws OperatingFault {
         long beatMs = Math.min(BEAT_MS, options.expiry().heartbeats().ttlMinMs() / 2);
         List<Agent> clients = new ArrayList<>();
-        AtomicInteger registeredCount = new AtomicInteger();
+        List<SimulatedFleet> fleets = new ArrayList<>();
         List<RegionAccess> regions = new ArrayList<>();
         for (String region : options.regions()) {
             RegionServer server = federation.servers(region).get(0);
@@ -110,18 +109,17 @@ public final class DevAgent implements AutoCloseable {
             GatewayClient client = federation.client(region, "nodes-" + region, TIMEOUT_MS);
             clients.add(client);
             if (options.nodeCount() > 0) {
-                var registrations = new SimulatedRegistrations(region, client, server::view, world.wallClock());
-                clients.add(registrations);
-                clients.add(new SimulatedFleet(
-                                client,
-                                SimulatedNodes.of(region, options.nodeCount()).stream()
-                                        .map(variant)
-                                        .toList(),
-                                new SimulatedFleet.Pace(SYNC_MS, beatMs),
-                                world.clock(),
-                                registeredCount::incrementAndGet,
-                                assignment -> SimulatedNodes.behaviour(assignment, server.view()))
-                        .onAssignments(registrations::onAssignment));
+                SimulatedFleet fleet = new SimulatedFleet(
+                        client,
+                        region,
+                        SimulatedNodes.of(region, options.nodeCount()).stream()
+                                .map(variant)
+                                .toList(),
+                        new SimulatedFleet.Pace(SYNC_MS, beatMs),
+                        world,
+                        assignment -> SimulatedNodes.behaviour(assignment, server.view()));
+                fleets.add(fleet);
+                clients.add(fleet);
             }
             if (options.hasClient()) {
                 LocalClient local = new LocalClient(region, localClients.size(), options, client, world.clock());
@@ -132,7 +130,7 @@ public final class DevAgent implements AutoCloseable {
         AgentHost started =
                 AgentHost.start("nodes", ThreadLayout.SHARED, IdleChoice.BACK_OFF, world.haltSwitch(), clients);
         nodes = started;
-        awaitNodes(options, regions, registeredCount, started);
+        awaitNodes(regions, fleets, started);
         ApiServer server = new ApiServer(
                 regions, world.wallClock()::time, options.hasAcls() ? ApiOptions.WITH_ACLS : ApiOptions.DEFAULT);
         api = server;
@@ -146,12 +144,10 @@ public final class DevAgent implements AutoCloseable {
         }
     }
 
-    private void awaitNodes(
-            DevOptions options, List<RegionAccess> regions, AtomicInteger registeredCount, AgentHost started)
+    private void awaitNodes(List<RegionAccess> regions, List<SimulatedFleet> fleets, AgentHost started)
             throws OperatingFault {
         long startNs = world.clock().nanoTime();
-        int fleetCount = options.nodeCount() > 0 ? regions.size() : 0;
-        while (registeredCount.get() < fleetCount
+        while (!fleets.stream().allMatch(SimulatedFleet::isRegistered)
                 || !regions.stream().allMatch(DevAgent::isLed)
                 || !localClients.stream().allMatch(client -> client.session().isRegistered())) {
             long passedMs = TimeUnit.NANOSECONDS.toMillis(world.clock().nanoTime() - startNs);

@@ -3,6 +3,7 @@ package dev.steppe.agent.remote;
 import static java.net.HttpURLConnection.HTTP_CONFLICT;
 import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+import static java.net.HttpURLConnection.HTTP_NOT_IMPLEMENTED;
 import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
 
 import dev.steppe.base.OperatingFault;
@@ -31,6 +32,11 @@ public final class RefusedByAgent extends OperatingFault {
     /** Whether what was requested does not exist. */
     public boolean isMissing() {
         return status == HTTP_NOT_FOUND;
+    }
+
+    /** Whether the agent lacks the feature, as Nomad lacks those of its enterprise edition. */
+    public boolean isUnsupported() {
+        return status == HTTP_NOT_IMPLEMENTED;
     }
 
     /** Whether the token lacks the right. */

@@ -162,6 +162,9 @@ final class ArrivalOptions {
         if (objective != null && profile.hasRounds()) {
             throw refusal("the jobs of --profile " + profile.text() + " wait by design: leave out --slo");
         }
+        if (profile == LoadProfile.MIXED && seconds != null && rate == null && burst == null) {
+            throw refusal("--seconds needs a constant rate: add --rate, or give --jobs instead");
+        }
         if (profile == LoadProfile.DISPATCH && trace != null) {
             throw refusal("the children of --profile dispatch all have one size: leave out --arrivals");
         }
@@ -183,7 +186,10 @@ final class ArrivalOptions {
             return new Pace.Recorded(ArrivalTrace.read(trace, TableOptions.DEFAULT));
         }
         boolean isOpen = rate != null || burst != null || ramp != null || profile == LoadProfile.STEADY;
-        return isOpen ? new Pace.Open(perSecond(), burst == null ? 1 : burst) : new Pace.AsAccepted();
+        if (isOpen) {
+            return new Pace.Open(perSecond(), burst == null ? 1 : burst);
+        }
+        return profile == LoadProfile.MIXED ? LoadProfile.MIXED_PACE : new Pace.AsAccepted();
     }
 
     /** How many jobs {@code profile} submits at {@code pace}. */
@@ -191,7 +197,8 @@ final class ArrivalOptions {
         if (pace instanceof Pace.Recorded recorded) {
             return recorded.trace().arrivals().size();
         }
-        return profile.jobs(perSecond(), seconds(), count);
+        boolean isTimed = profile == LoadProfile.MIXED && pace instanceof Pace.Open;
+        return (isTimed ? LoadProfile.STEADY : profile).jobs(perSecond(), seconds(), count);
     }
 
     private double perSecond() {

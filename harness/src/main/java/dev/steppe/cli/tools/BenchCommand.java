@@ -42,7 +42,7 @@ import picocli.CommandLine.TypeConversionException;
         mixinStandardHelpOptions = true,
         exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 public final class BenchCommand implements Callable<Integer> {
-    private static final String PARTS = "log, decisions, c1m, small_jobs, backlog or knee";
+    private static final String PARTS = "log, decisions, c1m, small_jobs, backlog, knee or region";
     private static final String PAGE = "report.html";
     private static final String MARKDOWN = "report.md";
     private static final String DOCUMENT = "report.json";
@@ -61,7 +61,7 @@ public final class BenchCommand implements Callable<Integer> {
     @Mixin
     private SeedOption seed = new SeedOption(3L);
 
-    @Option(names = "--quick", description = "Smaller sizes and one run: about three minutes on two cores.")
+    @Option(names = "--quick", description = "Smaller sizes and one run: about four minutes on two cores.")
     private boolean isQuick;
 
     @Option(
@@ -91,6 +91,12 @@ public final class BenchCommand implements Callable<Integer> {
             description =
                     "Also run the published JMH benchmarks of this jar, such as benchmarks/target/benchmarks.jar.")
     private @Nullable Path jmhJar;
+
+    @Option(
+            names = "--nomad",
+            paramLabel = "FILE",
+            description = "Also drive servers of this nomad program in the part region.")
+    private @Nullable Path nomad;
 
     @Option(names = "--page", paramLabel = "FILE", description = "Also write the report's Markdown to this file.")
     private @Nullable Path page;
@@ -140,7 +146,15 @@ public final class BenchCommand implements Callable<Integer> {
                 seed.choose(),
                 label,
                 jmhJar,
-                timeoutSeconds);
+                timeoutSeconds,
+                nomad);
+        if (nomad != null && !options.parts().contains(Part.REGION)) {
+            throw new ParameterException(spec.commandLine(), "--nomad is for the part region: add it to --only");
+        }
+        if (nomad != null && !(Files.isRegularFile(nomad) && Files.isExecutable(nomad))) {
+            throw new ParameterException(
+                    spec.commandLine(), "--nomad: " + nomad + " is no program: name the file of nomad");
+        }
         Path target = Objects.requireNonNullElse(reportDirectory, REPORT);
         try (DataDirectory data = directory.openBelow()) {
             if (DataDirectory.isInMemory(data.path())) {
@@ -164,8 +178,17 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private int compare() throws OperatingFault, IOException {
-        for (String option :
-                List.of("--quick", "--only", "--runs", "--label", "--seed", "--dir", "--jmh", "--page", "--timeout")) {
+        for (String option : List.of(
+                "--quick",
+                "--only",
+                "--runs",
+                "--label",
+                "--seed",
+                "--dir",
+                "--jmh",
+                "--page",
+                "--timeout",
+                "--nomad")) {
             if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new ParameterException(spec.commandLine(), "--compare runs nothing: leave out " + option);
             }

@@ -217,6 +217,12 @@ public final class LoadCommand implements Callable<Integer> {
         if (profile == LoadProfile.BACKLOG && count != null && count != 1) {
             throw usage("the jobs of --profile backlog have one allocation: leave out --count");
         }
+        for (String option : List.of("--count", "--prefill", "--heartbeats", "--arrivals", "--ramp", "--namespace")) {
+            if (profile == LoadProfile.MIXED
+                    && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw usage("--profile mixed has its own jobs, namespaces and clients: leave out " + option);
+            }
+        }
         if (profile.hasRounds() && target.isGiven()) {
             throw usage("--profile " + profile.text() + " reads the leader's state: leave out --address");
         }
@@ -334,7 +340,7 @@ public final class LoadCommand implements Callable<Integer> {
                     new LoadOptions.Servers(servers.count(), planners.count(), layout),
                     prefillPct,
                     warmUpJobs == null ? defaultWarmUp(jobCount, eachCount) : warmUpJobs,
-                    clients
+                    clients || profile == LoadProfile.MIXED
                             ? LoadOptions.Clients.RUNNING
                             : heartbeats ? LoadOptions.Clients.HEARTBEATS : LoadOptions.Clients.NONE,
                     path,

@@ -7,8 +7,10 @@ import dev.steppe.doctor.Build;
 import dev.steppe.load.LoadOptions;
 import dev.steppe.load.LoadProfile;
 import dev.steppe.load.LoadReport;
+import dev.steppe.load.MixedOutcome;
 import dev.steppe.load.Objective;
 import dev.steppe.load.Operations;
+import java.util.List;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +54,14 @@ final class LoadDocument {
         root.put("count", report.options().count());
         operations(root);
         outcome(root, report.outcome());
+        MixedOutcome mixed = report.outcome().mixed();
+        if (mixed != null) {
+            root.put("jobs", report.options().jobs());
+            root.put(
+                    "jobsPerSecond",
+                    rounded(report.options().jobs() * 1e9 / report.outcome().elapsedNs()));
+            mixed(root, mixed, true);
+        }
         use(root);
         LoadPhases.add(root, report);
         slo(root, verdict);
@@ -59,6 +69,21 @@ final class LoadDocument {
         report.environment().forEach(environment::put);
         environment.put("build", Build.describe());
         return root;
+    }
+
+    /** Adds what became of the jobs, in place of the fields that assume jobs of one size that all fit. */
+    static void mixed(ObjectNode root, MixedOutcome mixed, boolean hasNodes) {
+        root.remove(List.of("count", "submitted", "unplaced"));
+        ObjectNode node = root.putObject("mixed");
+        if (hasNodes) {
+            node.put("placed", mixed.placed());
+            node.put("waitingForQuota", mixed.waitingForQuota());
+            node.put("waitingForNodes", mixed.waitingForNodes());
+        }
+        node.put("periodic", mixed.periodic());
+        node.put("updates", mixed.updates());
+        node.put("nodeEvents", mixed.nodeEvents());
+        mixed.leftOut().forEach(node.putArray("leftOut")::add);
     }
 
     private void operations(ObjectNode root) {

@@ -10,6 +10,7 @@ import dev.steppe.doctor.Machine;
 import dev.steppe.doctor.MachineFiles;
 import dev.steppe.load.LoadOptions;
 import dev.steppe.load.LoadReport;
+import dev.steppe.load.MixedOutcome;
 import dev.steppe.load.Objective;
 import dev.steppe.load.RemoteReport;
 import dev.steppe.load.RemoteSession;
@@ -71,6 +72,10 @@ final class LoadRemoteDocument {
             root.put("clients", options.clients() == LoadOptions.Clients.RUNNING ? "running" : "heartbeats");
         }
         outcome(root, report.outcome());
+        MixedOutcome mixed = report.outcome().mixed();
+        if (mixed != null) {
+            LoadDocument.mixed(root, mixed, report.hasNodes());
+        }
         ArrayNode stages = root.putArray("stages");
         for (RemoteReport.Stage stage : report.stages()) {
             ObjectNode node = stages.addObject();

@@ -2,6 +2,7 @@ package dev.steppe.cli.tools;
 
 import dev.steppe.load.LoadOptions;
 import dev.steppe.load.LoadReport;
+import dev.steppe.load.MixedOutcome;
 import dev.steppe.load.Objective;
 import dev.steppe.load.Operations;
 import dev.steppe.load.Phase;
@@ -30,17 +31,16 @@ final class LoadScreen {
         LoadReport.Outcome outcome = report.outcome();
         LoadReport.Health health = report.health();
         print(
-                "%s: %,d of %,d allocations placed in %.2f s, %,.0f a second,"
-                        + " %s log, %d replicas, seed %d, after %d jobs to warm up",
+                "%s: %s in %.2f s, %,.0f a second," + " %s log, %d replicas, seed %d, after %d jobs to warm up",
                 report.options().profile(),
-                outcome.placed(),
-                outcome.submitted(),
+                placed(outcome.placed(), outcome.submitted(), outcome.mixed()),
                 outcome.elapsedNs() / 1e9,
                 outcome.placementsPerSecond(),
                 report.durability(),
                 report.options().servers().replicas(),
                 report.options().seed(),
                 report.options().warmUpJobs());
+        mixed(outcome.mixed(), report.options(), outcome.elapsedNs());
         print(
                 "%,d plans, %,d rejected; %.1f bytes of log a placement, %,d forces; %.1f s CPU, %.1f s by clients;"
                         + " longest pause %d ms",
@@ -71,7 +71,7 @@ final class LoadScreen {
     void print(RemoteReport report, Objective.@Nullable Verdict verdict) {
         RemoteReport.Outcome outcome = report.outcome();
         String result = report.hasNodes()
-                ? String.format(Locale.ROOT, "%,d of %,d allocations placed", outcome.placed(), outcome.submitted())
+                ? placed(outcome.placed(), outcome.submitted(), outcome.mixed())
                 : String.format(Locale.ROOT, "%,d jobs accepted", outcome.jobCount());
         print(
                 "%s: %s in %.2f s, %,.0f a second, %d replicas, seed %d, after %d jobs to warm up",
@@ -82,6 +82,7 @@ final class LoadScreen {
                 report.replicas(),
                 report.options().seed(),
                 report.options().warmUpJobs());
+        mixed(outcome.mixed(), report.options(), outcome.elapsedNs());
         RemoteReport.Servers servers = report.servers();
         if (servers != null) {
             print(
@@ -95,6 +96,32 @@ final class LoadScreen {
         stageHeader();
         report.stages().forEach(stage -> stage(stage.name(), stage.nanoseconds(), stage.meanNs()));
         judgement(report.ramp(), verdict);
+    }
+
+    private static String placed(long placed, long submitted, @Nullable MixedOutcome mixed) {
+        String ofAll = mixed == null ? String.format(Locale.ROOT, " of %,d", submitted) : "";
+        return String.format(Locale.ROOT, "%,d%s allocations placed", placed, ofAll);
+    }
+
+    private void mixed(@Nullable MixedOutcome mixed, LoadOptions options, long elapsedNs) {
+        if (mixed == null) {
+            return;
+        }
+        if (options.nodes() > 0) {
+            print(
+                    "%,d jobs, %,.0f a second: %,d placed, %,d wait for a quota, %,d wait for nodes, %,d are periodic",
+                    options.jobs(),
+                    options.jobs() * 1e9 / elapsedNs,
+                    mixed.placed(),
+                    mixed.waitingForQuota(),
+                    mixed.waitingForNodes(),
+                    mixed.periodic());
+        }
+        print(
+                "besides them %,d updates and %,d node events%s",
+                mixed.updates(),
+                mixed.nodeEvents(),
+                mixed.leftOut().isEmpty() ? "" : "; not set up: " + String.join(", ", mixed.leftOut()));
     }
 
     private void stageHeader() {
@@ -127,7 +154,8 @@ final class LoadScreen {
         String setting = switch (options.kind()) {
             case BACKLOG -> String.format(Locale.ROOT, " while %,d wait", options.standingCount());
             case SERVICES -> String.format(Locale.ROOT, " while %,d deployments are open", options.standingCount());
-            case C1M, C2M, STEADY, SINGLE, DISPATCH -> options.via() == LoadOptions.Via.HTTP ? " through HTTP" : "";
+            case C1M, C2M, STEADY, SINGLE, DISPATCH, MIXED ->
+                options.via() == LoadOptions.Via.HTTP ? " through HTTP" : "";
         };
         print(
                 "each %s%s, mean of %,d: %.2f log entries; leader %s%s",

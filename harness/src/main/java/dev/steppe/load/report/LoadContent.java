@@ -189,8 +189,9 @@ final class LoadContent implements Report.Content {
         String work = run.isSubmitOnly()
                 ? Quantity.number(Run.number(document, "jobs")) + " jobs accepted, "
                         + Quantity.number(Run.number(document, "jobsPerSecond"))
-                : Quantity.number(Run.number(document, "placed")) + " of "
-                        + Quantity.number(Run.number(document, "submitted")) + " allocations placed, "
+                : Quantity.number(Run.number(document, "placed"))
+                        + (document.has("submitted") ? " of " + Quantity.number(Run.number(document, "submitted")) : "")
+                        + " allocations placed, "
                         + Quantity.number(Run.number(document, "placementsPerSecond"));
         String result = work + " a second; half of the jobs within "
                 + Quantity.time(Run.number(total, "p50Us")) + ", 99 % within "

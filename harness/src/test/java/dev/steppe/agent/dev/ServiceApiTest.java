@@ -82,6 +82,26 @@ final class ServiceApiTest {
         }
     }
 
+    @Test
+    void simulatedNodesStoreTheStatesOfTasksBeforeTheyReport() throws Exception {
+        DevOptions options = new DevOptions(List.of("east"), false, 1, 0, directory);
+        try (DevAgent agent = DevAgent.start(options, ServerWorld.real())) {
+            ApiClient api = new ApiClient(agent.addresses().get("east"));
+            api.write("/v1/jobs", job("shop", 1, 1, ""));
+            assertEquals("running: Received, Task Setup, Started", taskWhen(api, "running"));
+            api.done("DELETE", "/v1/job/shop", "");
+            assertEquals("dead: Received, Task Setup, Started, Killing, Terminated, Killed", taskWhen(api, "complete"));
+        }
+    }
+
+    private static String taskWhen(ApiClient api, String status) throws Exception {
+        JsonNode task = api.await(
+                        "/v1/job/shop/allocations",
+                        rows -> rows.at("/0/ClientStatus").asText().equals(status))
+                .at("/0/TaskStates/main");
+        return task.path("State").asText() + ": " + String.join(", ", task.findValuesAsText("Type"));
+    }
+
     private static void assertReads(ApiClient api, JsonNode instances) throws Exception {
         String allocation = instances.at("/0/AllocID").asText();
         assertEquals(

@@ -1,0 +1,168 @@
+package dev.steppe.bench;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.transport.tcp.PortReservations;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Three server processes of Steppe or of Nomad on the loopback interface. They end with this JVM, even if it is killed.
+ * Owned by one thread.
+ */
+final class ServerGroup implements AutoCloseable {
+    static final int SERVER_COUNT = 3;
+
+    /** Each server has consecutive ports for HTTP, for its log, and for gossip or requests. */
+    private static final int PORT_COUNT = 3;
+
+    private static final String COMMON = """
+            name      = "server-%d"
+            bind_addr = "127.0.0.1"
+            log_level = "warn"
+            ports {
+              http = %d
+              rpc  = %d
+              serf = %d
+            }
+            """;
+    private static final String STEPPE = """
+            server {
+              enabled = true
+              id      = %d
+              members = { "1" = "127.0.0.1:%d", "2" = "127.0.0.1:%d", "3" = "127.0.0.1:%d" }
+            }
+            """;
+    /** Nothing listens at the address of Consul, which Nomad would otherwise look for at its default port. */
+    private static final String NOMAD = """
+            disable_update_check = true
+            advertise {
+              http = "127.0.0.1"
+              rpc  = "127.0.0.1"
+              serf = "127.0.0.1"
+            }
+            limits { http_max_conns_per_client = 0 }
+            consul {
+              address          = "127.0.0.1:%d"
+              auto_advertise   = false
+              server_auto_join = false
+              client_auto_join = false
+            }
+            server {
+              enabled          = true
+              bootstrap_expect = 3
+              server_join {
+                retry_join     = ["127.0.0.1:%d"]
+                retry_interval = "1s"
+              }
+            }
+            """;
+    /** Kills a server when its input ends, which the kernel sees to when this JVM is gone. */
+    private static final String GUARD = "trap '' INT TERM HUP; read -r line; kill -9 \"$0\"";
+
+    private final Path directory;
+    private final int firstPort;
+    private final List<Process> servers = new ArrayList<>();
+    private final List<Process> guards = new ArrayList<>();
+
+    /** Starts nothing yet. */
+    ServerGroup(Path directory) throws OperatingFault {
+        this.directory = directory;
+        firstPort = PortReservations.reserve(SERVER_COUNT * PORT_COUNT + 1);
+    }
+
+    /** Starts the program {@code nomad}; if it is null, Steppe's agent with the flags of this JVM. */
+    void start(@Nullable Path nomad) throws IOException {
+        for (int server = 0; server < SERVER_COUNT; server++) {
+            Path home = Files.createDirectories(home(server));
+            int port = httpPort(server);
+            String own = nomad == null
+                    ? text(STEPPE, server + 1, httpPort(0) + 1, httpPort(1) + 1, httpPort(2) + 1)
+                    : text(NOMAD, httpPort(SERVER_COUNT), httpPort(0) + 2);
+            Path config = home.resolve("agent.hcl");
+            Files.writeString(config, text(COMMON, server + 1, port, port + 1, port + 2) + own);
+            ProcessBuilder builder = nomad == null
+                    ? ForkRunner.java(System.getProperty("java.class.path"), List.of(Fork.STEPPE_MAIN))
+                    : new ProcessBuilder(nomad.toString());
+            builder.command()
+                    .addAll(List.of(
+                            "agent",
+                            "-config",
+                            config.toString(),
+                            "-data-dir",
+                            home.resolve("data").toString()));
+            // The settings of the user's own cluster must not reach these servers.
+            builder.environment()
+                    .keySet()
+                    .removeIf(name -> Stream.of("NOMAD_", "CONSUL_", "VAULT_").anyMatch(name::startsWith));
+            if (nomad == null) {
+                builder.environment().put("CONSUL_HTTP_ADDR", "off");
+                builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2"); // as the launcher does
+            }
+            Process process = builder.redirectErrorStream(true)
+                    .redirectOutput(home.resolve("output").toFile())
+                    .start();
+            servers.add(process);
+            guards.add(new ProcessBuilder("sh", "-c", GUARD, Long.toString(process.pid())).start());
+        }
+    }
+
+    private static String text(String format, Object... values) {
+        return String.format(Locale.ROOT, format, values);
+    }
+
+    private Path home(int server) {
+        return directory.toAbsolutePath().resolve("server-" + (server + 1));
+    }
+
+    private int httpPort(int server) {
+        return firstPort + server * PORT_COUNT;
+    }
+
+    /** The address of the leader's API; fails unless the region has a leader and all its voters. */
+    String leader() throws OperatingFault, InterruptedException {
+        AgentClient first = AgentClient.of("http://127.0.0.1:" + firstPort, "", "");
+        String leader = first.read("/v1/status/leader").asText();
+        JsonNode peers = first.read("/v1/status/peers");
+        for (int server = 0; server < SERVER_COUNT && peers.size() == SERVER_COUNT; server++) {
+            if (leader.endsWith(":" + (httpPort(server) + 1))) {
+                return "http://127.0.0.1:" + httpPort(server);
+            }
+        }
+        throw new OperatingFault("the servers have not elected a leader");
+    }
+
+    /** Fails if a server has ended, with the last line that it printed. */
+    void check() throws OperatingFault, IOException {
+        for (int server = 0; server < servers.size(); server++) {
+            if (!servers.get(server).isAlive()) {
+                throw new OperatingFault("server " + (server + 1) + " ended with code "
+                        + servers.get(server).exitValue()
+                        + ForkRunner.lastLine(home(server).resolve("output")));
+            }
+        }
+    }
+
+    /** The processor time of the servers' processes so far. */
+    long cpuNs() {
+        return servers.stream()
+                .mapToLong(server ->
+                        server.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
+                .sum();
+    }
+
+    /** Kills the guards first, which must not signal an id that another process has got since. */
+    @Override
+    public void close() {
+        Stream.concat(guards.stream(), servers.stream())
+                .forEach(process -> process.destroyForcibly().onExit().join());
+    }
+}

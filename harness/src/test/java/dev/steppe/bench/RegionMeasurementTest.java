@@ -1,0 +1,88 @@
+package dev.steppe.bench;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.bench.RegionMeasurement.Scale;
+import dev.steppe.processes.StartsProcesses;
+import dev.steppe.waiting.Eventually;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The part {@code region}, too small to measure speed. */
+@StartsProcesses
+final class RegionMeasurementTest {
+    @TempDir
+    private Path directory;
+
+    private static List<Fork> forks(Path nomad) {
+        return RegionPlan.of(new Scale(9, 20, 0, 20), new Scale(0, 120, 0, 20), 3, nomad)
+                .forks();
+    }
+
+    private List<ProcessHandle> servers() {
+        return ProcessHandle.allProcesses()
+                .filter(process -> process.info().commandLine().orElse("").contains(directory + "/fork/data/server-"))
+                .toList();
+    }
+
+    private void yieldsEachFigure(Fork fork) throws Exception {
+        JsonNode document = new ForkRunner(directory, 240).run(fork);
+        for (Metric metric : fork.metrics()) {
+            assertTrue(metric.value(document) > 0, metric.name() + " in " + document);
+        }
+        assertEquals(List.of(), servers());
+    }
+
+    @Test
+    @Tag("campaign")
+    void threeProcessesYieldEachFigure() throws Exception {
+        yieldsEachFigure(forks(directory).get(0));
+    }
+
+    @Test
+    @Tag("extended")
+    void steppeAndNomadYieldTheSameFiguresWithoutNodes() throws Exception {
+        String nomad = System.getProperty("nomad.cli", "");
+        Assumptions.assumeFalse(nomad.isEmpty(), "name the nomad command with -Dnomad.cli=/path/to/nomad");
+        yieldsEachFigure(forks(Path.of(nomad)).get(1));
+        yieldsEachFigure(forks(Path.of(nomad)).get(2));
+    }
+
+    /** The fork in which the third server runs {@code script}, while the others wait for input that never comes. */
+    private Fork withThirdServer(String script) throws Exception {
+        Path program = Files.writeString(directory.resolve("program"), """
+                #!/bin/sh
+                case $3 in *server-3/agent.hcl) %s ;; esac
+                mkfifo "$3.pipe" && read -r line < "$3.pipe"
+                """.formatted(script));
+        return forks(Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------")))
+                .get(2);
+    }
+
+    @Test
+    void aServerThatEndsFailsThePartAndEndsTheOthers() throws Exception {
+        Fork fork = withThirdServer("echo no disk; exit 7");
+        OperatingFault fault = assertThrows(OperatingFault.class, () -> new ForkRunner(directory, 240).run(fork));
+        assertTrue(fault.getMessage().endsWith("server 3 ended with code 7: no disk"), fault.getMessage());
+        assertEquals(List.of(), servers());
+    }
+
+    @Test
+    void serversEndWithAForkThatIsKilled() throws Exception {
+        Fork fork = withThirdServer("kill -9 $PPID; exit");
+        Process process = ForkRunner.java(fork.classPath(), fork.program(directory.resolve("fork")))
+                .start();
+        assertEquals(128 + 9, process.waitFor());
+        Eventually.holds("the servers have ended", () -> servers().isEmpty());
+    }
+}
