@@ -118,6 +118,7 @@ public final class AgentWiring implements RoleListener {
     /** The agents of one server, not yet running. */
     public static final class Agents {
         private final LeaderAgent leader;
+        private final List<PlannerAgent> planners;
         private final ApplierAgent applier;
         private final @Nullable WatcherAgent watcher;
         private final PendingRegistrations pendingRegistrations;
@@ -130,6 +131,7 @@ public final class AgentWiring implements RoleListener {
                 @Nullable WatcherAgent watcher,
                 PendingRegistrations pendingRegistrations) {
             this.leader = leader;
+            this.planners = planners;
             this.applier = applier;
             this.watcher = watcher;
             this.pendingRegistrations = pendingRegistrations;
@@ -144,6 +146,11 @@ public final class AgentWiring implements RoleListener {
         /** The agent that receives all requests. */
         public LeaderAgent leader() {
             return leader;
+        }
+
+        /** The current planners, for the thread that runs all agents. One that is kept holds rows on the heap. */
+        public List<Planner> planners() {
+            return planners.stream().map(PlannerAgent::planner).toList();
         }
 
         /** The tasks of multi-region jobs. */

@@ -64,8 +64,9 @@ final class EvaluationDispatcher {
         this.proposals = proposals;
         this.views = views;
         this.planners = planners;
-        PluginChecks checks =
-                planners.isEmpty() ? PluginChecks.installed() : planners.get(0).checks();
+        PluginChecks checks = planners.isEmpty()
+                ? PluginChecks.installed()
+                : planners.get(0).planner().checks();
         broker = new EvalBroker(BrokerConfig.DEFAULT, new Requests(), meter.clock(), checks);
         meter.addBacklog("evaluations", readyCount::getOpaque);
         meter.addBacklog("leases", leaseCount::getOpaque);

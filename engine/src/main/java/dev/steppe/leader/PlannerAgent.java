@@ -3,7 +3,6 @@ package dev.steppe.leader;
 import dev.steppe.applier.PlanAnswer;
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
-import dev.steppe.feasible.PluginChecks;
 import dev.steppe.metrics.Stage;
 import dev.steppe.metrics.StageTimer;
 import dev.steppe.model.config.ApplyRule;
@@ -143,9 +142,9 @@ final class PlannerAgent implements WakeableAgent {
         return "planner-" + number;
     }
 
-    /** The checks of its planner, which the queue must share. Before the agent runs. */
-    PluginChecks checks() {
-        return planner.checks();
+    /** Before the agent runs, or on its thread. */
+    Planner planner() {
+        return planner;
     }
 
     /** Queues a message; false if the mailbox is full. Any thread. */

@@ -17,6 +17,7 @@ import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.agrona.concurrent.Agent;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,7 @@ record ServerParts(
         @Nullable Archive archive,
         ServerMeter meter,
         LongSupplier requestedSnapshotIndex,
-        List<Planner> planners,
+        Supplier<List<Planner>> planners,
         List<Agent> agents) {
     private static final long SNAPSHOT_WAIT_NS = TimeUnit.SECONDS.toNanos(5);
 

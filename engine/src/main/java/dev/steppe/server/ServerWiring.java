@@ -205,10 +205,9 @@ final class ServerWiring {
         node.leaseOnlyIf(() -> agentWiring.published().get().follows(ApplyRule.LEADERS_HOLD_LEASES));
         ShiftedLog raft = new ShiftedLog(node, agentWiring.published());
         long ticketBase = TICKET_BASE_MIN + world.entropy().get().nextBelow(TICKET_BASE_RANGE);
-        AgentWiring.Scheduling scheduling = scheduling();
         AgentWiring.Agents wired = agentWiring.wire(
                 raft,
-                scheduling,
+                scheduling(),
                 plugin(),
                 new AgentWiring.Environment(
                         world.wallClock(),
@@ -248,7 +247,7 @@ final class ServerWiring {
                 archive,
                 meter,
                 agentWiring::requestedSnapshotIndex,
-                scheduling.planners(),
+                wired::planners,
                 agents);
     }
 

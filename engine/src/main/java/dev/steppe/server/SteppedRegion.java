@@ -184,9 +184,9 @@ public final class SteppedRegion implements AutoCloseable {
         return server.parts().agents();
     }
 
-    /** The planners that the agents began with; an agent replaces its planner after the state has shrunk. */
+    /** The current planners; an agent replaces its planner after the state has shrunk. */
     public List<Planner> planners() {
-        return server.parts().planners();
+        return server.parts().planners().get();
     }
 
     /** Submits a job as a client does; later steps complete the future. */

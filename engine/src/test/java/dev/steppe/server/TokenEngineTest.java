@@ -206,7 +206,7 @@ final class TokenEngineTest {
         }
         assertEquals(
                 "addMember assignQuota collect deleteVolume doWork down heartbeat members metrics promoteMember queue"
-                        + " register removeMember report setWeight transferLeadership view watch",
+                        + " register removeMember report runUntilIdle setWeight transferLeadership view watch",
                 String.join(" ", denied));
     }
 
