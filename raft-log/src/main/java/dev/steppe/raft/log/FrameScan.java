@@ -1,6 +1,7 @@
 package dev.steppe.raft.log;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * Reads the frames of segments and adds the valid ones to the table; never writes. Used once, by recovery or
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
  */
 final class FrameScan {
     private static final int STARTS_EXPECTED_COUNT = 1024;
+    private static final byte[] ZEROS = new byte[4 << 10];
 
     private final SegmentTable table;
     private final FrameHeader header;
@@ -111,6 +113,14 @@ final class FrameScan {
     private static int endOfContent(LogSegment segment, int offset) {
         ByteBuffer bytes = segment.bytes();
         int endOffset = segment.lengthBytes();
+        // Most of a new segment is empty. Pages are copied, since a bad sector under a comparison would end the JVM.
+        byte[] page = new byte[ZEROS.length];
+        for (; endOffset - offset >= page.length; endOffset -= page.length) {
+            bytes.get(endOffset - page.length, page);
+            if (!Arrays.equals(page, ZEROS)) {
+                break;
+            }
+        }
         while (endOffset > offset && bytes.getLong(endOffset - Long.BYTES) == 0) {
             endOffset -= Long.BYTES;
         }
@@ -136,8 +146,8 @@ final class FrameScan {
      */
     boolean isMoreKnownForced() {
         LogSegment segment = table.active();
-        int lastOffset = segment.lengthBytes() - FrameHeader.BYTES;
-        for (int at = segment.tailOffset(); at <= lastOffset; at += FrameHeader.ALIGNMENT_BYTES) {
+        int endOffset = endOfContent(segment, segment.tailOffset());
+        for (int at = segment.tailOffset(); at < endOffset; at += FrameHeader.ALIGNMENT_BYTES) {
             if (header.read(segment.bytes(), at, segment.generation())
                     && isBeyond(header.truncationCount(), header.watermarkIndex(), header.watermarkTerm())) {
                 return true;
