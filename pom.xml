@@ -122,6 +122,8 @@
     <steppe.test.apart.skip>${skipTests}</steppe.test.apart.skip>
     <!-- When the jars that only tests and the sim command need are made. -->
     <steppe.fixtures.phase>process-test-classes</steppe.fixtures.phase>
+    <!-- When the jars of Javadoc are made. No test needs them, so only the profiles checks and program do. -->
+    <steppe.javadoc.phase>none</steppe.javadoc.phase>
     <!-- JUnit tags. Surefire reads these two names itself, so -Dgroups=… and -DexcludedGroups=… work on the command line. -->
     <groups/>
     <excludedGroups>campaign,extended</excludedGroups>
@@ -527,7 +529,7 @@
           <executions>
             <execution>
               <id>javadoc</id>
-              <phase>verify</phase>
+              <phase>${steppe.javadoc.phase}</phase>
               <goals>
                 <goal>jar</goal>
               </goals>
@@ -1029,6 +1031,7 @@
       <!-- mvn -Pprogram package -pl harness -am: the jars alone. No test is compiled. -->
       <id>program</id>
       <properties>
+        <steppe.javadoc.phase>verify</steppe.javadoc.phase>
         <steppe.fixtures.phase>none</steppe.fixtures.phase>
         <enforcer.skip>true</enforcer.skip>
       </properties>
@@ -1129,6 +1132,7 @@
       <id>checks</id>
       <properties>
         <steppe.style.phase>verify</steppe.style.phase>
+        <steppe.javadoc.phase>verify</steppe.javadoc.phase>
         <!-- -Xplugin takes one argument, hence one line. -->
         <steppe.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* ${steppe.errorprone.newer}</steppe.errorprone>
         <!-- picocli and JMH fill fields that carry their annotations, and JMH calls what carries @Setup before the rest. -->

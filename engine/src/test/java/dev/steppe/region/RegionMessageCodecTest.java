@@ -42,12 +42,13 @@ import org.junit.jupiter.api.Test;
 final class RegionMessageCodecTest {
     private static final JobKey APP = JobKey.of("app");
     private static final RequestId ID = new RequestId(7, 42);
+    private static final List<RegionMessage> MESSAGES = messages();
 
     private final RegionMessageCodec codec = new RegionMessageCodec();
 
     @Test
     void readsWhatItWrote() throws MalformedBytes {
-        for (RegionMessage message : messages()) {
+        for (RegionMessage message : MESSAGES) {
             byte[] bytes = bytes(message);
             RegionMessage read = codec.decode(new UnsafeBuffer(bytes), 0, bytes.length);
             assertEquals(message, read);
@@ -57,7 +58,7 @@ final class RegionMessageCodecTest {
 
     @Test
     void refusesEveryMessageThatIsCutOffOrGoesOn() {
-        for (RegionMessage message : messages()) {
+        for (RegionMessage message : MESSAGES) {
             byte[] bytes = bytes(message);
             for (int length = 0; length < bytes.length; length++) {
                 int cut = length;
@@ -73,8 +74,7 @@ final class RegionMessageCodecTest {
     @Property(tries = 400, shrinking = ShrinkingMode.OFF)
     void readsNoBytesInTwoWays(@ForAll long seed) {
         Random random = new Random(seed);
-        List<RegionMessage> messages = messages();
-        byte[] bytes = bytes(messages.get(random.nextInt(messages.size())));
+        byte[] bytes = bytes(MESSAGES.get(random.nextInt(MESSAGES.size())));
         for (int i = random.nextInt(3); i >= 0; i--) {
             bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
         }
@@ -119,19 +119,19 @@ final class RegionMessageCodecTest {
 
     @Test
     void refusesAnotherVersion() {
-        byte[] bytes = bytes(messages().get(0));
+        byte[] bytes = bytes(MESSAGES.get(0));
         bytes[0] = 1;
         assertThrows(MalformedBytes.class, () -> codec.decode(new UnsafeBuffer(bytes), 0, bytes.length));
     }
 
     @Test
     void distinguishesAKindOfALaterBuildFromMalformedBytes() {
-        byte[] later = bytes(messages().get(0));
+        byte[] later = bytes(MESSAGES.get(0));
         later[1] = 99;
         MalformedBytes refusal =
                 assertThrows(MalformedBytes.class, () -> codec.decode(new UnsafeBuffer(later), 0, later.length));
         assertTrue(refusal.isUnsupported(), refusal.getMessage());
-        byte[] cut = bytes(messages().get(0));
+        byte[] cut = bytes(MESSAGES.get(0));
         refusal = assertThrows(MalformedBytes.class, () -> codec.decode(new UnsafeBuffer(cut), 0, cut.length - 1));
         assertFalse(refusal.isUnsupported(), refusal.getMessage());
     }
@@ -139,7 +139,7 @@ final class RegionMessageCodecTest {
     @Test
     void findsTheAskThatAPeerOnlySentTheBeginningOf() {
         int headBytes = 64;
-        for (RegionMessage message : messages()) {
+        for (RegionMessage message : MESSAGES) {
             byte[] bytes = bytes(message);
             Optional<RequestId> expected = message instanceof RegionMessage.CommandRequest request
                     ? Optional.of(request.id())
