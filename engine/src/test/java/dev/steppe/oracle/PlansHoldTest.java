@@ -39,7 +39,7 @@ final class PlansHoldTest {
     @ValueSource(
             longs = {
                 501_912, 205_067, 301_230, 1_026_341, 1_037_960, 1_054_398, 1_073_127, 1_076_266, 1_010_081, 1_013_790,
-                1_018_984, 1_019_115, 1_063_425, 1_066_950
+                1_018_984, 1_019_115, 1_063_425, 1_066_950, 1_003_894
             })
     void acceptsThoseOfRegionsThatWereTrouble(long seed) {
         run(seed, 1);

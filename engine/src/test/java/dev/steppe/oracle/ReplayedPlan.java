@@ -239,7 +239,7 @@ final class ReplayedPlan {
         for (JobVersion version : versions) {
             TaskGroup group = version.spec().group(failure.group()).orElseThrow();
             boolean isOneEach = group.needs().volumes().stream().anyMatch(VolumeAsk::perAllocation);
-            for (int ordinal = isOneEach ? 2 * group.count() : 0; ordinal >= 0; ordinal--) {
+            for (int ordinal = isOneEach ? highestOrdinal(job, group) : 0; ordinal >= 0; ordinal--) {
                 seen = reasonsLike(told, version, group, ordinal);
                 if (seen.equals(told)) {
                     return;
@@ -247,6 +247,14 @@ final class ReplayedPlan {
             }
         }
         complaints.accept("refused for " + told + ", not for " + seen);
+    }
+
+    /** Canaries may double the count, and a replacement keeps the name that it got under a higher count. */
+    private int highestOrdinal(JobVersion job, TaskGroup group) {
+        return view.allocationsOfJob(job.key()).stream()
+                .filter(allocation -> allocation.slot().group().equals(group.name()))
+                .mapToInt(allocation -> allocation.slot().ordinal())
+                .reduce(2 * group.count(), Math::max);
     }
 
     /** Those that are told, if nodes ever said so; else some that they said. */
