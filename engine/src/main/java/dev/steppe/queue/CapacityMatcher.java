@@ -38,7 +38,7 @@ final class CapacityMatcher {
     private final QuotaHeadroom quotas;
     /** Waiters that mount volumes, which become free without a change of the node that they could use. */
     private final TreeSet<Waiter> mounting = new TreeSet<>(Waiter.ORDER);
-    /** Waiters that need every node at once, and so may fit when a node is lost. */
+    /** Waiters that need every node at once or within a quota, and so may fit when a node is lost. */
     private final TreeSet<Waiter> everywhere = new TreeSet<>(Waiter.ORDER);
 
     /** Nodes whose next demand must wait until the jobs ahead of it under its quota have seen the other nodes. */
@@ -296,8 +296,8 @@ final class CapacityMatcher {
                 mounting.add(waiter);
             }
             if (demand.needs != null
-                    && demand.isAllAtOnce()
-                    && demand.needs.job().type().isOnEveryNode()) {
+                    && demand.needs.job().type().isOnEveryNode()
+                    && (demand.isAllAtOnce() || quotas.limits(waiter))) {
                 everywhere.add(waiter);
             }
         }

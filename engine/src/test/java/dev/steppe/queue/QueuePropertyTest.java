@@ -1,154 +1,269 @@
 package dev.steppe.queue;
 
+import static dev.steppe.queue.QueueActions.assign;
+import static dev.steppe.queue.QueueActions.event;
+import static dev.steppe.queue.QueueActions.limit;
+import static dev.steppe.queue.QueueActions.preempt;
+import static dev.steppe.queue.QueueActions.register;
+import static dev.steppe.queue.QueueActions.reserve;
+import static dev.steppe.queue.QueueActions.setEligible;
+import static dev.steppe.queue.QueueActions.step;
+import static dev.steppe.queue.QueueActions.submit;
+import static dev.steppe.queue.QueueActions.weigh;
 import static dev.steppe.queue.QueueWorld.batch;
-import static dev.steppe.queue.QueueWorld.limited;
 import static dev.steppe.queue.QueueWorld.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.steppe.command.Command;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
-import dev.steppe.model.condition.Constraint;
-import dev.steppe.model.config.ReservationConfig;
-import dev.steppe.model.config.SchedulerConfig;
-import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.Resources;
-import dev.steppe.model.job.Task;
-import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.need.DeviceAsk;
-import dev.steppe.model.job.need.GroupNeeds;
-import dev.steppe.model.job.need.NetworkAsk;
-import dev.steppe.model.job.need.TaskNeeds;
-import dev.steppe.model.node.DeviceGroup;
-import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
-import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaLimit;
-import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.planner.EvaluationRun;
 import dev.steppe.planner.EvaluationRun.Step;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.planner.QueuePosition;
+import dev.steppe.queue.QueueActions.Group;
+import dev.steppe.queue.QueueActions.Need;
 import dev.steppe.state.StateView;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.PropertyDefaults;
+import net.jqwik.api.Provide;
+import net.jqwik.api.RandomDistribution;
+import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
+import net.jqwik.api.Tuple;
+import net.jqwik.api.constraints.IntRange;
+import net.jqwik.api.constraints.Size;
+import net.jqwik.api.state.Action;
+import net.jqwik.api.state.ActionChain;
+import net.jqwik.api.state.ActionChainArbitrary;
+import net.jqwik.api.state.Transformer;
 
 /** Random histories through the production state machine, broker and planner, in random interleavings. */
+@PropertyDefaults(shrinking = ShrinkingMode.FULL)
 final class QueuePropertyTest {
-    private static final List<String> QUOTAS = List.of("q0", "q1");
+    private static final int LENGTH = 125;
+    private static final Transformer<QueueWorld> REST = event(QueuePropertyTest::rest, "rest");
+
+    @Provide
+    static ActionChainArbitrary<QueueWorld> histories() {
+        return historiesFrom(QueueWorld::new);
+    }
+
+    @Provide
+    static ActionChainArbitrary<QueueWorld> historiesUnderQuotas() {
+        return historiesFrom(QueuePropertyTest::underQuotas).withAction(8, independent(QueueActions.quotaChanges()));
+    }
+
+    /** In a fleet of this size planners search through an index, which caches what their filters answer. */
+    @Provide
+    static Arbitrary<ActionChain<QueueWorld>> historiesOfLargeFleets() {
+        return Arbitraries.oneOf(
+                historiesFrom(() -> withTinyNodes(new QueueWorld())),
+                historiesFrom(() -> withTinyNodes(underQuotas()))
+                        .withAction(8, independent(QueueActions.quotaChanges())));
+    }
+
+    @Provide
+    static Arbitrary<ActionChain<QueueWorld>> allHistories() {
+        return Arbitraries.frequencyOf(
+                Tuple.of(9, histories()), Tuple.of(9, historiesUnderQuotas()), Tuple.of(2, historiesOfLargeFleets()));
+    }
+
+    private static QueueWorld underQuotas() {
+        QueueWorld world = play(
+                limit("q0", 6, 400, "gpu", 2),
+                limit("q1", 3, 0, "gpu", -1),
+                assign("a", "q0"),
+                register("n0", 3, "r0", 2),
+                register("n1", 6, "r1", 0),
+                register("n2", 4, "r1", 1));
+        world.onEachView(QueuePropertyTest::checkQuotas);
+        return world;
+    }
+
+    private static QueueWorld withTinyNodes(QueueWorld world) {
+        world.register(
+                IntStream.range(0, 256).mapToObj(i -> node("tiny" + i, 0.5)).toArray(Node[]::new));
+        return world;
+    }
+
+    private static ActionChainArbitrary<QueueWorld> historiesFrom(Supplier<QueueWorld> start) {
+        return ActionChain.startWith(start)
+                .withAction(50, independent(QueueActions.events()))
+                .withAction(45, independent(QueueActions.interleavings()))
+                .withAction(10, Action.just(REST))
+                .withMaxTransformations(LENGTH);
+    }
+
+    private static Action.Independent<QueueWorld> independent(Arbitrary<Transformer<QueueWorld>> transformers) {
+        return () -> transformers;
+    }
 
     /** A planner that has seen nothing judges each waiting job, so the queue's own filters are not trusted. */
     @Property(tries = 150, seed = "1")
-    void noJobWaitsForANodeThatNoJobAheadOfItClaims(@ForAll long seed) {
-        SplittableRandom random = new SplittableRandom(seed);
-        QueueWorld world = new QueueWorld();
-        if (random.nextInt(10) == 0) {
-            // In a fleet of this size planners search through an index, which caches what their filters answer.
-            world.register(
-                    IntStream.range(0, 256).mapToObj(i -> node("tiny" + i, 0.5)).toArray(Node[]::new));
-        }
-        for (int round = 0; round < 12; round++) {
-            for (int event = random.nextInt(1, 10); event > 0; event--) {
-                happen(world, random);
-                for (int step = random.nextInt(8); step > 0; step--) {
-                    world.step(random.nextInt(3));
-                }
-            }
-            world.settle();
-            checkAtRest(world);
-        }
+    void noJobWaitsForANodeThatNoJobAheadOfItClaims(@ForAll("histories") ActionChain<QueueWorld> history) {
+        rest(history.run());
     }
 
-    /** The same histories under quotas that change, and that namespaces share, get and lose. */
     @Property(tries = 60, seed = "1")
-    void useNeverGrowsBeyondAQuotaAndNoJobWaitsWhileQuotaAndNodesHaveRoom(@ForAll long seed) {
-        SplittableRandom random = new SplittableRandom(seed);
-        QueueWorld world = new QueueWorld();
-        world.onEachView(QueuePropertyTest::checkQuotas);
-        for (String quota : QUOTAS) {
-            world.write(Quota.TABLE.put(quota, randomQuota(random), Command.ANY_INDEX));
-        }
-        world.write(Quota.ASSIGNMENTS.put("a", "q0", Command.ANY_INDEX));
-        if (random.nextInt(10) == 0) {
-            world.register(
-                    IntStream.range(0, 256).mapToObj(i -> node("tiny" + i, 0.5)).toArray(Node[]::new));
-        }
-        IntStream.range(0, 4).forEach(i -> world.register(randomNode("n" + i, random)));
-        for (int round = 0; round < 12; round++) {
-            for (int event = random.nextInt(1, 10); event > 0; event--) {
-                String quota = QUOTAS.get(random.nextInt(QUOTAS.size()));
-                switch (random.nextInt(40)) {
-                    case 0, 1 -> world.write(Quota.TABLE.put(quota, randomQuota(random), Command.ANY_INDEX));
-                    case 2, 3 -> world.write(Quota.ASSIGNMENTS.put("b", quota, Command.ANY_INDEX));
-                    case 4 -> world.write(Quota.ASSIGNMENTS.delete("b", Command.ANY_INDEX));
-                    default -> happen(world, random);
-                }
-                for (int step = random.nextInt(8); step > 0; step--) {
-                    world.step(random.nextInt(3));
-                }
-            }
-            world.settle();
-            checkAtRest(world);
-        }
+    void useNeverGrowsBeyondAQuotaAndNoJobWaitsWhileQuotaAndNodesHaveRoom(
+            @ForAll("historiesUnderQuotas") ActionChain<QueueWorld> history) {
+        rest(history.run());
     }
 
-    /** A job woken while the settings change under shares; an all-at-once system job that a lost node lets fit. */
-    @Example
-    void holdsForSeedsThatOnceLostAWakeUp() {
-        noJobWaitsForANodeThatNoJobAheadOfItClaims(4_000);
-        noJobWaitsForANodeThatNoJobAheadOfItClaims(1_655);
+    @Property(tries = 3, seed = "1")
+    void bothHoldInLargeFleets(@ForAll("historiesOfLargeFleets") ActionChain<QueueWorld> history) {
+        rest(history.run());
     }
 
-    /** An update that is short of quota is planned without a share. */
-    @Example
-    void comesToRestForASeedThatOnceDidNot() {
-        useNeverGrowsBeyondAQuotaAndNoJobWaitsWhileQuotaAndNodesHaveRoom(-4_146);
+    @Property(tries = 20, seed = "2")
+    @Tag("campaign")
+    void bothHoldInMoreLargeFleets(@ForAll("historiesOfLargeFleets") ActionChain<QueueWorld> history) {
+        rest(history.run());
     }
 
-    /** The first replacement of an update finds no node, and the second fits where its predecessor runs. */
-    @Example
-    void holdsForASeedWhoseUpdateOnceStalled() {
-        bothHoldForFreshSeeds(-760254);
-    }
-
-    @Property(tries = 10_000)
+    @Property(tries = 20_000, seed = "3")
     @Tag("extended")
-    void bothHoldForFreshSeeds(@ForAll long seed) {
-        noJobWaitsForANodeThatNoJobAheadOfItClaims(seed);
-        useNeverGrowsBeyondAQuotaAndNoJobWaitsWhileQuotaAndNodesHaveRoom(seed);
+    void bothHoldForManyHistories(@ForAll("allHistories") ActionChain<QueueWorld> history) {
+        rest(history.run());
     }
 
-    private static Quota randomQuota(SplittableRandom random) {
-        int cpuMhz = Resources.cores(random.nextInt(1, 9)).memoryMib(1).cpuMhz();
-        return Quota.of(QuotaLimit.of(cpuMhz, 100 * random.nextInt(6))
-                .withDevices(random.nextBoolean() ? "gpu" : "acme/gpu/g1", random.nextInt(-1, 3)));
+    @Example
+    void wakesAJobThatLostItsGrantToAChangeOfTheSettings() {
+        play(
+                submit("b", "j3", 40, true, 0, new Group(1, 1, 0, Need.NODE_1), new Group(1, 1, 0, Need.PORT)),
+                register("n1", 6, "r1", 0),
+                submit("b", "service1", 50, false, 0, new Group(1, 3, 2, Need.PORT)),
+                submit("a", "j6", 30, false, 59_667, plain(3, 1)),
+                REST,
+                endOf("j6"),
+                weigh("a", 1),
+                endOf("j6"),
+                register("n1", 4, "r0", 0),
+                submit("b", "j3", 30, false, 0, plain(3, 2)),
+                submit("b", "service1", 40, false, 0, new Group(2, 1, 0, Need.DISTINCT_HOSTS)),
+                submit("b", "system", 50, false, 0, plain(1, 2)),
+                REST,
+                endOf("j3"),
+                step(0, 2, 2),
+                register("n1", 6, "r1", 0),
+                step(1, 2, 0),
+                reserve(9_999, false));
+    }
+
+    @Example
+    void wakesAnAllAtOnceSystemJobThatALostNodeLetsFit() {
+        play(
+                submit("b", "j7", 30, false, 0, new Group(3, 2, 0, Need.RACK_0)),
+                step(0),
+                register("n0", 3, "r0", 0),
+                step(2),
+                register("n1", 4, "r0", 0),
+                submit("a", "service1", 50, false, 0, new Group(1, 3, 0, Need.PORT), plain(2, 2)),
+                submit("a", "system", 40, true, 0, new Group(1, 3, 0, Need.RACK_0)),
+                REST,
+                setEligible("n1", false));
+    }
+
+    @Example
+    void comesToRestWithAnUpdateThatLacksBothQuotaAndAShare() {
+        play(
+                limit("q0", 7, 500, "gpu", 0),
+                register("n0", 6, "r1", 2),
+                submit("b", "system", 30, false, 0, plain(1, 1), plain(1, 3)),
+                weigh("b", 1),
+                submit("b", "service1", 50, true, 0, plain(1, 1)),
+                REST,
+                submit("b", "service1", 30, false, 0, new Group(2, 3, 0, Need.PORT)),
+                register("n0", 4, "r0", 0),
+                assign("b", "q0"));
+    }
+
+    @Example
+    void goesOnWithAnUpdateWhoseFirstReplacementFindsNoNode() {
+        play(
+                register("n3", 3, "r0", 0),
+                register("n4", 6, "r1", 0),
+                register("n2", 6, "r0", 1),
+                preempt(true, false),
+                submit("b", "j5", 50, false, 53_427, plain(1, 3)),
+                submit("b", "service1", 30, false, 0, plain(3, 2)),
+                REST,
+                register("n4", 3, "r0", 1),
+                endOf("j5"),
+                submit("a", "system", 30, false, 0, new Group(1, 1, 0, Need.RACK_0), plain(1, 1)),
+                submit("a", "j3", 50, false, 0, new Group(3, 1, 0, Need.DISTINCT_HOSTS)),
+                REST,
+                register("n2", 3, "r1", 2),
+                submit("a", "j3", 50, false, 25_859, new Group(3, 1, 2, Need.DISTINCT_RACKS)),
+                REST,
+                setEligible("n3", false));
+    }
+
+    @Example
+    void wakesASystemJobOverItsQuotaWhenANodeCloses() {
+        play(
+                limit("q0", 7, 0, "gpu", 2),
+                register("n0", 3, "r0", 3),
+                register("n1", 6, "r1", 1),
+                register("n2", 4, "r1", 3),
+                submit("b", "system", 30, false, 0, new Group(1, 1, 1, Need.NOTHING), plain(1, 3)),
+                REST,
+                assign("b", "q0"),
+                submit("b", "system", 50, false, 0, plain(1, 2), plain(1, 3)),
+                REST,
+                setEligible("n0", false));
+    }
+
+    /** Plays the history, and checks the queue at rest. */
+    @SafeVarargs
+    private static QueueWorld play(Transformer<QueueWorld>... history) {
+        QueueWorld world = new QueueWorld();
+        for (Transformer<QueueWorld> event : history) {
+            event.apply(world);
+        }
+        rest(world);
+        return world;
+    }
+
+    private static Group plain(int count, int cores) {
+        return new Group(count, cores, 0, Need.NOTHING);
+    }
+
+    private static Transformer<QueueWorld> endOf(String jobId) {
+        return Transformer.mutate(
+                "end of " + jobId,
+                world -> world.end(QueueActions.present(world).stream()
+                        .filter(allocation -> allocation.slot().job().id().equals(jobId))
+                        .findFirst()
+                        .orElseThrow()));
     }
 
     /** Sums the allocations itself, so the running sums of the state are not trusted. */
     private static void checkQuotas(StateView before, StateView after) {
-        for (String quota : QUOTAS) {
+        for (String quota : QueueActions.QUOTAS) {
             QuotaLimit limit = Quota.limitOf(after, quota);
             Usage was = usage(before, after, quota);
             Usage is = usage(after, after, quota);
@@ -175,36 +290,47 @@ final class QueuePropertyTest {
                 .reduce(Usage.NONE, Usage::plus);
     }
 
-    @Property(tries = 50)
-    void equalJobsStartInTheOrderOfTheQueue(@ForAll long seed) {
-        SplittableRandom random = new SplittableRandom(seed);
+    /** Jobs of one core fill four cores; twenty more wait with the given priorities. */
+    @Property(tries = 50, seed = "1")
+    void equalJobsStartInTheOrderOfTheQueue(
+            @ForAll @Size(24) List<@IntRange(min = 50, max = 52) Integer> priorities,
+            @ForAll("turnovers") List<Transformer<QueueWorld>> turnover) {
         QueueWorld world = new QueueWorld();
         world.register(node("a", 2), node("b", 1), node("c", 1));
-        IntStream.range(0, 24).forEach(i -> world.run(batch("w" + i, 1, 1).withPriority(50 + random.nextInt(3))));
+        IntStream.range(0, 24).forEach(i -> world.run(batch("w" + i, 1, 1).withPriority(priorities.get(i))));
         List<JobKey> queue = world.blocked().stream()
                 .sorted(Comparator.comparing(QueuePosition::of))
                 .map(Evaluation::job)
                 .toList();
-        int endCount = 0;
-        for (int i = 0; endCount < 12; i++) {
-            List<Allocation> live = world.live();
-            if (random.nextInt(4) == 0 && !live.isEmpty()) {
-                world.end(live.get(random.nextInt(live.size())));
-                endCount++;
-            } else if (random.nextInt(8) == 0) {
-                world.submit(batch("arrival" + i, 1, 1));
-            }
-            world.step(random.nextInt(4));
-        }
+        turnover.forEach(event -> event.apply(world));
         world.settle();
-        assertEquals(
-                queue.subList(0, endCount),
-                queue.stream()
-                        .filter(job -> !world.view().allocationsOfJob(job).isEmpty())
-                        .toList());
+        List<JobKey> started = queue.stream()
+                .filter(job -> !world.view().allocationsOfJob(job).isEmpty())
+                .toList();
+        long endCount =
+                IntStream.range(0, 24).filter(i -> hasEnded(world, "w" + i)).count();
+        assertEquals(queue.subList(0, (int) Math.min(queue.size(), endCount)), started);
     }
 
-    private static void checkAtRest(QueueWorld world) {
+    @Provide
+    static Arbitrary<List<Transformer<QueueWorld>>> turnovers() {
+        Transformer<QueueWorld> arrival =
+                event(world -> world.submit(batch("arrival" + world.view().index(), 1, 1)), "arrive");
+        return Arbitraries.frequencyOf(
+                        Tuple.of(3, Arbitraries.of(0, 1, 2, 3).map(QueueActions::end)),
+                        Tuple.of(1, Arbitraries.just(arrival)),
+                        Tuple.of(12, Arbitraries.of(0, 1, 2, 3).map(QueueActions::step)))
+                .list()
+                .ofMaxSize(120)
+                .withSizeDistribution(RandomDistribution.uniform());
+    }
+
+    private static boolean hasEnded(QueueWorld world, String jobId) {
+        return world.view().allocationsOfJob(JobKey.of(jobId)).stream().anyMatch(Allocation::isTerminal);
+    }
+
+    private static void rest(QueueWorld world) {
+        world.settle();
         StateView view = world.view();
         Map<JobKey, QueuePosition> positions = new TreeMap<>();
         for (Evaluation row : world.blocked()) {
@@ -238,106 +364,5 @@ final class QueuePropertyTest {
                 assertFalse(claim.reservation().lastAdmitted().isBefore(ahead), "it holds against jobs ahead of it");
             }
         }
-    }
-
-    private static void happen(QueueWorld world, SplittableRandom random) {
-        String nodeId = "n" + random.nextInt(5);
-        JobKey job = new JobKey(random.nextBoolean() ? "a" : "b", "j" + random.nextInt(8));
-        List<Allocation> present = new ArrayList<>(world.live());
-        IntStream.range(0, world.view().nodeCount())
-                .forEach(i -> present.addAll(world.view().shuttingDownOn(i)));
-        int choice = random.nextInt(40);
-        if (choice < 14) {
-            world.apply(new Command.SubmitJob(randomJob(job, random), Command.ANY_INDEX, 0));
-        } else if (choice < 26 && !present.isEmpty()) {
-            world.end(present.get(random.nextInt(present.size())));
-        } else if (choice < 31) {
-            world.register(randomNode(nodeId, random));
-        } else {
-            disturb(world, random, nodeId, job);
-        }
-    }
-
-    private static void disturb(QueueWorld world, SplittableRandom random, String nodeId, JobKey job) {
-        switch (random.nextInt(9)) {
-            case 0 -> world.changeLeader();
-            case 1 -> world.apply(new Command.StopJob(job));
-            case 2 -> world.pass(random.nextInt(20_000));
-            case 3 -> world.reserve(new ReservationConfig(random.nextInt(3) * 10_000L - 1, random.nextBoolean()));
-            case 4 -> world.write(QueueSettings.WEIGHTS.put(job.namespace(), random.nextInt(1, 4), Command.ANY_INDEX));
-            case 5 -> world.apply(new Command.EvaluateJob(job, false));
-            case 6 ->
-                world.apply(new Command.SetSchedulerConfig(new SchedulerConfig(
-                        SchedulerConfig.Algorithm.BINPACK,
-                        new SchedulerConfig.Preemption(true, false, random.nextBoolean(), random.nextBoolean()),
-                        false,
-                        false,
-                        false)));
-            case 7 ->
-                world.apply(new Command.SetEligibility(
-                        List.of(nodeId),
-                        random.nextBoolean() ? NodeRow.Eligibility.ELIGIBLE : NodeRow.Eligibility.INELIGIBLE));
-            default -> {
-                world.apply(new Command.SetNodeStatus(List.of(nodeId), NodeStatus.DOWN));
-                world.settle();
-                long index = world.view().index();
-                world.apply(new Command.Collect(
-                        new Cutoffs(index, index, index, index, index),
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        List.of(nodeId)));
-            }
-        }
-    }
-
-    private static Node randomNode(String id, SplittableRandom random) {
-        List<DeviceGroup.Instance> gpus = IntStream.range(0, random.nextInt(1, 4))
-                .mapToObj(i -> new DeviceGroup.Instance("gpu" + i, true))
-                .toList();
-        List<DeviceGroup> devices = List.of(new DeviceGroup("acme", "gpu", "g1", gpus, new TreeMap<>()));
-        return node(id, random.nextInt(2, 7)).toBuilder()
-                .meta(new TreeMap<>(Map.of("rack", "r" + random.nextInt(2))))
-                .equipment(Equipment.PLAIN.toBuilder()
-                        .devices(random.nextBoolean() ? devices : List.of())
-                        .build())
-                .build();
-    }
-
-    private static Job randomJob(JobKey key, SplittableRandom random) {
-        JobType type =
-                key.id().equals("j0") ? JobType.SYSTEM : key.id().compareTo("j3") < 0 ? JobType.SERVICE : JobType.BATCH;
-        List<TaskGroup> groups = new ArrayList<>();
-        for (int i = random.nextInt(4) == 0 ? 2 : 1; i > 0; i--) {
-            groups.add(randomGroup("g" + i, type == JobType.SYSTEM ? 1 : random.nextInt(1, 4), random));
-        }
-        Job job = Job.of(key.id(), groups.toArray(TaskGroup[]::new)).withType(type).toBuilder()
-                .key(key)
-                .priority(30 + 10 * random.nextInt(3))
-                .allAtOnce(random.nextInt(5) == 0)
-                .build();
-        return type == JobType.BATCH && random.nextBoolean() ? limited(job, random.nextInt(1, 60_000)) : job;
-    }
-
-    private static TaskGroup randomGroup(String name, int count, SplittableRandom random) {
-        Task task = Task.of("t", "exec", Resources.cores(random.nextInt(1, 4)).memoryMib(100));
-        if (random.nextInt(5) == 0) {
-            DeviceAsk gpu = new DeviceAsk("gpu", random.nextInt(1, 3), 0, List.of(), List.of());
-            task = task.with(new TaskNeeds(0, 0, 0, List.of(gpu)), task.life());
-        }
-        TaskGroup group = TaskGroup.of(name, count, task);
-        NetworkAsk port = new NetworkAsk("", List.of(new NetworkAsk.Port("http", 80, 0, "", false)));
-        return switch (random.nextInt(9)) {
-            case 0 -> group.withConstraints(List.of(new Constraint("${meta.rack}", Constraint.Operator.EQUAL, "r0")));
-            case 1 ->
-                group.withConstraints(List.of(new Constraint("${node.unique.id}", Constraint.Operator.EQUAL, "n1")));
-            case 2 -> group.withConstraints(List.of(new Constraint("", Constraint.Operator.DISTINCT_HOSTS, "true")));
-            case 3 ->
-                group.withConstraints(
-                        List.of(new Constraint("${meta.rack}", Constraint.Operator.DISTINCT_PROPERTY, "1")));
-            case 4 -> group.with(group.preferences(), group.policies(), new GroupNeeds(port, List.of(), false, false));
-            default -> group;
-        };
     }
 }

@@ -1,5 +1,10 @@
 package dev.steppe.reconcile;
 
+import static net.jqwik.api.Arbitraries.frequencyOf;
+import static net.jqwik.api.Arbitraries.integers;
+import static net.jqwik.api.Arbitraries.just;
+import static net.jqwik.api.Arbitraries.of;
+import static net.jqwik.api.Combinators.combine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,28 +26,113 @@ import dev.steppe.reconcile.ReconcileResult.Placement;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.PropertyDefaults;
+import net.jqwik.api.Provide;
+import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tuple;
+import net.jqwik.api.state.Action;
+import net.jqwik.api.state.ActionChain;
+import net.jqwik.api.state.ActionChainArbitrary;
+import net.jqwik.api.state.Transformer;
 
 /**
  * Case G103, on random job histories: new versions, canaries, nodes that go down, disconnect or drain, failures,
  * completions, health reports, failed deployments, and placements without a node.
  */
+@PropertyDefaults(shrinking = ShrinkingMode.FULL)
 final class ReconcilerPropertyTest {
-    @Property(tries = 300, seed = "20261218")
-    void keepsItsInvariants(@ForAll long seed) {
-        SplittableRandom random = new SplittableRandom(seed);
-        JobWorld world = new JobWorld().submit(randomJob(random));
-        for (int step = 0; step < 40; step++) {
-            disturb(world, random);
-            ReconcileResult result = world.reconcile();
+    /** What happens before a reconciliation. */
+    private enum Event {
+        HEALTHY,
+        SUBMIT,
+        FAIL_DEPLOYMENTS,
+        PAUSE_DEPLOYMENTS,
+        PROMOTE,
+        NODE_DOWN,
+        NODE_DISCONNECTS,
+        NODE_RETURNS,
+        MIGRATE,
+        FAILED,
+        COMPLETE
+    }
+
+    /** A version of the job; it has no group {@code api} if that count is negative. */
+    private record Release(
+            String name, int webCount, int maxParallel, int canaryCount, Disconnect disconnect, int apiCount) {
+        Job job(JobType type) {
+            TaskGroup web = JobFixture.group("web", webCount, JobFixture.rolling(maxParallel), name);
+            web = web.withUpdate(web.update().withCanary(canaryCount, false));
+            web = web.with(web.preferences(), GroupPolicies.OF_SERVICE.withDisconnect(disconnect), web.needs());
+            Job job = apiCount < 0
+                    ? JobFixture.job("j", web)
+                    : JobFixture.job("j", web, JobFixture.group("api", apiCount, JobFixture.rolling(2), name));
+            return job.withType(type);
+        }
+    }
+
+    /**
+     * An event and the reconciliation after it.
+     *
+     * @param target the number of a live allocation, counted round
+     * @param release is submitted by {@link Event#SUBMIT}, and in the first round
+     * @param unplaced the numbers of the placements that find no node
+     */
+    private record Round(int afterSeconds, Event event, int target, Release release, Set<Integer> unplaced) {}
+
+    @Provide
+    static Arbitrary<Release> releases() {
+        Arbitrary<Disconnect> disconnects = combine(of(0L, 600_000L), of(true, true, false), of(Disconnect.Keep.class))
+                .as((lostAfterMs, replaces, keep) -> new Disconnect(lostAfterMs, 0, replaces, keep));
+        Arbitrary<Integer> few = integers().between(0, 3);
+        return combine(of("r0", "r1", "r2"), integers().between(0, 8), few, few, disconnects, of(-1, -1, 0, 1, 2, 3, 4))
+                .as(Release::new);
+    }
+
+    /** Histories of a job of this type, in which {@code check} sees each result before it is applied. */
+    private static ActionChainArbitrary<JobWorld> histories(
+            JobType type, int length, BiConsumer<JobWorld, ReconcileResult> check) {
+        Arbitrary<Event> events = frequencyOf(Tuple.of(5, of(Event.class)), Tuple.of(1, just(Event.HEALTHY)));
+        Arbitrary<Set<Integer>> unplaced = frequencyOf(
+                Tuple.of(1, just(Set.of())),
+                Tuple.of(1, integers().between(0, 11).set().ofMaxSize(9)));
+        Arbitrary<Transformer<JobWorld>> rounds = combine(
+                        of(0, 1, 20, 60, 130, 200, 300, 400), events, integers().between(0, 15), releases(), unplaced)
+                .as(Round::new)
+                .map(round -> Transformer.mutate(round.toString(), world -> play(world, round, type, check)));
+        return ActionChain.startWith(JobWorld::new)
+                .withAction((Action.Independent<JobWorld>) () -> rounds)
+                .withMaxTransformations(length);
+    }
+
+    @Provide
+    static Arbitrary<ActionChain<JobWorld>> checkedHistories() {
+        return histories(JobType.SERVICE, 40, (world, result) -> {
             assertEquals(result, world.reconcile(), "a pure function");
             checkAnswer(world, result);
-            boolean isFull = random.nextInt(3) != 0;
-            world.apply(result, wanted -> isFull || random.nextBoolean());
-        }
+        });
+    }
+
+    @Provide
+    static Arbitrary<ActionChain<JobWorld>> shortHistories() {
+        return histories(JobType.SERVICE, 12, (world, result) -> {});
+    }
+
+    @Provide
+    static Arbitrary<ActionChain<JobWorld>> comparedHistories() {
+        BiConsumer<JobWorld, ReconcileResult> check =
+                (world, result) -> assertEquals(world.reconcile(ReconcilerPropertyTest::withHistory), result);
+        return Arbitraries.oneOf(histories(JobType.SERVICE, 30, check), histories(JobType.BATCH, 30, check));
+    }
+
+    @Property(tries = 300, seed = "20261218")
+    void keepsItsInvariants(@ForAll("checkedHistories") ActionChain<JobWorld> history) {
+        JobWorld world = history.run();
         world.stopJob();
         ReconcileResult result = world.reconcile();
         assertTrue(result.placements().isEmpty() && result.deployment().create().isEmpty());
@@ -51,14 +141,9 @@ final class ReconcilerPropertyTest {
     }
 
     @Property(tries = 200, seed = "20261218")
-    void convergesToTheCurrentVersion(@ForAll long seed) {
-        SplittableRandom random = new SplittableRandom(seed);
-        JobWorld world = new JobWorld().submit(randomJob(random));
-        for (int step = 0; step < 12; step++) {
-            disturb(world, random);
-            world.apply(world.reconcile(), wanted -> random.nextBoolean());
-        }
-        world.submit(randomJob(random));
+    void convergesToTheCurrentVersion(
+            @ForAll("shortHistories") ActionChain<JobWorld> history, @ForAll("releases") Release release) {
+        JobWorld world = history.run().submit(release.job(JobType.SERVICE));
         world.nodes.clear(); // all nodes reconnect
         for (int round = 0; round < 60; round++) {
             world.nowMs += 7_200_000;
@@ -84,19 +169,8 @@ final class ReconcilerPropertyTest {
     }
 
     @Property(tries = 200, seed = "20261226")
-    void decidesTheSameFromColumnsAsFromRecords(@ForAll long seed) {
-        SplittableRandom random = new SplittableRandom(seed);
-        JobType type = random.nextBoolean() ? JobType.BATCH : JobType.SERVICE;
-        JobWorld world = new JobWorld().submit(randomJob(random).withType(type));
-        for (int step = 0; step < 30; step++) {
-            disturb(world, random);
-            if (world.current().spec().type() != type) {
-                world.submit(world.current().spec().withType(type));
-            }
-            ReconcileResult result = world.reconcile();
-            assertEquals(world.reconcile(ReconcilerPropertyTest::withHistory), result);
-            world.apply(result, wanted -> random.nextInt(4) != 0);
-        }
+    void decidesTheSameFromColumnsAsFromRecords(@ForAll("comparedHistories") ActionChain<JobWorld> history) {
+        JobWorld world = history.run();
         world.stopJob();
         assertEquals(world.reconcile(ReconcilerPropertyTest::withHistory), world.reconcile());
     }
@@ -110,55 +184,46 @@ final class ReconcilerPropertyTest {
                 .build();
     }
 
-    private static Job randomJob(SplittableRandom random) {
-        String release = "r" + random.nextInt(3);
-        TaskGroup web = JobFixture.group("web", random.nextInt(9), JobFixture.rolling(random.nextInt(4)), release);
-        web = web.withUpdate(web.update().withCanary(random.nextInt(4), false));
-        Disconnect disconnect = new Disconnect(
-                random.nextBoolean() ? 600_000 : 0,
-                0,
-                random.nextInt(3) != 0,
-                List.of(Disconnect.Keep.values()).get(random.nextInt(4)));
-        web = web.with(web.preferences(), GroupPolicies.OF_SERVICE.withDisconnect(disconnect), web.needs());
-        TaskGroup api = JobFixture.group("api", random.nextInt(5), JobFixture.rolling(2), release);
-        return random.nextInt(4) == 0 ? JobFixture.job("j", web) : JobFixture.job("j", web, api);
-    }
-
-    private static void disturb(JobWorld world, SplittableRandom random) {
-        world.nowMs += random.nextInt(400_000);
-        int kind = random.nextInt(12);
-        List<Allocation> live = world.live();
-        Allocation allocation = live.isEmpty() ? null : live.get(random.nextInt(live.size()));
-        if (kind == 0) {
-            world.submit(randomJob(random));
-        } else if (kind == 1) {
-            DeploymentStatus status = random.nextBoolean() ? DeploymentStatus.FAILED : DeploymentStatus.PAUSED;
-            world.deployments.values().stream()
-                    .filter(row -> !row.status().isTerminal())
-                    .map(Deployment::id)
-                    .toList()
-                    .forEach(id -> world.setStatus(id, status));
-        } else if (kind == 2) {
-            world.promote();
-        } else if (allocation != null) {
-            disturb(world, allocation, kind);
-        }
-    }
-
-    private static void disturb(JobWorld world, Allocation allocation, int kind) {
-        switch (kind) {
-            case 3 -> world.nodes.put(allocation.nodeId(), NodeStatus.DOWN);
-            case 4 -> world.nodes.put(allocation.nodeId(), NodeStatus.DISCONNECTED);
-            case 5 -> {
-                world.nodes.put(allocation.nodeId(), NodeStatus.READY);
-                world.report(
-                        allocation, ClientStatus.RUNNING, allocation.status().health());
+    private static void play(JobWorld world, Round round, JobType type, BiConsumer<JobWorld, ReconcileResult> check) {
+        world.nowMs += 1_000L * round.afterSeconds();
+        switch (world.versions.isEmpty() ? Event.SUBMIT : round.event()) {
+            case SUBMIT -> world.submit(round.release().job(type));
+            case FAIL_DEPLOYMENTS -> setOpenDeployments(world, DeploymentStatus.FAILED);
+            case PAUSE_DEPLOYMENTS -> setOpenDeployments(world, DeploymentStatus.PAUSED);
+            case PROMOTE -> world.promote();
+            default -> {
+                List<Allocation> live = world.live();
+                if (!live.isEmpty()) {
+                    disturb(world, live.get(round.target() % live.size()), round.event());
+                }
             }
-            case 6 -> world.migrate(allocation);
-            case 7 -> world.report(allocation, ClientStatus.FAILED, Health.UNHEALTHY);
-            case 8 ->
-                world.report(
-                        allocation, ClientStatus.COMPLETE, allocation.status().health());
+        }
+        ReconcileResult result = world.reconcile();
+        check.accept(world, result);
+        world.apply(
+                result, wanted -> !round.unplaced().contains(result.placements().indexOf(wanted)));
+    }
+
+    private static void setOpenDeployments(JobWorld world, DeploymentStatus status) {
+        world.deployments.values().stream()
+                .filter(row -> !row.status().isTerminal())
+                .map(Deployment::id)
+                .toList()
+                .forEach(id -> world.setStatus(id, status));
+    }
+
+    private static void disturb(JobWorld world, Allocation allocation, Event event) {
+        Health health = allocation.status().health();
+        switch (event) {
+            case NODE_DOWN -> world.nodes.put(allocation.nodeId(), NodeStatus.DOWN);
+            case NODE_DISCONNECTS -> world.nodes.put(allocation.nodeId(), NodeStatus.DISCONNECTED);
+            case NODE_RETURNS -> {
+                world.nodes.put(allocation.nodeId(), NodeStatus.READY);
+                world.report(allocation, ClientStatus.RUNNING, health);
+            }
+            case MIGRATE -> world.migrate(allocation);
+            case FAILED -> world.report(allocation, ClientStatus.FAILED, Health.UNHEALTHY);
+            case COMPLETE -> world.report(allocation, ClientStatus.COMPLETE, health);
             default -> world.report(allocation, ClientStatus.RUNNING, Health.HEALTHY);
         }
     }
