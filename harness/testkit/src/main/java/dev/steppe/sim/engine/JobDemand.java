@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Compares a job with its allocations in one view, without the reconciler's code. */
 final class JobDemand {
+    private static final long KILL_MIN_MS = 5_000;
+
     private final StateView view;
     private final @Nullable JobVersion job;
     private final List<Allocation> allocations;
@@ -175,10 +177,27 @@ final class JobDemand {
                 .filter(row -> row.slot().group().equals(group.name())
                         && row.status().client() == ClientStatus.LOST
                         && row.history().next() == null)
-                .filter(row -> open.stream()
-                        .anyMatch(followUp -> followUp.id() == row.history().followUpEvalId()
-                                && followUp.trigger() == Evaluation.Trigger.ALLOC_FAILURE))
+                .filter(this::mayStillRun)
                 .count();
+    }
+
+    /** By the allocation's own version. After a purge, only the follow-up evaluation still has the time. */
+    private boolean mayStillRun(Allocation lost) {
+        JobVersion version = versionOf(lost, view);
+        if (version == null) {
+            return open.stream()
+                    .filter(followUp -> followUp.id() == lost.history().followUpEvalId())
+                    .anyMatch(followUp -> followUp.trigger() == Evaluation.Trigger.ALLOC_FAILURE);
+        }
+        TaskGroup group = version.spec().group(lost.slot().group()).orElseThrow();
+        long stopAfterMs = group.policies().disconnect().stopOnClientAfterMs();
+        long killMs = group.tasks().stream()
+                .mapToLong(task -> task.life().killTimeoutMs())
+                .reduce(KILL_MIN_MS, Math::max);
+        return stopAfterMs > 0
+                && lost.history().states().stream()
+                        .filter(state -> state.client() == ClientStatus.LOST)
+                        .anyMatch(state -> view.logTimeMs() < state.atMs() + stopAfterMs + killMs);
     }
 
     /** A system job does not return to a node on which it has failed. */

@@ -1,45 +1,130 @@
 package dev.steppe.sim.engine;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.steppe.command.Command;
+import dev.steppe.fault.SeededRandom;
+import dev.steppe.fault.Swarm;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Disconnect;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.DrainSpec;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.retention.Retention;
+import dev.steppe.sim.Course;
 import dev.steppe.sim.MutantLoader;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import dev.steppe.sim.Mutants;
+import dev.steppe.sim.SeedOutcome.Failure;
+import dev.steppe.transport.memory.PacketModel.Nature;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation of the engine finds every mistake of scheduling in the engine's {@code src/mutants}. */
 class EngineMutantTest {
-    private static final Path JAR = Path.of("target", "steppe-mutants.jar");
     private static final long FAULTS_NS = TimeUnit.SECONDS.toNanos(40);
     private static final int SEEDS_MAX = 1_000;
+    private static final Setup CALM = new Setup(
+            1,
+            Setup.swarm(List.of(), Nature.healthy(200_000), new Swarm.Pace(150, 20_000, 500_000, 0), 0),
+            new Setup.Scheduling(1, 100, 1_000, Retention.DEFAULT),
+            new Setup.Rates(0, 0, 0, 0),
+            3,
+            ApplyRule.NEWEST_LEVEL);
 
     private static List<String> mutants() throws Exception {
-        try (Stream<Path> files = Files.list(Path.of("../../engine/src/mutants"))) {
-            return files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.startsWith("EM"))
-                    .map(name -> name.substring(0, name.indexOf('-')))
-                    .sorted()
-                    .toList();
-        }
+        return Mutants.killedBy("sim.engine.EngineMutantTest.findsKnownMistakes");
     }
 
     @ParameterizedTest
     @MethodSource("mutants")
     @Tag("extended")
     void findsKnownMistakes(String mutant) throws Exception {
-        assumeTrue(Files.isReadable(JAR), "the jar of mutants is not built yet: it is part of test-compile");
-        try (MutantLoader loader = MutantLoader.open(JAR, mutant)) {
+        try (MutantLoader loader = Mutants.open(mutant)) {
             Map<?, ?> tree = loader.run(EngineSimulation.class, 1, -SEEDS_MAX, FAULTS_NS, null, line -> {});
             List<?> failed = (List<?>) Objects.requireNonNull(tree.get("failedSeeds"));
             assertFalse(failed.isEmpty(), mutant + " survives " + SEEDS_MAX + " seeds");
         }
+    }
+
+    /** A checker that excuses a case must still find the mistake that is most like it. */
+    @ParameterizedTest
+    @CsvSource({"EM12, PL10, update", "EM13, PL10, drain", "EM26, PL10, drain", "EM17, PL9, crash", "EM27, PL13, loss"})
+    @Tag("campaign")
+    void findsTheMistakeBesideEachExemption(String mutant, String rule, String scene) throws Exception {
+        assertEquals(rule, Mutants.violatedRule(mutant, EngineMutantTest.class, scene));
+        assertEquals("", violatedRule(scene));
+    }
+
+    /** Scenes, since every change of the generator gives a seed another history. */
+    static String violatedRule(String scene) {
+        EngineRun run = new EngineRun(CALM, Course.of(new TreeMap<>()), null);
+        Failure failure = run.play(() -> play(run, scene)).failure();
+        return failure == null ? "" : failure.invariant();
+    }
+
+    private static void play(EngineRun run, String scene) {
+        EngineWorld world = run.world();
+        Job job = scene.equals("loss") ? partlyBlocked() : service(100);
+        run.jobs().submit(job);
+        world.run(12_000); // Longer than a change of the job excuses a drain.
+        Allocation first = world.view().allocationsOfJob(job.key()).get(0);
+        switch (scene) {
+            case "update" -> run.jobs().submit(service(101));
+            case "drain" ->
+                world.propose(
+                        new Command.DrainNodes(List.of(first.nodeId()), DrainSpec.within(Duration.ofSeconds(30))));
+            case "crash" -> {
+                run.jobs().submit(service(101));
+                world.run(10_000, () -> healthyUpdate(world, job).isPresent());
+                Allocation healthy = healthyUpdate(world, job).orElseThrow();
+                run.fleet().client(healthy.nodeId()).crash(healthy.id());
+            }
+            default -> {
+                run.fleet().client(first.nodeId()).fallSilent(SimClient.FOR_EVER, true);
+                for (int second = 0; second < 40; second++) {
+                    world.propose(new Command.EvaluateJob(job.key(), false)); // Moves the time of the log.
+                    world.run(1_000);
+                }
+            }
+        }
+        world.run(5_000);
+    }
+
+    private static Optional<Allocation> healthyUpdate(EngineWorld world, Job job) {
+        return world.view().allocationsOfJob(job.key()).stream()
+                .filter(row -> row.origin().jobVersion() == 1 && row.status().health() == Allocation.Health.HEALTHY)
+                .findFirst();
+    }
+
+    private static Job service(int cpuMhz) {
+        Job job = new RandomJobs(new SeededRandom(1))
+                .plain(RandomJobs.key(JobType.SERVICE, 0), JobType.SERVICE, 4, cpuMhz, 0);
+        return job.withGroups(List.of(job.groups().get(0).withUpdate(new Update(2, 500, 5_000, 60_000, false))));
+    }
+
+    /** One group has {@code stop_on_client_after}, and the other fits nowhere. */
+    private static Job partlyBlocked() {
+        Job job = service(100);
+        TaskGroup web = job.groups().get(0).withUpdate(Update.NONE).withCount(1);
+        Disconnect disconnect = new Disconnect(0, 2_000, true, Disconnect.Keep.BEST_SCORE);
+        TaskGroup huge = service(100_000).groups().get(0).toBuilder()
+                .name("huge")
+                .update(Update.NONE)
+                .build();
+        return job.withGroups(
+                List.of(web.with(web.preferences(), web.policies().withDisconnect(disconnect), web.needs()), huge));
     }
 }
