@@ -9,7 +9,7 @@ final class ArchitectureTest extends ArchitectureContract {
         return PackageTable.under("dev.steppe").ofOtherModules("""
             agent.config agent.log agent.object agent.process agent.routes agent.snapshot agent.state agent.tls
             agent.variable applier capacity client client.link client.provider client.session codec command console feasible
-            fsm gate gate.compare gate.fork gate.run
+            fsm gate gate.compare gate.fork
             gateway hcl jobfile jobspec keyvalue metrics model.condition model.config model.job
             model.job.need model.job.policy model.node model.placement model.quota model.rollout
             model.timetable model.volume planner raft.api raft.api.machine raft.log raft.node

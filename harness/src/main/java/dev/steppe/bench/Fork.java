@@ -32,7 +32,7 @@ record Fork(
 
     /** The figures in a document of this fork. */
     List<Metric> metricsOf(JsonNode document) {
-        return jmhJar == null ? metrics : PublishedBenchmarks.metrics(document);
+        return jmhJar == null ? metrics : PublishedBenchmarks.metrics(document, arguments);
     }
 
     /** The command with which a user runs the same; empty if there is none. */

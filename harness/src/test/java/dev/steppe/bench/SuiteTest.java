@@ -78,18 +78,18 @@ final class SuiteTest {
     @Test
     void reportsScoreErrorAndParametersOfJmhOnce() throws Exception {
         Files.writeString(directory.resolve("published.json"), """
-                [{"name": "copy", "title": "Copying", "description": "No disk.", "arguments": ["Copy", "-f", "1"]}]""");
+                [{"name": "copy", "title": "Copying", "description": "No disk.", "arguments": ["-p", "kind=x.y"]}]""");
         PartResult result = new PartResult(PublishedBenchmarks.of(directory).get(0));
         assertThrows(OperatingFault.class, () -> result.add(List.of(JSON.createArrayNode())));
         result.add(List.of(JSON.readTree("""
-                [{"benchmark": "a.b.Copy.bytes", "params": {"kind": "x.y", "length": "8"},
+                [{"benchmark": "a.b.Copy.bytes", "params": {"kind": "x.y", "length": "8", "unset": "3"},
                   "primaryMetric": {"score": 2.5, "scoreError": 0.25, "scoreUnit": "ms/op"}},
-                 {"benchmark": "a.b.Copy.rate",
+                 {"benchmark": "a.b.Copy.rate", "params": {"length": "9"},
                   "primaryMetric": {"score": 7, "scoreError": "NaN", "scoreUnit": "ops/ms"}}]""")));
         String page = new Report(List.of(new Run("", document(result)))).markdown();
         assertTrue(page.contains("| Copy.bytes, kind=x.y, length=8 | 2.5 ms | 250 µs |"), page);
-        assertTrue(page.contains("| Copy.rate, operations/s | 7,000 | – |"), page);
-        assertTrue(page.contains("No disk.") && page.contains(" Copy -f 1\n"), page);
+        assertTrue(page.contains("| Copy.rate, length=9, operations/s | 7,000 | – |"), page);
+        assertTrue(page.contains("No disk.") && page.contains(" -p kind=x.y\n"), page);
         assertEquals(page.indexOf("2.5 ms"), page.lastIndexOf("2.5 ms"), page);
     }
 

@@ -118,7 +118,7 @@ final class SuiteContent implements Report.Content {
 
     private static String method(Run run) {
         int runCount = run.document().path("runs").asInt();
-        return "This command generated the report, on the machine that the last section describes. The "
+        return "The command below generated this report, on the machine that the last section describes. The "
                 + run.setting("suite") + " suite took "
                 + Quantity.number(Math.rint(Run.number(run.document(), "elapsedMs") / 1_000)) + " s. "
                 + (runCount == 1

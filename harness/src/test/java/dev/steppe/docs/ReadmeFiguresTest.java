@@ -1,0 +1,90 @@
+package dev.steppe.docs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.text.NumberFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The README quotes a figure as a link to its section of the page of figures, with the label of its row as the title.
+ * {@code -Dsteppe.figures.update} rewrites the quoted values.
+ */
+final class ReadmeFiguresTest {
+    private static final Path README = Path.of("../README.md");
+    private static final Path PAGE = Path.of("../benchmarks/FIGURES.md");
+    private static final MathContext TWO_DIGITS = new MathContext(2);
+    private static final Pattern QUOTE =
+            Pattern.compile("\\[([^]]+)(]\\(benchmarks/FIGURES\\.md#([\\w-]+) \"([^\"]+)\"\\))");
+    private static final Pattern NUMBER = Pattern.compile("\\d+([,.]\\d+)*");
+
+    /** With its heading. */
+    private static String section(String page, String anchor) {
+        return List.of(page.split("\n## ", -1)).stream()
+                .filter(section -> section.substring(0, section.indexOf('\n'))
+                        .toLowerCase(Locale.ROOT)
+                        .replace(' ', '-')
+                        .equals(anchor))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("the page has no section " + anchor));
+    }
+
+    /** The first value of the quoted row, rounded, with its unit. */
+    private static String figure(String page, MatchResult quote) {
+        String start = "| " + quote.group(4) + " | ";
+        String cell = section(page, quote.group(3))
+                .lines()
+                .filter(line -> line.startsWith(start))
+                .map(line -> line.substring(start.length(), line.indexOf(" |", start.length())))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("section " + quote.group(3) + " has no row " + quote.group(4)));
+        return NUMBER.matcher(cell)
+                .replaceFirst(number -> NumberFormat.getInstance(Locale.US)
+                        .format(new BigDecimal(number.group().replace(",", "")).round(TWO_DIGITS)));
+    }
+
+    private static List<String> numbers(String text) {
+        return NUMBER.matcher(text).results().map(MatchResult::group).toList();
+    }
+
+    @Test
+    void eachQuotedFigureIsThatOfThePageRoundedToTwoDigits() throws IOException {
+        String page = Files.readString(PAGE);
+        String readme = Files.readString(README);
+        String expected = QUOTE.matcher(readme).replaceAll(quote -> "[" + figure(page, quote) + "$2");
+        if (System.getProperty("steppe.figures.update") != null) {
+            Files.writeString(README, expected);
+        }
+        assertEquals(
+                section(expected, "speed"),
+                section(Files.readString(README), "speed"),
+                "run this test with -Dsteppe.figures.update=true");
+    }
+
+    @Test
+    void theThreeItemsHaveNoNumberThatTheirSectionsLack() throws IOException {
+        String page = Files.readString(PAGE);
+        List<String> items = List.of(section(Files.readString(README), "speed").split("\n- ", -1));
+        assertEquals(List.of(), numbers(items.get(0)), "before the list");
+        StringBuilder quoted = new StringBuilder();
+        for (String item : items.subList(1, items.size())) {
+            String section = section(
+                    page,
+                    QUOTE.matcher(item).results().findFirst().orElseThrow().group(3));
+            assertTrue(numbers(section).containsAll(numbers(QUOTE.matcher(item).replaceAll(""))), item);
+            quoted.append(section);
+        }
+        assertEquals(3, items.size() - 1);
+        assertTrue(quoted.indexOf("java -jar benchmarks.jar ") >= 0, "one figure is from JMH");
+        assertTrue(quoted.indexOf("server processes") >= 0, "one figure is from a region of separate processes");
+    }
+}
