@@ -76,7 +76,23 @@ class SimCommandTest {
         assertEquals(0, run("sim", "--world", "engine", "--seed", "2", "--seconds", "5", "--json"));
         JsonNode root = new ObjectMapper().readTree(out.toString());
         assertEquals("engine", root.get("world").asText());
+        assertEquals("mixed", root.get("workload").asText());
+        assertTrue(root.get("coverage").get("task-states-stored").asLong() > 0, out.toString());
+    }
+
+    @Test
+    void simulatesEngineWithTheBasicWorkload() throws IOException {
+        assertEquals(
+                0, run("sim", "--world", "engine", "--workload", "basic", "--seed", "2", "--seconds", "5", "--json"));
+        JsonNode root = new ObjectMapper().readTree(out.toString());
+        assertEquals("basic", root.get("workload").asText());
         assertTrue(root.get("coverage").get("allocation-placed").asLong() > 0, out.toString());
+        assertTrue(root.get("coverage").path("task-states-stored").isMissingNode(), out.toString());
+    }
+
+    @Test
+    void refusesAWorkloadForAnotherWorld() {
+        assertEquals(64, run("sim", "--world", "raft", "--workload", "mixed"));
     }
 
     @Test

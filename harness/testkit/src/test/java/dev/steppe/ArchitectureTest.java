@@ -21,7 +21,7 @@ final class ArchitectureTest extends ArchitectureContract {
             check            | IO | fault
             workload         | IO | fault
             sim              | IO | check fault
-            sim.engine       | IO | check fault sim
+            sim.engine       | IO | check fault sim workload
             sim.region       | IO | check fault sim
             """);
     }

@@ -65,6 +65,12 @@ public final class SimCommand implements Callable<Integer> {
         }
     }
 
+    /** The nodes and jobs of the world {@link World#ENGINE}. */
+    enum Workload {
+        MIXED,
+        BASIC
+    }
+
     private static final long SEEDS_FOR_MUTANT = 1_000;
 
     @Spec
@@ -78,6 +84,12 @@ public final class SimCommand implements Callable<Integer> {
 
     @Option(names = "--world", required = true, paramLabel = "WORD", description = "What to simulate.")
     private World world = World.RAFT;
+
+    @Option(
+            names = "--workload",
+            paramLabel = "WORD",
+            description = "The nodes and jobs of the world engine. By default mixed, and basic with --mutant.")
+    private @Nullable Workload workload;
 
     @Option(
             names = "--seeds",
@@ -105,6 +117,10 @@ public final class SimCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        if (workload != null && world != World.ENGINE) {
+            throw new ParameterException(
+                    spec.commandLine(), "only --world engine has a --workload; omit it for " + name());
+        }
         long firstSeed = seed.choose();
         Map<?, ?> tree;
         if (traceFile == null) {
@@ -131,13 +147,25 @@ public final class SimCommand implements Callable<Integer> {
     private Map<?, ?> play(long firstSeed, @Nullable PrintWriter lines) throws IOException {
         long safetyNs = (long) (seconds() * TimeUnit.SECONDS.toNanos(1));
         if (mutant == null) {
-            return world.run(firstSeed, seedCount(), safetyNs, lines, output::inform);
+            return isMixed()
+                    ? EngineSimulation.Mixed.run(firstSeed, seedCount(), safetyNs, lines, output::inform)
+                    : world.run(firstSeed, seedCount(), safetyNs, lines, output::inform);
         }
         try (MutantLoader loader = MutantLoader.open(mutantsJar(), mutant)) {
-            return loader.run(world.simulation, firstSeed, seedCount(), safetyNs, lines, output::inform);
+            Class<?> simulation = isMixed() ? EngineSimulation.Mixed.class : world.simulation;
+            return loader.run(simulation, firstSeed, seedCount(), safetyNs, lines, output::inform);
         } catch (MutantLoader.NoSuchMutant refusal) {
             throw new ParameterException(spec.commandLine(), String.valueOf(refusal.getMessage()), refusal);
         }
+    }
+
+    /** A known violation of the mixed workload must not pass for the mistake of a mutant. */
+    private boolean isMixed() {
+        return world == World.ENGINE && (workload == null ? mutant == null : workload == Workload.MIXED);
+    }
+
+    private String workloadName() {
+        return isMixed() ? "mixed" : "basic";
     }
 
     private long seedCount() {
@@ -169,6 +197,9 @@ public final class SimCommand implements Callable<Integer> {
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("schema", "steppe/sim/v1");
         document.put("world", name());
+        if (world == World.ENGINE) {
+            document.put("workload", workloadName());
+        }
         tree.forEach((key, value) -> document.put(String.valueOf(key), value));
         return Jackson.MAPPER.valueToTree(document).toPrettyString();
     }
@@ -191,6 +222,7 @@ public final class SimCommand implements Callable<Integer> {
 
     private String replayLine(Map<?, ?> failed) {
         return "java -jar steppe.jar sim --world " + name() + " --seed " + failed.get("seed") + " --seconds "
-                + seconds() + (mutant == null ? "" : " --mutant " + mutant);
+                + seconds() + (world == World.ENGINE ? " --workload " + workloadName() : "")
+                + (mutant == null ? "" : " --mutant " + mutant);
     }
 }

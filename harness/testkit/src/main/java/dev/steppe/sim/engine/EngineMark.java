@@ -1,5 +1,7 @@
 package dev.steppe.sim.engine;
 
+import java.util.List;
+
 /** An event that some runs should have. */
 enum EngineMark {
     ALLOCATION_PLACED,
@@ -45,5 +47,24 @@ enum EngineMark {
     /** A server took a snapshot while it had applied uncommitted entries. */
     CAPTURED_BEHIND_APPENDED,
     /** The region moved to the newest level while it had allocations. */
-    LEVEL_RAISED
+    LEVEL_RAISED,
+    /** A job waited for its quota. */
+    QUOTA_REACHED,
+    /** A job held a node that another job could have used. */
+    NODE_RESERVED,
+    DEVICE_SHARED,
+    VOLUME_CLAIMED,
+    SYSBATCH_PLACED,
+    PERIODIC_LAUNCHED,
+    TASK_STATES_STORED;
+
+    static final List<EngineMark> ONLY_BASIC = List.of(CORE_ASSIGNED, LEVEL_RAISED);
+    static final List<EngineMark> ONLY_MIXED = List.of(
+            QUOTA_REACHED,
+            NODE_RESERVED,
+            DEVICE_SHARED,
+            VOLUME_CLAIMED,
+            SYSBATCH_PLACED,
+            PERIODIC_LAUNCHED,
+            TASK_STATES_STORED);
 }

@@ -3,6 +3,7 @@ package dev.steppe.sim.engine;
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.check.InvariantViolated;
 import dev.steppe.fault.SeededRandom;
+import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.sim.Course;
 import dev.steppe.sim.QuietLog;
 import dev.steppe.sim.SeedOutcome;
@@ -21,19 +22,31 @@ final class EngineRun {
     /** About the time from a request to its plan. */
     private static final long PLANNING_MS = 15;
 
+    private static final long RESERVATIONS_END_MS = 5_000;
     private static final int SEED_COUNT = 1 << 30;
 
     private final EngineWorld world;
     private final SimFleet fleet;
     private final JobOperator jobs;
+    private final @Nullable MixedOperator mixed;
     private final RestPhase rest;
 
-    /** {@code lines} receives a line for each event; null for none. */
+    /** A run with the basic workload. {@code lines} receives a line for each event; null for none. */
     EngineRun(Setup setup, Course course, @Nullable PrintWriter lines) {
-        world = new EngineWorld(setup, course, new Trace(lines));
+        this(setup, null, course, lines);
+    }
+
+    private EngineRun(Setup setup, @Nullable MixedWork work, Course course, @Nullable PrintWriter lines) {
+        world = new EngineWorld(setup, work, course, new Trace(lines));
         fleet = new SimFleet(world);
         jobs = new JobOperator(world, fleet);
+        mixed = work == null ? null : new MixedOperator(world, fleet, jobs, work);
         rest = new RestPhase(world, fleet, jobs);
+    }
+
+    /** A run with the mixed workload. */
+    static EngineRun mixed(long seed, Course course, @Nullable PrintWriter lines) {
+        return new EngineRun(Setup.mixed(seed), new MixedWork(seed), course, lines);
     }
 
     /** Runs with random events for {@code faultsMs}, and then until the region is at rest. */
@@ -41,8 +54,9 @@ final class EngineRun {
         Setup.Rates rates = world.setup().rates();
         return play(() -> {
             NodeOperator nodes = new NodeOperator(world, fleet);
+            Consumer<SeededRandom> act = mixed == null ? jobs::act : mixed::act;
             repeat("job event", rates.job(), random -> {
-                jobs.act(random);
+                act.accept(random);
                 if (random.hits(rates.node())) {
                     world.after(random.between(1, PLANNING_MS), () -> nodes.invalidatePlans(random));
                 }
@@ -60,12 +74,21 @@ final class EngineRun {
         try {
             world.start();
             fleet.start();
+            if (mixed != null) {
+                mixed.start();
+            }
             world.course().calm(false);
             if (world.setup().isCalm()) {
                 rest.watchQueue();
             }
             faultPhase.run();
             rest.run();
+            if (mixed != null) {
+                // Without reservations, no job may wait beside a node that has capacity for it.
+                mixed.reserve(ReservationConfig.OFF);
+                world.run(RESERVATIONS_END_MS, () -> rest.reservations().equals(ReservationConfig.OFF));
+                rest.awaitRest();
+            }
         } catch (InvariantViolated violation) {
             failure = world.failure(violation);
         } catch (InvariantBroken broken) {

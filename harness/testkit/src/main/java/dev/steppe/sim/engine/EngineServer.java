@@ -13,8 +13,10 @@ import dev.steppe.leader.LeaderAgent;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
+import dev.steppe.queue.QueueReport;
 import dev.steppe.queue.QueueView;
 import dev.steppe.raft.api.ChangeListener;
 import dev.steppe.raft.api.Member;
@@ -46,7 +48,6 @@ import org.agrona.concurrent.EpochClock;
 
 /** One process of a server: the production log, state machine and agents, wired as in the engine, and observed. */
 final class EngineServer implements ServerProgram.ServerProcess {
-    private static final long WALL_CLOCK_ORIGIN_MS = 1_800_000_000_000L;
 
     private final EngineWorld world;
     private final int memberId;
@@ -76,7 +77,7 @@ final class EngineServer implements ServerProgram.ServerProcess {
         NodeWorld watched = new NodeWorld(
                 host.clock(), host.entropy(), host.haltSwitch(), host.transports(), watch, host.wallClock());
         node = RaftNode.open(config, directory, watched, machine, new Roles());
-        EpochClock wallClock = () -> WALL_CLOCK_ORIGIN_MS + world.nowMs();
+        EpochClock wallClock = world::wallClockMs;
         AgentWiring.Agents wired = wiring.wire(
                 node,
                 scheduling(world.setup().scheduling(), config.maxEntryBytes()),
@@ -148,6 +149,10 @@ final class EngineServer implements ServerProgram.ServerProcess {
 
     StateView view() {
         return wiring.published().get();
+    }
+
+    QueueStatus queue() {
+        return QueueReport.of(view(), leader.queueView());
     }
 
     /** Passes a request to the leader agent; {@code onResponse} is called once. */

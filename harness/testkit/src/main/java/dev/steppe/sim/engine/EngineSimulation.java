@@ -13,37 +13,60 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The world of one region's engine, for {@link Simulation}. */
+/**
+ * The world of one region's engine, for {@link Simulation}. Its {@link #run} plays the basic workload, whose histories
+ * the regression seeds depend on.
+ */
 public final class EngineSimulation {
     /** A run takes far longer than one of rollouts, so fewer are tried. */
     private static final int SHRINKING_RUNS_MAX = 60;
 
     private EngineSimulation() {}
 
+    /** The same world with the mixed workload. */
+    public static final class Mixed {
+        private Mixed() {}
+
+        /** {@link Simulation#run} for this world. */
+        public static Map<String, Object> run(
+                long firstSeed, long seedCount, long safetyNs, @Nullable PrintWriter lines, Consumer<String> narrator) {
+            return Simulation.run(
+                    (seed, seedLines) -> play(EngineRun::mixed, seed, safetyNs, seedLines),
+                    firstSeed,
+                    seedCount,
+                    lines,
+                    narrator);
+        }
+    }
+
+    private interface Runs {
+        EngineRun create(long seed, Course course, @Nullable PrintWriter lines);
+    }
+
     /** {@link Simulation#run} for this world. */
     public static Map<String, Object> run(
             long firstSeed, long seedCount, long safetyNs, @Nullable PrintWriter lines, Consumer<String> narrator) {
-        long faultsMs = TimeUnit.NANOSECONDS.toMillis(safetyNs);
+        Runs basic = (seed, course, seedLines) -> new EngineRun(Setup.of(seed), course, seedLines);
         return Simulation.run(
-                (seed, seedLines) -> play(seed, faultsMs, seedLines), firstSeed, seedCount, lines, narrator);
+                (seed, seedLines) -> play(basic, seed, safetyNs, seedLines), firstSeed, seedCount, lines, narrator);
     }
 
-    private static SeedOutcome play(long seed, long faultsMs, @Nullable PrintWriter lines) {
-        Setup setup = Setup.of(seed);
+    private static SeedOutcome play(Runs runs, long seed, long safetyNs, @Nullable PrintWriter lines) {
+        long faultsMs = TimeUnit.NANOSECONDS.toMillis(safetyNs);
         Course course = Course.random(seed);
-        SeedOutcome outcome = new EngineRun(setup, course, lines).play(faultsMs);
+        SeedOutcome outcome = runs.create(seed, course, lines).play(faultsMs);
         Failure failure = outcome.failure();
         if (failure == null) {
             return outcome;
         }
         SortedMap<String, Integer> shortest =
                 Shrinker.shrink(course.deviations(), List.of(), SHRINKING_RUNS_MAX, candidate -> {
-                    Failure other = new EngineRun(setup, Course.of(candidate), null)
+                    Failure other = runs.create(seed, Course.of(candidate), null)
                             .play(faultsMs)
                             .failure();
                     return other != null && other.invariant().equals(failure.invariant());
                 });
-        EngineRun shortRun = new EngineRun(setup, Course.of(shortest), null);
+        EngineRun shortRun = runs.create(seed, Course.of(shortest), null);
         shortRun.play(faultsMs);
         Failure withSteps = new Failure(failure.invariant(), failure.detail(), failure.atEvent(), shortRun.steps());
         return new SeedOutcome(

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The three servers of a region, the way to their leader, and the checkers that watch them. */
 final class EngineWorld {
+    private static final long WALL_CLOCK_ORIGIN_MS = 1_800_000_000_000L;
     private static final long LATENCY_MS = 1;
     /** Several times the events of the busiest run that comes to rest. */
     private static final long EVENTS_MAX = 15_000_000;
@@ -45,6 +46,7 @@ final class EngineWorld {
             CoverageMark.POWER_LOST);
 
     private final Setup setup;
+    private final @Nullable MixedWork mixed;
     private final Course course;
     private final Trace trace;
     private final SimGroup group;
@@ -62,8 +64,9 @@ final class EngineWorld {
     private boolean isResting;
     private int restartLevel = ApplyRule.NEWEST_LEVEL;
 
-    EngineWorld(Setup setup, Course course, Trace trace) {
+    EngineWorld(Setup setup, @Nullable MixedWork mixed, Course course, Trace trace) {
         this.setup = setup;
+        this.mixed = mixed;
         this.course = course;
         this.trace = trace;
         random = new SeededRandom(setup.seed());
@@ -95,6 +98,12 @@ final class EngineWorld {
 
     Setup setup() {
         return setup;
+    }
+
+    /** Null if the run has the basic workload. */
+    @Nullable
+    MixedWork mixed() {
+        return mixed;
     }
 
     Course course() {
@@ -150,6 +159,11 @@ final class EngineWorld {
     void endFaults() {
         course.calm(true);
         isResting = true;
+    }
+
+    /** The wall clock of all machines. */
+    long wallClockMs() {
+        return WALL_CLOCK_ORIGIN_MS + nowMs();
     }
 
     long nowMs() {
@@ -226,6 +240,8 @@ final class EngineWorld {
     SeedOutcome outcome(@Nullable Failure failure) {
         group.conclude();
         SortedMap<String, Long> coverage = findings.coverage();
+        (mixed == null ? EngineMark.ONLY_MIXED : EngineMark.ONLY_BASIC)
+                .forEach(mark -> coverage.remove(Findings.label(mark)));
         MARKS_OF_LOG.forEach(
                 mark -> coverage.put(Findings.label(mark), group.coverage().count(mark)));
         return new SeedOutcome(setup.seed(), failure, trace.hash(), trace.eventCount(), group.nowNs(), coverage);

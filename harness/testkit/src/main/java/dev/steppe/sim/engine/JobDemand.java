@@ -1,6 +1,7 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
@@ -11,9 +12,12 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Compares a job with its allocations in one view, without the reconciler's code. */
@@ -69,8 +73,8 @@ final class JobDemand {
 
     /** What a planner would have to change; empty if nothing. */
     String problem() {
-        if (job == null || job.stopped()) {
-            return live.isEmpty() ? "" : "it is stopped, and has " + live.get(0);
+        if (job == null || job.stopped() || job.spec().lineage().isParent()) {
+            return live.isEmpty() ? "" : "it is stopped or periodic, and has " + live.get(0);
         }
         if (job.spec().type().isOnEveryNode()) {
             return "";
@@ -136,16 +140,19 @@ final class JobDemand {
         return hasSucceeded || (row.history().next() == null && ((isBatch && isDone) || hasFailedForGood));
     }
 
-    /** A node on which a missing allocation would fit; null if there is none. */
+    /** A node that is not {@code reserved} and on which a missing allocation would fit; null if there is none. */
     @Nullable
-    String unusedNode() {
-        if (job == null || job.stopped() || job.spec().allAtOnce()) {
+    String unusedNode(Set<String> reserved) {
+        if (job == null || job.stopped() || job.spec().lineage().isParent()) {
+            return null;
+        }
+        if (job.spec().allAtOnce() && !fitsAtOnce(job, reserved)) {
             return null;
         }
         for (TaskGroup group : job.spec().groups()) {
-            if (isPlacing(job, group)) {
+            if (isPlacing(job, group) && QuotaUsage.hasRoom(view, job.key().namespace(), List.of(group))) {
                 for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
-                    if (NodeUsage.fits(view, ordinal, job.spec(), group) && !hasFailedOn(ordinal)) {
+                    if (fittingCount(job, group, ordinal, reserved) > 0) {
                         return view.nodeAt(ordinal).node().id();
                     }
                 }
@@ -154,10 +161,44 @@ final class JobDemand {
         return null;
     }
 
+    private long fittingCount(JobVersion current, TaskGroup group, int ordinal, Set<String> reserved) {
+        String nodeId = view.nodeAt(ordinal).node().id();
+        return reserved.contains(nodeId) || isDoneOn(current, nodeId)
+                ? 0
+                : NodeUsage.fittingCount(view, ordinal, current.spec(), group);
+    }
+
+    /**
+     * Whether the plan has only to add the missing allocations, and all of them fit. Groups are placed without
+     * backtracking, so each earlier allocation may spoil the best node of a later group.
+     */
+    private boolean fitsAtOnce(JobVersion current, Set<String> reserved) {
+        boolean isSettled = live.stream()
+                .allMatch(row -> current.equals(versionOf(row, view))
+                        && row.status().client() != ClientStatus.UNKNOWN
+                        && !row.history().transition().migrate());
+        List<TaskGroup> missing = new ArrayList<>();
+        for (TaskGroup group : current.spec().groups()) {
+            int missingCount = Math.max(0, missingCount(group));
+            long room = IntStream.range(0, view.nodeCount())
+                    .mapToLong(ordinal -> fittingCount(current, group, ordinal, reserved))
+                    .sorted()
+                    .limit(Math.max(0, view.nodeCount() - missing.size()))
+                    .sum();
+            if (room < missingCount) {
+                return false;
+            }
+            missing.addAll(Collections.nCopies(missingCount, group));
+        }
+        return isSettled && QuotaUsage.hasRoom(view, current.key().namespace(), missing);
+    }
+
     /** Whether a planner would place an allocation of the group's current version, if it found a node. */
     private boolean isPlacing(JobVersion current, TaskGroup group) {
         if (current.spec().type().isOnEveryNode()) {
-            return group.count() > 0 && !hasUnfinishedDeployment(view, current);
+            // A sysbatch run that has ended does not reach the nodes that it has missed.
+            boolean isOver = current.spec().type().runsToCompletion() && open.isEmpty();
+            return group.count() > 0 && !isOver && !hasUnfinishedDeployment(view, current);
         }
         boolean awaitsDelay = allocations.stream()
                 .anyMatch(row -> row.status().client() == ClientStatus.FAILED
@@ -200,13 +241,12 @@ final class JobDemand {
                         .anyMatch(state -> view.logTimeMs() < state.atMs() + stopAfterMs + killMs);
     }
 
-    /** A system job does not return to a node on which it has failed. */
-    private boolean hasFailedOn(int ordinal) {
-        String nodeId = view.nodeAt(ordinal).node().id();
-        return job != null
-                && job.spec().type().isOnEveryNode()
+    /** A system job does not return to a node on which it has failed, nor a sysbatch job to one on which it has run. */
+    private boolean isDoneOn(JobVersion current, String nodeId) {
+        JobType type = current.spec().type();
+        return type.isOnEveryNode()
                 && allocations.stream()
-                        .anyMatch(row ->
-                                row.nodeId().equals(nodeId) && row.status().client() == ClientStatus.FAILED);
+                        .anyMatch(row -> row.nodeId().equals(nodeId)
+                                && (type.runsToCompletion() || row.status().client() == ClientStatus.FAILED));
     }
 }

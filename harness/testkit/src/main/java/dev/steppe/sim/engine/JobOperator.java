@@ -32,6 +32,7 @@ final class JobOperator {
         this.fleet = fleet;
     }
 
+    /** One request of the basic workload. */
     void act(SeededRandom random) {
         JobType type = random.hits(100) ? JobType.SYSTEM : random.hits(650) ? JobType.SERVICE : JobType.BATCH;
         int jobCount = type == JobType.SYSTEM ? 2 : type == JobType.SERVICE ? SERVICE_COUNT : BATCH_COUNT;
@@ -46,8 +47,7 @@ final class JobOperator {
         } else if (dice < 11) {
             configure(random);
         } else if (dice < 12) {
-            world.tell("operator", "collects garbage");
-            world.request(GatewayMessage.Collect::new, response -> {});
+            collect();
         } else if (job == null || dice < 22) {
             submit(
                     jobs.job(
@@ -62,6 +62,11 @@ final class JobOperator {
         } else {
             steer(job, random);
         }
+    }
+
+    void collect() {
+        world.tell("operator", "collects garbage");
+        world.request(GatewayMessage.Collect::new, response -> {});
     }
 
     void submit(Job job, String verb) {
@@ -103,7 +108,7 @@ final class JobOperator {
         submit(jobs.plain(key, type, count, size, 2_000 + random.skewed(10_000)), "fills the fleet with");
     }
 
-    private void configure(SeededRandom random) {
+    void configure(SeededRandom random) {
         SchedulerConfig config = new SchedulerConfig(
                 random.hits(700) ? SchedulerConfig.Algorithm.BINPACK : SchedulerConfig.Algorithm.SPREAD,
                 new SchedulerConfig.Preemption(true, false, random.hits(600), random.hits(800)),
@@ -113,20 +118,21 @@ final class JobOperator {
         propose(new Command.SetSchedulerConfig(config));
     }
 
-    private void change(JobVersion job, SeededRandom random) {
+    void change(JobVersion job, SeededRandom random) {
         JobKey key = job.key();
-        int countMax = job.spec().type() == JobType.SYSTEM ? 2 : GROUP_COUNT_MAX;
+        String group = job.spec().groups().get(0).name();
+        int countMax = job.spec().type().isOnEveryNode() ? 2 : GROUP_COUNT_MAX;
         propose(
                 switch (random.below(8)) {
                     case 0, 1 -> new Command.StopJob(key);
                     case 2 -> new Command.PurgeJob(key, 0);
                     case 3 -> new Command.RevertJob(key, random.below((int) job.version() + 1), Command.ANY_INDEX, 0);
                     case 4 -> new Command.EvaluateJob(key, random.hits(500));
-                    default -> new Command.ScaleGroup(key, "web", (int) random.skewed(countMax), Command.ANY_INDEX, 0);
+                    default -> new Command.ScaleGroup(key, group, (int) random.skewed(countMax), Command.ANY_INDEX, 0);
                 });
     }
 
-    private void steer(JobVersion job, SeededRandom random) {
+    void steer(JobVersion job, SeededRandom random) {
         Deployment deployment = world.view().activeDeployment(job);
         List<Allocation> live = new JobDemand(world.view(), job.key()).live();
         if (deployment != null && random.hits(700)) {
@@ -153,6 +159,15 @@ final class JobOperator {
         });
     }
 
+    /** Stops the periodic jobs, which would never let the region rest. */
+    void stopPeriodicJobs() {
+        world.view().forEachJob(job -> {
+            if (job.spec().lineage().isParent() && !job.stopped()) {
+                propose(new Command.StopJob(job.key()));
+            }
+        });
+    }
+
     /** Stops the batch jobs that are about as large as the fleet. */
     void stopFillingBatchJobs() {
         for (int number : FILLING_NUMBERS) {
@@ -173,7 +188,7 @@ final class JobOperator {
                                 group.healthyCount() >= group.canaries().desiredCount());
     }
 
-    private void propose(Command command) {
+    void propose(Command command) {
         world.tell("operator", command.toString());
         world.propose(command);
     }

@@ -6,8 +6,8 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.job.need.NetworkAsk;
+import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
@@ -15,21 +15,27 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.volume.Volume;
 import dev.steppe.state.StateView;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * What is taken of a node, and what fits there, computed plainly and without the planner's code. It knows the requests
- * and constraints of {@link RandomJobs}.
+ * and constraints of {@link RandomJobs} and {@link MixedWork}.
  */
 final class NodeUsage {
+    static final int WHOLE_DEVICE = 1_000;
+
     private final Node node;
     private final Set<Integer> ports = new HashSet<>(); // look-up only, as are the next two
     private final Set<Integer> cores = new HashSet<>();
-    private final Set<String> devices = new HashSet<>();
+    private final Map<String, Integer> deviceThousandths = new HashMap<>();
     private long cpuMhz;
     private long memoryMb;
     private long diskMb;
@@ -38,11 +44,11 @@ final class NodeUsage {
         this.node = node;
     }
 
-    /** Whether the node could take another allocation of the group now, without preemption. */
-    static boolean fits(StateView view, int ordinal, Job job, TaskGroup group) {
+    /** How many more allocations of the group the node could take now, without preemption. */
+    static long fittingCount(StateView view, int ordinal, Job job, TaskGroup group) {
         NodeRow row = view.nodeAt(ordinal);
-        if (!acceptsWork(row) || !admits(row.node(), job, group)) {
-            return false;
+        if (!acceptsWork(row) || !admits(row.node(), job, group) || !reachesVolumes(view, row.node(), job, group)) {
+            return 0;
         }
         NodeUsage usage = new NodeUsage(row.node());
         List<Allocation> live = view.liveAllocationsOn(ordinal);
@@ -51,26 +57,64 @@ final class NodeUsage {
             usage.addPorts(allocation.held());
             usage.addCoresAndDevices(allocation.held());
         });
-        boolean isOnePerNode = wantsDistinctHosts(group) || job.type().isOnEveryNode();
-        return usage.hasFree(group)
-                && (!isOnePerNode || ofGroup(live, job.key(), group.name()).isEmpty());
+        if (wantsDistinctHosts(group) || job.type().isOnEveryNode()) {
+            return ofGroup(live, job.key(), group.name()).isEmpty() ? Math.min(1, usage.fittingCount(group)) : 0;
+        }
+        return usage.fittingCount(group);
+    }
+
+    /** Whether its CSI volumes are ready, and not written by another job alone. */
+    private static boolean reachesVolumes(StateView view, Node node, Job job, TaskGroup group) {
+        for (VolumeAsk request : group.needs().volumes()) {
+            Volume volume = view.volume(job.key().namespace(), request.source());
+            if (request.kind() == VolumeAsk.Kind.CSI
+                    && (volume == null
+                            || !volume.ready()
+                            || !node.equipment().plugins().containsKey(volume.where())
+                            || isTaken(volume, job.key()))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether the volume allows one writer, and another job has claimed it. */
+    static boolean isTaken(Volume volume, JobKey job) {
+        return volume.modes().contains(MixedWork.SINGLE_WRITER)
+                && volume.claims().stream().anyMatch(claim -> !claim.job().equals(job));
     }
 
     static boolean acceptsWork(NodeRow node) {
         return node.status() == NodeStatus.READY && node.eligibility() == NodeRow.Eligibility.ELIGIBLE;
     }
 
-    /** Whether the datacenters and the constraints on racks allow the node. */
+    /** Whether the datacenters, the pool, the constraints and the kinds of volumes allow the node. */
     static boolean admits(Node node, Job job, TaskGroup group) {
-        for (Constraint constraint : group.constraints()) {
-            if (constraint.left().equals(RandomJobs.RACK)) {
-                boolean isEqual = constraint.right().equals(node.meta().get("rack"));
-                if (isEqual != (constraint.operator() == Constraint.Operator.EQUAL)) {
-                    return false;
-                }
-            }
+        return (job.datacenters().contains(node.datacenter())
+                        || job.datacenters().contains("*"))
+                && (job.nodePool().equals(node.nodePool()) || job.nodePool().equals(Job.ALL_POOL))
+                && Stream.concat(job.constraints().stream(), group.constraints().stream())
+                        .allMatch(constraint -> meets(node, constraint))
+                && group.needs().volumes().stream()
+                        .allMatch(request -> request.kind() == VolumeAsk.Kind.HOST
+                                ? node.equipment().volumes().containsKey(request.source())
+                                : !node.equipment().plugins().isEmpty());
+    }
+
+    private static boolean meets(Node node, Constraint constraint) {
+        if (constraint.equals(RandomJobs.DISTINCT_HOSTS)) {
+            return true;
         }
-        return job.datacenters().contains(node.datacenter());
+        String target = constraint.left();
+        String key = target.substring(target.indexOf('.') + 1, target.length() - 1);
+        String value = (target.startsWith("${meta.") ? node.meta() : node.attributes()).getOrDefault(key, "");
+        return switch (constraint.operator()) {
+            case EQUAL -> value.equals(constraint.right());
+            case NOT_EQUAL -> !value.equals(constraint.right());
+            // The workload has only lower bounds, and versions of equal length.
+            case VERSION -> (">= " + value).compareTo(constraint.right()) >= 0;
+            default -> throw new IllegalArgumentException("the simulation cannot judge " + constraint);
+        };
     }
 
     static boolean wantsDistinctHosts(TaskGroup group) {
@@ -94,27 +138,40 @@ final class NodeUsage {
             int staticPort = requested.get(i).staticPort();
             hasPorts = staticPort == 0 ? isDynamic(node, number) : number == staticPort;
         }
-        int deviceCount = held.devices().stream()
-                .mapToInt(device -> device.instances().size())
-                .sum();
         return hasPorts
                 && row.resources().equals(amounts(group, node))
                 && held.cores().size() == task(group).needs().coreCount()
-                && deviceCount == deviceCount(group);
+                && QuotaUsage.thousandths(held) == gpuThousandths(group);
     }
 
+    /** The main task. Any other is a sidecar that needs only CPU and memory. */
     private static Task task(TaskGroup group) {
         return group.tasks().get(0);
     }
 
-    private static int deviceCount(TaskGroup group) {
-        return task(group).needs().devices().stream().mapToInt(DeviceAsk::count).sum();
+    static int gpuThousandths(TaskGroup group) {
+        return task(group).needs().devices().stream()
+                .mapToInt(request -> WHOLE_DEVICE * request.count() + request.thousandths())
+                .sum();
+    }
+
+    static int thousandthsOfEach(Held.Device device) {
+        return device.thousandths() == 0 ? WHOLE_DEVICE : device.thousandths();
+    }
+
+    /** Without reserved cores. */
+    static int cpuMhz(TaskGroup group) {
+        return group.tasks().stream().mapToInt(Task::cpuMhz).sum();
+    }
+
+    static int memoryMb(TaskGroup group) {
+        return group.tasks().stream().mapToInt(Task::memoryMb).sum();
     }
 
     private static Resources amounts(TaskGroup group, Node node) {
-        Task task = task(group);
-        int coresMhz = task.needs().coreCount() * node.equipment().cores().coreMhz();
-        return new Resources(task.cpuMhz() + coresMhz, task.memoryMb(), group.diskMb());
+        int coresMhz =
+                task(group).needs().coreCount() * node.equipment().cores().coreMhz();
+        return new Resources(cpuMhz(group) + coresMhz, memoryMb(group), group.diskMb());
     }
 
     private static boolean isDynamic(Node node, int port) {
@@ -145,7 +202,8 @@ final class NodeUsage {
         }
         for (Held.Device device : held.devices()) {
             for (String instance : device.instances()) {
-                areFree &= devices.add(instance) && deviceIds().contains(instance);
+                areFree &= deviceThousandths.merge(instance, thousandthsOfEach(device), Integer::sum) <= WHOLE_DEVICE
+                        && deviceIds().contains(instance);
             }
         }
         return areFree;
@@ -164,23 +222,42 @@ final class NodeUsage {
         return List.of(capacity.cpuMhz() - cpuMhz, capacity.memoryMb() - memoryMb, capacity.diskMb() - diskMb);
     }
 
-    boolean hasFree(Resources amounts) {
+    private long fittingCount(TaskGroup group) {
+        Resources amounts = amounts(group, node);
         List<Long> free = free();
-        return free.get(0) >= amounts.cpuMhz() && free.get(1) >= amounts.memoryMb() && free.get(2) >= amounts.diskMb();
+        Equipment equipment = node.equipment();
+        List<NetworkAsk.Port> requested = group.needs().network().ports();
+        long freePortCount = equipment.ports().dynamicMax()
+                - equipment.ports().dynamicMin()
+                + 1L
+                - ports.stream().filter(port -> isDynamic(node, port)).count();
+        LongStream byStaticPorts = requested.stream()
+                .filter(NetworkAsk.Port::isStatic)
+                .mapToLong(port -> ports.contains(port.staticPort()) ? 0 : 1);
+        LongStream byAmounts = LongStream.of(
+                times(free.get(0), amounts.cpuMhz()),
+                times(free.get(1), amounts.memoryMb()),
+                times(free.get(2), amounts.diskMb()),
+                times(
+                        freePortCount,
+                        requested.stream().filter(port -> !port.isStatic()).count()),
+                times(
+                        equipment.cores().ids().size() - cores.size(),
+                        task(group).needs().coreCount()),
+                fittingDeviceCount(gpuThousandths(group)));
+        return LongStream.concat(byStaticPorts, byAmounts).min().orElseThrow();
     }
 
-    private boolean hasFree(TaskGroup group) {
-        Equipment equipment = node.equipment();
-        long dynamicCount = equipment.ports().dynamicMax() - equipment.ports().dynamicMin() + 1L;
-        dynamicCount -= ports.stream().filter(port -> isDynamic(node, port)).count();
-        for (NetworkAsk.Port port : group.needs().network().ports()) {
-            if (port.staticPort() == 0 ? --dynamicCount < 0 : ports.contains(port.staticPort())) {
-                return false;
-            }
+    private long fittingDeviceCount(int thousandths) {
+        if (thousandths % WHOLE_DEVICE == 0) {
+            return times(deviceIds().size() - deviceThousandths.size(), thousandths / WHOLE_DEVICE);
         }
-        return hasFree(amounts(group, node))
-                && cores.size() + task(group).needs().coreCount()
-                        <= equipment.cores().ids().size()
-                && devices.size() + deviceCount(group) <= deviceIds().size();
+        return deviceIds().stream()
+                .mapToLong(id -> times(WHOLE_DEVICE - deviceThousandths.getOrDefault(id, 0), thousandths))
+                .sum();
+    }
+
+    private static long times(long free, long requested) {
+        return requested == 0 ? Long.MAX_VALUE : Math.max(0, free) / requested;
     }
 }

@@ -1,9 +1,12 @@
 package dev.steppe.sim.engine;
 
+import dev.steppe.command.Command;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
@@ -12,6 +15,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.volume.Volume;
 import dev.steppe.state.StateView;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 
 /** Checks the rules of placement for the nodes, allocations and jobs that an entry has changed. */
 final class PlacementChecker {
@@ -28,9 +33,11 @@ final class PlacementChecker {
     private static final int PURGED_PRIORITY = 50;
 
     private final Findings findings;
+    private final LongSupplier wallClock;
 
-    PlacementChecker(Findings findings) {
+    PlacementChecker(Findings findings, LongSupplier wallClock) {
         this.findings = findings;
+        this.wallClock = wallClock;
     }
 
     void check(AppliedEntry entry) {
@@ -54,6 +61,9 @@ final class PlacementChecker {
         for (long id : view.journal().evaluations()) {
             Evaluation row = Objects.requireNonNull(view.evaluation(id));
             findings.metIf(row.status() == Evaluation.Status.BLOCKED, EngineMark.EVALUATION_BLOCKED);
+            findings.metIf(
+                    row.failures().stream().anyMatch(failure -> failure.quotaShortage() != null),
+                    EngineMark.QUOTA_REACHED);
             jobs.add(row.job());
         }
         for (int ordinal : nodes) {
@@ -64,6 +74,10 @@ final class PlacementChecker {
             }
         }
         jobs.forEach(key -> checkJob(entry, key));
+        QuotaUsage.check(entry, findings);
+        if (entry.command() instanceof Command.LaunchPeriodic launch) {
+            checkLaunch(entry, launch);
+        }
         findings.metIf(
                 view.level() > entry.before().level() && view.content().allocationCount() > 0, EngineMark.LEVEL_RAISED);
     }
@@ -78,7 +92,8 @@ final class PlacementChecker {
             findings.check(usage.addCoresAndDevices(row.held()), "PL3", "a core or device is taken or absent", row);
             usage.addAmounts(row.resources());
         }
-        findings.check(usage.hasFree(Resources.NONE), "PL1", "a node is overcommitted by", live);
+        findings.check(
+                usage.free().stream().allMatch(amount -> amount >= 0), "PL1", "a node is overcommitted by", live);
         List<Long> free = List.of(
                 (long) view.freeCpuMhz(ordinal), (long) view.freeMemoryMb(ordinal), (long) view.freeDiskMb(ordinal));
         findings.check(
@@ -106,6 +121,10 @@ final class PlacementChecker {
             findings.check(version.equals(current) || mayBeOlder, "PL6", "placed for an old version", row);
             findings.check(NodeUsage.admits(node.node(), version.spec(), group), "PL8", "breaks a constraint", row);
             findings.check(NodeUsage.isAsRequested(row, group, node.node()), "PL8", "is not as requested", row);
+            checkVolumes(view, row, group);
+            if (version.spec().type() == JobType.SYSBATCH) {
+                checkSysbatch(entry.before(), row);
+            }
             if (NodeUsage.wantsDistinctHosts(group)) {
                 // A later placement of the entry may be of another version, which allows it to share.
                 List<Allocation> siblings =
@@ -125,6 +144,8 @@ final class PlacementChecker {
         findings.metIf(!row.held().ports().isEmpty(), EngineMark.PORT_ASSIGNED);
         findings.metIf(!row.held().cores().isEmpty(), EngineMark.CORE_ASSIGNED);
         findings.metIf(!row.held().devices().isEmpty(), EngineMark.DEVICE_ASSIGNED);
+        findings.metIf(
+                row.held().devices().stream().anyMatch(device -> device.thousandths() > 0), EngineMark.DEVICE_SHARED);
         findings.metIf(row.origin().canary(), EngineMark.CANARY_PLACED);
         findings.metIf(!row.history().tracker().attempts().isEmpty(), EngineMark.ALLOCATION_RESCHEDULED);
     }
@@ -144,7 +165,7 @@ final class PlacementChecker {
             Allocation winner = winnerId == null ? null : entry.after().allocation(winnerId);
             boolean isJustified = winner != null
                     && winner.nodeId().equals(row.nodeId())
-                    && RandomJobs.priorityOf(winner.slot().job()) > priorityOfVictim(row, entry.before());
+                    && priorityOf(winner, entry.before()) > priorityOf(row, entry.before());
             findings.check(isJustified, "PL11", "evicted for " + winner, row);
             findings.met(EngineMark.ALLOCATION_EVICTED);
         }
@@ -154,10 +175,71 @@ final class PlacementChecker {
         findings.metIf(client == ClientStatus.UNKNOWN, EngineMark.ALLOCATION_DISCONNECTED);
     }
 
-    private static int priorityOfVictim(Allocation row, StateView view) {
-        return view.job(row.slot().job()) == null
-                ? PURGED_PRIORITY
-                : RandomJobs.priorityOf(row.slot().job());
+    /** All versions of a simulated job have the same priority. */
+    private static int priorityOf(Allocation row, StateView view) {
+        JobVersion job = view.job(row.slot().job());
+        return job == null ? PURGED_PRIORITY : job.spec().priority();
+    }
+
+    /** PL17. */
+    private void checkVolumes(StateView view, Allocation row, TaskGroup group) {
+        for (VolumeAsk request : group.needs().volumes()) {
+            if (request.kind() == VolumeAsk.Kind.CSI) {
+                Volume volume = view.volume(row.slot().job().namespace(), request.source());
+                boolean isClaimed = volume != null
+                        && volume.claims().stream()
+                                .anyMatch(claim -> claim.allocation().equals(row.id()));
+                findings.check(isClaimed || row.isTerminal(), "PL17", "has no claim on its volume", row);
+                findings.check(
+                        volume == null || !NodeUsage.isTaken(volume, row.slot().job()),
+                        "PL17",
+                        "two jobs write",
+                        volume);
+                findings.met(EngineMark.VOLUME_CLAIMED);
+            }
+        }
+    }
+
+    /** PL18. */
+    private void checkSysbatch(StateView before, Allocation row) {
+        for (Allocation earlier : before.allocationsOfJob(row.slot().job())) {
+            boolean isRepeated = earlier.history().tasks().hasSucceeded()
+                    && earlier.nodeId().equals(row.nodeId())
+                    && earlier.slot().equals(row.slot())
+                    && earlier.origin().jobCreateIndex() == row.origin().jobCreateIndex()
+                    && earlier.origin().jobVersion() == row.origin().jobVersion();
+            findings.check(!isRepeated || earlier.isServerTerminal(), "PL18", "runs again after its success", earlier);
+        }
+        findings.met(EngineMark.SYSBATCH_PLACED);
+    }
+
+    /** PL18. */
+    private void checkLaunch(AppliedEntry entry, Command.LaunchPeriodic launch) {
+        if (entry.before().job(launch.child()) == null && entry.after().job(launch.child()) != null) {
+            JobVersion parent = entry.before().job(launch.parent());
+            boolean isDue = launch.launchTimeMs() % (1_000 * MixedWork.PERIOD_SECONDS) == 0
+                    && launch.launchTimeMs() <= wallClock.getAsLong();
+            Lineage.Periodic periodic = parent == null || parent.stopped()
+                    ? null
+                    : parent.spec().lineage().periodic();
+            findings.check(periodic != null, "PL18", "a job that is stopped launches", launch);
+            if (periodic != null && periodic.prohibitOverlap()) {
+                entry.before()
+                        .forEachJob(other -> findings.check(
+                                !isRunningChild(entry.before(), other, launch.parent()),
+                                "PL18",
+                                "overlaps " + other.key(),
+                                launch));
+            }
+            findings.check(isDue, "PL18", "is not due", launch);
+            findings.met(EngineMark.PERIODIC_LAUNCHED);
+        }
+    }
+
+    private static boolean isRunningChild(StateView view, JobVersion job, JobKey parent) {
+        return job.key().namespace().equals(parent.namespace())
+                && job.spec().lineage().parentId().equals(parent.id())
+                && !new JobDemand(view, job.key()).live().isEmpty();
     }
 
     /** PL4, PL6, PL12 and PL14. */

@@ -24,8 +24,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Draws jobs. The name of a job determines its type and priority. Each group has one task, whose environment tells the
- * {@link SimClient} how it behaves.
+ * Draws the jobs of the basic workload. The name of a job determines its type and priority. Each group has one task,
+ * whose environment tells the {@link SimClient} how it behaves.
  */
 final class RandomJobs {
     static final String RACK = "${meta.rack}";
@@ -52,7 +52,7 @@ final class RandomJobs {
         return JobKey.of(type.text() + "-" + number);
     }
 
-    static int priorityOf(JobKey key) {
+    private static int priorityOf(JobKey key) {
         int lastDigit = key.id().charAt(key.id().length() - 1) - '0';
         return key.id().startsWith("system") ? SYSTEM_PRIORITY : PRIORITIES.get(lastDigit % PRIORITIES.size());
     }
@@ -72,7 +72,7 @@ final class RandomJobs {
                 .build();
     }
 
-    private static TaskGroup promotingItself(TaskGroup group) {
+    static TaskGroup promotingItself(TaskGroup group) {
         Update update = group.update();
         return group.withUpdate(update.withCanary(update.canary(), update.canary() > 0));
     }
@@ -144,7 +144,7 @@ final class RandomJobs {
                 .withEnv(env);
     }
 
-    private SimClient.Fate fate() {
+    SimClient.Fate fate() {
         return random.hits(800) ? SimClient.Fate.WORKS : random.of(List.of(SimClient.Fate.values()));
     }
 
@@ -177,16 +177,16 @@ final class RandomJobs {
         return constraints;
     }
 
-    private Update update(JobType type) {
-        if (type == JobType.BATCH || random.hits(200)) {
+    Update update(JobType type) {
+        if (type.runsToCompletion() || random.hits(200)) {
             return Update.NONE;
         }
         Update update = new Update(1 + (int) random.skewed(8), 500, 5_000, 12_000, random.hits(400));
         return type == JobType.SERVICE && random.hits(400) ? update.withCanary(1 + random.below(2), false) : update;
     }
 
-    private GroupPolicies policies(JobType type) {
-        Reschedule reschedule = type == JobType.SYSTEM || random.hits(200) ? Reschedule.NEVER : ALWAYS;
+    GroupPolicies policies(JobType type) {
+        Reschedule reschedule = type.isOnEveryNode() || random.hits(200) ? Reschedule.NEVER : ALWAYS;
         Disconnect disconnect = random.hits(280) ? disconnect(type) : Disconnect.DEFAULT;
         Migrate migrate = new Migrate(1 + random.below(3), HealthSource.CHECKS, 500, 5_000);
         return new GroupPolicies(reschedule, migrate, disconnect, 0, null);
@@ -194,7 +194,7 @@ final class RandomJobs {
 
     private Disconnect disconnect(JobType type) {
         long timeoutMs = random.between(5_000, 20_000);
-        if (type != JobType.SYSTEM && random.hits(300)) {
+        if (!type.isOnEveryNode() && random.hits(300)) {
             return new Disconnect(0, timeoutMs, true, Disconnect.Keep.BEST_SCORE);
         }
         return new Disconnect(timeoutMs, 0, random.hits(700), random.of(List.of(Disconnect.Keep.values())));

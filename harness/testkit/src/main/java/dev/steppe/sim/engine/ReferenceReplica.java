@@ -43,7 +43,7 @@ final class ReferenceReplica {
         findings = world.findings();
         fsm = EngineFsm.withoutShortcuts(StateStore.ofEmptyLog(), newer -> view = newer);
         reads = new ReadsChecker(findings);
-        placement = new PlacementChecker(findings);
+        placement = new PlacementChecker(findings, world::wallClockMs);
         deployments = new DeploymentChecker(findings);
     }
 

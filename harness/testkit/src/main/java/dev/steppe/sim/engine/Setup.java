@@ -82,6 +82,13 @@ record Setup(long seed, Swarm swarm, Scheduling scheduling, Rates rates, int nod
         return new Setup(seed, swarm(random, isCalm), scheduling, rates, nodeCount, firstLevel);
     }
 
+    /** For the mixed workload: a fleet that has every pool and stays contended, at the level that has every feature. */
+    static Setup mixed(long seed) {
+        Setup basic = of(seed);
+        int nodeCount = 6 + basic.nodeCount() % 12;
+        return new Setup(seed, basic.swarm(), basic.scheduling(), basic.rates(), nodeCount, ApplyRule.NEWEST_LEVEL);
+    }
+
     private static Swarm swarm(SeededRandom random, boolean isCalm) {
         List<Nemesis> nemeses = new ArrayList<>(NEMESES);
         nemeses.removeIf(nemesis -> nemesis != Nemesis.KILL && random.hits(500));

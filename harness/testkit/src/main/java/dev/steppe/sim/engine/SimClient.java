@@ -1,20 +1,28 @@
 package dev.steppe.sim.engine;
 
+import dev.steppe.client.TaskEvent;
+import dev.steppe.client.TaskState;
+import dev.steppe.client.TaskStates;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.Assignment;
+import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Task;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.TaskStateKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,6 +57,10 @@ final class SimClient {
         private Health health = Health.UNKNOWN;
         private History.Tasks tasks = History.Tasks.UNHEARD;
         private boolean isAssigned = true;
+        /** The states of its tasks; empty in the basic workload, whose clients send none. */
+        private Map<String, TaskState> states = Map.of();
+
+        private Map<String, TaskState> storedStates = Map.of();
         /** The index of the entry with its first report. */
         private long reportedIndex = Long.MAX_VALUE;
 
@@ -58,6 +70,10 @@ final class SimClient {
 
         private Report report() {
             return new Report(id, status, health, tasks);
+        }
+
+        private String statesText() {
+            return TaskStates.text(states, List.of(), TaskStateKeys.VALUE_MAX_BYTES);
         }
     }
 
@@ -92,7 +108,9 @@ final class SimClient {
 
     /** Registers the node in this rack. */
     void moveTo(String rack) {
-        node = node.toBuilder().meta(new TreeMap<>(Map.of("rack", rack))).build();
+        SortedMap<String, String> meta = new TreeMap<>(node.meta());
+        meta.put("rack", rack);
+        node = node.toBuilder().meta(meta).build();
         register();
     }
 
@@ -122,6 +140,12 @@ final class SimClient {
     /** The allocations that it runs or has not finished with, ordered by id. */
     List<AllocationId> allocations() {
         return List.copyOf(runs.keySet());
+    }
+
+    /** Whether the servers have the newest task states of one of its {@link #allocations}. */
+    boolean hasStoredStates(AllocationId id) {
+        Run run = Objects.requireNonNull(runs.get(id));
+        return run.states.isEmpty() || run.statesText().equals(Tables.TASK_STATES.valueOr(world.view(), id, ""));
     }
 
     private void register() {
@@ -202,11 +226,15 @@ final class SimClient {
     }
 
     private void begin(Run run, Assignment assignment, Job job) {
-        Map<String, String> env = job.group(assignment.slot().group())
-                .orElseThrow()
-                .tasks()
-                .get(0)
-                .env();
+        List<Task> tasks = job.group(assignment.slot().group()).orElseThrow().tasks();
+        Map<String, String> env = tasks.get(0).env();
+        if (world.mixed() != null) {
+            long nowMs = world.wallClockMs();
+            TaskEvent started = new TaskEvent("Started", nowMs, "Task started by client", new TreeMap<>());
+            TaskState running = new TaskState(TaskState.Phase.RUNNING, false, 0, 0, nowMs, 0, List.of(started));
+            run.states = new TreeMap<>();
+            tasks.forEach(task -> run.states.put(task.name(), running));
+        }
         Fate fate = world.isResting() ? Fate.WORKS : Fate.valueOf(env.getOrDefault(RandomJobs.FATE, "WORKS"));
         run.status = ClientStatus.RUNNING;
         run.tasks = new History.Tasks(0, false, world.view().logTimeMs());
@@ -246,8 +274,17 @@ final class SimClient {
         if (!run.status.isTerminal()) {
             run.status = status;
             run.tasks = new History.Tasks(world.view().logTimeMs(), hasSucceeded, 0);
+            run.states = new TreeMap<>(run.states);
+            run.states.replaceAll((name, state) -> dead(state, status == ClientStatus.FAILED));
             changed(run);
         }
+    }
+
+    private TaskState dead(TaskState running, boolean hasFailed) {
+        long nowMs = world.wallClockMs();
+        SortedMap<String, String> details = new TreeMap<>(Map.of("exit_code", hasFailed ? "1" : "0"));
+        List<TaskEvent> events = List.of(running.events().get(0), new TaskEvent("Terminated", nowMs, "", details));
+        return new TaskState(TaskState.Phase.DEAD, hasFailed, 0, 0, running.startedAtMs(), nowMs, events);
     }
 
     private void forgetIfDone(Run run) {
@@ -264,10 +301,18 @@ final class SimClient {
         }
     }
 
+    /** Task states go first, as those of the production client do. */
     private void report() {
         List<Run> reported = unreported.stream()
                 .map(id -> Objects.requireNonNull(runs.get(id)))
                 .toList();
+        List<Run> unstored = reported.stream()
+                .filter(run -> !run.states.equals(run.storedStates))
+                .toList();
+        if (!unstored.isEmpty()) {
+            store(unstored);
+            return;
+        }
         List<Report> reports = reported.stream().map(Run::report).toList();
         send(id -> new GatewayMessage.Propose(id, new Command.ReportAllocations(node.id(), reports)), response -> {
             if (!(response instanceof GatewayMessage.Accepted accepted)) {
@@ -286,6 +331,25 @@ final class SimClient {
             if (isReporting) {
                 report();
             }
+        });
+    }
+
+    private void store(List<Run> unstored) {
+        List<Map<String, TaskState>> states =
+                unstored.stream().map(run -> run.states).toList();
+        List<Write> writes = unstored.stream()
+                .map(run -> Write.put(TaskStateKeys.of(run.id), Opaque.of(run.statesText()), Command.ANY_INDEX))
+                .toList();
+        send(id -> new GatewayMessage.Propose(id, new Command.WriteKeyValues(writes)), response -> {
+            if (!(response instanceof GatewayMessage.Accepted)) {
+                retry(this::report);
+                return;
+            }
+            for (int i = 0; i < states.size(); i++) {
+                unstored.get(i).storedStates = states.get(i);
+            }
+            world.findings().met(EngineMark.TASK_STATES_STORED);
+            report();
         });
     }
 

@@ -14,7 +14,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** The nodes of the region: of three sizes, with few dynamic ports, and some with cores or devices. */
+/**
+ * The nodes of the region. In the basic workload they are of three sizes, with few dynamic ports, and some with cores
+ * or devices.
+ */
 final class SimFleet {
     private static final List<Integer> SIZES = List.of(2_000, 4_000, 8_000);
     private static final Equipment.Ports FEW_PORTS = new Equipment.Ports(20_000, 20_015, List.of());
@@ -46,6 +49,19 @@ final class SimFleet {
 
     /** Starts the client of a new node. */
     SimClient add() {
+        MixedWork mixed = world.mixed();
+        Node node = mixed == null ? basicNode() : mixed.node(clients.size());
+        SimClient client = new SimClient(world, node, random.split());
+        clients.add(client);
+        byNodeId.put(node.id(), client);
+        cpuMhz += node.capacity().cpuMhz();
+        String rack = node.meta().get("rack");
+        client.moveTo(rack == null ? "r" + random.below(RandomJobs.RACK_COUNT) : rack);
+        client.start();
+        return client;
+    }
+
+    private Node basicNode() {
         int size = random.of(SIZES);
         String datacenter = RandomJobs.DATACENTERS.get(random.hits(700) ? 0 : 1);
         Equipment equipment = Equipment.PLAIN.toBuilder()
@@ -53,16 +69,9 @@ final class SimFleet {
                 .cores(random.hits(400) ? CORES : Equipment.Cores.NONE)
                 .devices(random.hits(300) ? List.of(gpus(1 + random.below(4))) : List.of())
                 .build();
-        Node node = Node.of("node-" + clients.size(), datacenter, new Resources(size, size, 2 * size)).toBuilder()
+        return Node.of("node-" + clients.size(), datacenter, new Resources(size, size, 2 * size)).toBuilder()
                 .equipment(equipment)
                 .build();
-        SimClient client = new SimClient(world, node, random.split());
-        clients.add(client);
-        byNodeId.put(node.id(), client);
-        cpuMhz += size;
-        client.moveTo("r" + random.below(RandomJobs.RACK_COUNT));
-        client.start();
-        return client;
     }
 
     private static DeviceGroup gpus(int count) {

@@ -1,0 +1,134 @@
+package dev.steppe.sim.engine;
+
+import dev.steppe.command.Command;
+import dev.steppe.fault.SeededRandom;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Lineage;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.GroupNeeds;
+import dev.steppe.model.job.need.VolumeAsk;
+import dev.steppe.model.job.policy.GroupPolicies;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.volume.Volume;
+import dev.steppe.workload.Workload;
+import dev.steppe.workload.Workload.Feature;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The {@link Workload} of one run, reduced to a few small nodes and to seconds, so that its jobs contend for capacity
+ * and their timers expire.
+ */
+final class MixedWork {
+    /** The access mode of a volume that only one job may write. */
+    static final Volume.Mode SINGLE_WRITER = new Volume.Mode("single-node-writer", "file-system");
+    /** The id of such a volume, which the operator registers and removes during the run. */
+    static final String EXCLUSIVE_VOLUME = "exclusive";
+    /** Periodic jobs launch at the multiples of this time. */
+    static final int PERIOD_SECONDS = 6;
+
+    /** These keep jobs apart or in a fixed order, which hides mistakes. Many runs lack them. */
+    private static final List<Feature> SEPARATING =
+            List.of(Feature.POOLS, Feature.PRIORITIES, Feature.OWN_META, Feature.CONSTRAINTS);
+
+    private static final int COUNT_MAX = 30;
+    private static final int TIME_DIVISOR = 500;
+    private static final long RUN_MAX_MS = 15_000;
+
+    private final Workload workload;
+
+    MixedWork(long seed) {
+        SeededRandom random = new SeededRandom(seed).split().split();
+        Set<Feature> features = EnumSet.allOf(Feature.class);
+        SEPARATING.stream().filter(feature -> random.hits(300)).forEach(features::remove);
+        workload = Workload.of(seed, features);
+    }
+
+    List<Command> settings(int nodeCount) {
+        return workload.settings(nodeCount);
+    }
+
+    /** Room for about four allocations, or for two with GPUs. */
+    Node node(int ordinal) {
+        Node node = workload.node(ordinal);
+        Resources full = node.capacity();
+        int divisor = node.equipment().devices().isEmpty() ? 16 : 4;
+        return node.toBuilder()
+                .capacity(new Resources(full.cpuMhz() / divisor, full.memoryMb() / divisor, full.diskMb() / divisor))
+                .build();
+    }
+
+    /** Key, priority, pool and sizes depend on kind and ordinal alone; policies and times are drawn anew. */
+    Job job(long ordinal, Workload.Kind kind, SeededRandom random) {
+        Job job = workload.job(ordinal, kind);
+        long runMs = job.type().runsToCompletion() ? 200 + Math.min(RUN_MAX_MS, Workload.runMs(job) / TIME_DIVISOR) : 0;
+        boolean promotesItself = random.hits(500);
+        List<TaskGroup> groups = new ArrayList<>();
+        for (TaskGroup group : job.groups()) {
+            TaskGroup quick = quickened(group, job.type(), runMs, random);
+            groups.add(promotesItself ? RandomJobs.promotingItself(quick) : quick);
+        }
+        Lineage.Periodic hourly = job.lineage().periodic();
+        if (hourly == null) {
+            return job.withGroups(groups);
+        }
+        List<String> often = List.of("*/" + PERIOD_SECONDS + " * * * * * *");
+        return job.withGroups(groups)
+                .withLineage(new Lineage(
+                        new Lineage.Periodic(true, often, hourly.prohibitOverlap(), hourly.timeZone()),
+                        null,
+                        "",
+                        false));
+    }
+
+    /** The next version, which may not work. */
+    Job update(Job job, SeededRandom random) {
+        Job next = workload.update(job, 1 + random.below(1_000));
+        if (!random.hits(300)) {
+            return next;
+        }
+        String fate = new RandomJobs(random).fate().name();
+        return next.withGroups(next.groups().stream()
+                .map(group -> withEnv(group, RandomJobs.FATE, fate))
+                .toList());
+    }
+
+    private static TaskGroup quickened(TaskGroup group, JobType type, long runMs, SeededRandom random) {
+        RandomJobs basic = new RandomJobs(random);
+        GroupPolicies drawn = basic.policies(type);
+        // Only a limit of the run time lets a job backfill reserved nodes.
+        long runMaxMs = runMs > 0 && random.hits(400) ? 2 * runMs + 1_000 : 0;
+        TaskGroup.Builder quick = withEnv(group, RandomJobs.RUN_MS, Long.toString(runMs)).toBuilder()
+                .count(Math.min(group.count(), COUNT_MAX))
+                .update(basic.update(type))
+                .policies(new GroupPolicies(drawn.reschedule(), drawn.migrate(), drawn.disconnect(), runMaxMs, null));
+        if (!type.isOnEveryNode() && random.hits(120)) {
+            VolumeAsk exclusive = new VolumeAsk(
+                    "data",
+                    VolumeAsk.Kind.CSI,
+                    EXCLUSIVE_VOLUME,
+                    false,
+                    SINGLE_WRITER.access(),
+                    SINGLE_WRITER.attachment(),
+                    false,
+                    false);
+            quick.count(1).needs(new GroupNeeds(group.needs().network(), List.of(exclusive), false, false));
+        }
+        return quick.build();
+    }
+
+    private static TaskGroup withEnv(TaskGroup group, String name, String value) {
+        List<Task> tasks = new ArrayList<>(group.tasks());
+        SortedMap<String, String> env = new TreeMap<>(tasks.get(0).env());
+        env.put(name, value);
+        tasks.set(0, tasks.get(0).withEnv(env));
+        return group.withTasks(tasks);
+    }
+}
