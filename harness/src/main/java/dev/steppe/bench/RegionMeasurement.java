@@ -142,7 +142,7 @@ final class RegionMeasurement implements RemoteSession.Listener {
             node.put("placedJobsPerSecond", outcome.perSecond(mixed.placed()));
             node.put("placementsPerSecond", outcome.perSecond(outcome.placed()));
             node.put("placedP99Us", outcome.total().getValueAtPercentile(99) / 1e3);
-            node.putPOJO("mixed", mixed);
+            node.put("waitingJobs", mixed.waitingForQuota() + mixed.waitingForNodes());
         } else {
             node.put("evaluatedPerSecond", jobCount * 1e9 / (end.atNs() - begin.atNs()));
         }

@@ -18,7 +18,7 @@ final class RegionPlan {
     static PartPlan of(boolean isQuick, long seed, @Nullable Path nomad) {
         return isQuick
                 ? of(new Scale(1_000, 500, 15, 2_000), new Scale(0, 500, 5, 1_000), seed, nomad)
-                : of(new Scale(5_000, 1_000, 40, 5_000), new Scale(0, 1_000, 15, 2_000), seed, nomad);
+                : of(new Scale(5_000, 1_000, 30, 3_000), new Scale(0, 500, 10, 1_000), seed, nomad);
     }
 
     static PartPlan of(Scale placing, Scale compared, long seed, @Nullable Path nomad) {
@@ -28,7 +28,8 @@ final class RegionPlan {
                 "Three server processes on loopback force their logs, and get the mixed workload through the leader's"
                         + " HTTP API, with 64 jobs in flight. %,d simulated nodes run the jobs and report their tasks;"
                         + " they and the client are a fourth process on the same processors. Updates and node events"
-                        + " come on top of the jobs; TLS and ACLs are off. %s",
+                        + " come on top of the jobs; TLS, ACLs, reservations and CSI volumes are not"
+                        + " included. %s",
                 placing.nodeCount(),
                 phases(placing));
         if (nomad != null) {

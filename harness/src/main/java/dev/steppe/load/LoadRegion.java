@@ -38,6 +38,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.agrona.concurrent.Agent;
 import org.jspecify.annotations.Nullable;
@@ -310,14 +311,19 @@ final class LoadRegion implements AutoCloseable {
 
     /** Waits for {@code done}; fails if a request is refused, or the log does not grow for too long. */
     void await(BooleanSupplier done, String what) throws OperatingFault {
+        await(done, () -> view().index(), what);
+    }
+
+    /** The same with another measure of progress than the log. */
+    void await(BooleanSupplier done, LongSupplier progress, String what) throws OperatingFault {
         long startNs = nowNs();
         long progressNs = startNs;
-        long seenIndex = view().index();
+        long seenCount = progress.getAsLong();
         while (!done.getAsBoolean()) {
             checkClients(what);
             long nowNs = nowNs();
-            if (view().index() != seenIndex) {
-                seenIndex = view().index();
+            if (progress.getAsLong() != seenCount) {
+                seenCount = progress.getAsLong();
                 progressNs = nowNs;
             }
             if (nowNs - progressNs > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS)) {

@@ -93,6 +93,8 @@ final class MixedScenario implements Scenario, MixedLoad.Region {
         running.await(
                 () -> !load.problem().isEmpty()
                         || (jobs.plannedJobCount() == endCount && submitter.isDone() && load.isAnswered()),
+                // The nodes always have something to report, which would hide a job that is never planned.
+                () -> jobs.hasPendingJobs() ? jobs.plannedJobCount() : running.nowNs(),
                 "the jobs to be planned");
         if (!load.problem().isEmpty()) {
             throw new OperatingFault(load.problem());

@@ -186,9 +186,10 @@ final class RemoteRun {
             Thread.sleep(POLL_MS);
             check();
             long nowNs = world.clock().nanoTime();
+            // The nodes of a mixed load always have something to report, which would hide a job that is never planned.
             long count = jobs.plannedJobCount()
                     + submitter.answeredCount()
-                    + (fleet == null ? 0 : fleet.machines().reportedCount());
+                    + (fleet == null || mixed != null ? 0 : fleet.machines().reportedCount());
             // A trace or a low rate may pause for longer than the timeout.
             boolean isPaused = submitter.startNs() != 0 && !submitter.isDone() && !jobs.hasPendingJobs();
             if (count != seenCount || isPaused) {
