@@ -3,26 +3,17 @@ package dev.steppe.sim.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.steppe.sim.Course;
-import dev.steppe.sim.MutantLoader;
+import dev.steppe.sim.Mutants;
 import dev.steppe.sim.SeedOutcome;
-import dev.steppe.sim.Simulation;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,20 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** With the mixed workload, a region keeps its rules in every seed that {@code known-violations.txt} does not list. */
 class MixedSimulationTest {
-    private static final Path MUTANTS = Path.of("target", "steppe-mutants.jar");
+
     private static final long FAULTS_MS = 40_000;
-    private static final int SEEDS_FOR_MUTANT = 100;
-
-    /** The world for a {@link MutantLoader}, without the shrinking of a failure. */
-    public static final class Unshrunk {
-        private Unshrunk() {}
-
-        public static Map<String, Object> run(
-                long firstSeed, long seedCount, long safetyNs, @Nullable PrintWriter lines, Consumer<String> narrator) {
-            long faultsMs = TimeUnit.NANOSECONDS.toMillis(safetyNs);
-            return Simulation.run((seed, unused) -> play(seed, faultsMs), firstSeed, seedCount, lines, narrator);
-        }
-    }
 
     private static SeedOutcome play(long seed, long faultsMs) {
         return EngineRun.mixed(seed, Course.random(seed), null).play(faultsMs);
@@ -106,16 +85,16 @@ class MixedSimulationTest {
     @CsvSource({"QM1, PL16", "QM2, PL17", "QM3, PL18", "QM4, PL13"})
     @Tag("extended")
     void findsKnownMistakes(String mutant, String rule) throws Exception {
-        assumeTrue(Files.isReadable(MUTANTS), "the jar of mutants is not built yet: it is part of test-compile");
-        try (MutantLoader loader = MutantLoader.open(MUTANTS, mutant)) {
-            long faultsNs = TimeUnit.MILLISECONDS.toNanos(FAULTS_MS);
-            Map<?, ?> tree = loader.run(Unshrunk.class, 1, -SEEDS_FOR_MUTANT, faultsNs, null, line -> {});
-            List<?> failed = (List<?>) Objects.requireNonNull(tree.get("failedSeeds"));
-            assertEquals(
-                    List.of(rule),
-                    failed.stream()
-                            .map(seed -> ((Map<?, ?>) seed).get("invariant"))
-                            .toList());
-        }
+        assertEquals(rule, Mutants.violatedRule(mutant, MixedSimulationTest.class, "100"));
+    }
+
+    /** The first violation up to this seed. Runs in the program of a mutant. */
+    static String violatedRule(String lastSeed) {
+        return LongStream.rangeClosed(1, Long.parseLong(lastSeed))
+                .mapToObj(seed -> play(seed, FAULTS_MS).failure())
+                .filter(Objects::nonNull)
+                .map(SeedOutcome.Failure::invariant)
+                .findFirst()
+                .orElse("none");
     }
 }
