@@ -243,7 +243,6 @@
                   <exclude>commons-io:*</exclude>
                   <exclude>commons-lang:*</exclude>
                   <exclude>io.dropwizard.metrics:*</exclude>
-                  <exclude>org.ow2.asm:*</exclude>
                   <exclude>com.netflix.fenzo:*</exclude>
                   <exclude>org.apache.mesos:*</exclude>
                   <exclude>org.apache.ratis:*</exclude>

@@ -37,7 +37,7 @@ public final class RegionScenes {
 
     /** What happens to a region. */
     public enum Event {
-        /** A job that fits no node. */
+        /** A job that fits no node, while another waits. */
         BLOCKED_JOB,
         /** A job of three allocations that has to evict others from a full fleet. */
         EVICTING_JOB,
@@ -99,7 +99,10 @@ public final class RegionScenes {
 
     Scene of(Event event) {
         return switch (event) {
-            case BLOCKED_JOB -> submissions(this::tooLarge, 1, this::requireWaiting);
+            case BLOCKED_JOB -> {
+                region.submit(List.of(tooLarge())); // An empty queue does not follow the fleet.
+                yield submissions(this::tooLarge, 1, this::requireWaiting);
+            }
             case EVICTING_JOB -> evictions();
             case SYSTEM_JOB ->
                 submissions(

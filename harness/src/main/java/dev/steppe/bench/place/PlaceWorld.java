@@ -27,7 +27,6 @@ public final class PlaceWorld {
 
     private static final int JOBS_MIN = 16;
     private static final int MIXED_JOBS = 256;
-    private static final int LOADING_JOB_SIZE = 64;
     /** Jobs in a row that do not fit, after which no job is expected to. */
     private static final int UNPLACED_MAX = 100;
 
@@ -43,7 +42,8 @@ public final class PlaceWorld {
     public PlaceWorld(Fleet fleet, int loadPercent, JobShape shape, int jobSize, int plannerCount) {
         Supplier<Job> jobs = shape.jobs(fleet, jobSize);
         int jobCount = plannerCount * (shape == JobShape.MIXED ? MIXED_JOBS : Math.max(JOBS_MIN, ROUND / jobSize));
-        BatchWork loading = new BatchWork(fleet.seed(), 1, LOADING_JOB_SIZE, fleet.hasPlatforms());
+        int loadingSize = Math.max(64, Math.min(1_024, fleet.nodeCount() / 160)); // Fills a large fleet sooner.
+        BatchWork loading = new BatchWork(fleet.seed(), 1, loadingSize, fleet.hasPlatforms());
         try (CommandWriter writer = CommandWriter.open(SteppedRegion.builder().planners(0), fleet)) {
             Churn churn = new Churn(
                     fleet.seed(),
