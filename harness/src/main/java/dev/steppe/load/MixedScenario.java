@@ -11,12 +11,13 @@ import dev.steppe.workload.Workload;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link MixedLoad} with every feature, on servers in this process. An operation is one job. */
+/** The {@link MixedLoad} on servers in this process. An operation is one job. */
 final class MixedScenario implements Scenario, MixedLoad.Region {
     private final LoadOptions options;
     private final SubmittedJobs jobs;
@@ -26,7 +27,11 @@ final class MixedScenario implements Scenario, MixedLoad.Region {
     MixedScenario(LoadOptions options, NanoClock clock) {
         this.options = options;
         jobs = new SubmittedJobs(options, clock);
-        load = new MixedLoad(options, EnumSet.allOf(Workload.Feature.class), jobs, this, clock);
+        Set<Workload.Feature> features = EnumSet.allOf(Workload.Feature.class);
+        if (options.via() == LoadOptions.Via.HTTP) { // The API refuses jobs with such volumes.
+            features.remove(Workload.Feature.CSI_VOLUMES);
+        }
+        load = new MixedLoad(options, features, jobs, this, clock);
     }
 
     @Override

@@ -103,6 +103,13 @@ final class LoadProfilesTest {
     }
 
     @Test
+    @Tag("campaign")
+    void submitsMixedJobsThroughHttpWithoutCsiVolumes() throws IOException {
+        JsonNode document = measure("--profile mixed --nodes 9 --jobs 40 --via http", "job through HTTP");
+        assertEquals("[\"csi_volumes\"]", document.at("/mixed/leftOut").toString());
+    }
+
+    @Test
     void failsIfTheServicesDoNotFit() {
         Run run = load("--profile services --nodes 1 --deployments 1 --count 1000");
         assertEquals(1, run.exitCode());
