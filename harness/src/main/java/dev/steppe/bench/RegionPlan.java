@@ -17,8 +17,8 @@ final class RegionPlan {
     /** With the program {@code nomad}, the part also compares both systems. */
     static PartPlan of(boolean isQuick, long seed, @Nullable Path nomad) {
         return isQuick
-                ? of(new Scale(1_000, 500, 15, 2_000), new Scale(0, 500, 5, 1_000), seed, nomad)
-                : of(new Scale(5_000, 1_000, 30, 3_000), new Scale(0, 500, 10, 1_000), seed, nomad);
+                ? of(new Scale(1_000, 500, 60, 2_000), new Scale(0, 500, 20, 1_000), seed, nomad)
+                : of(new Scale(5_000, 1_000, 120, 3_000), new Scale(0, 500, 60, 1_000), seed, nomad);
     }
 
     static PartPlan of(Scale placing, Scale compared, long seed, @Nullable Path nomad) {
