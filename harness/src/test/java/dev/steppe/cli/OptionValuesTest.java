@@ -72,7 +72,7 @@ final class OptionValuesTest {
         assertEquals(0, run("load --nodes 0 --help"));
         String unwrapped = out.toString().replaceAll("\\s+", " ");
         assertTrue(
-                unwrapped.contains("(c1m, c2m, steady, single, dispatch, backlog or services; default: c1m)"),
+                unwrapped.contains("(c1m, c2m, steady, single, dispatch, backlog, services or mixed; default: c1m)"),
                 out::toString);
         assertTrue(out.toString().contains("(0 to 90; default: 0)"), out::toString);
         assertTrue(out.toString().contains("(1 to 100000)"), out::toString);
