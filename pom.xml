@@ -1125,8 +1125,6 @@
         <excludedGroups>extended</excludedGroups>
         <!-- In this order the long tests of the manual's pages do not come last, where they would leave a processor idle. -->
         <surefire.runOrder>alphabetical</surefire.runOrder>
-        <!-- Campaigns wait more than other tests: for time-outs, browsers and processes. -->
-        <steppe.test.forks>4</steppe.test.forks>
       </properties>
     </profile>
     <profile>
