@@ -1,18 +1,13 @@
 package dev.steppe.leader;
 
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.Deployment.GroupState;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.StatusReason;
-import dev.steppe.reconcile.Rescheduling;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -75,27 +70,6 @@ final class DeploymentRules {
     static boolean isUnderWay(Deployment deployment) {
         return deployment.status() == DeploymentStatus.RUNNING
                 || (deployment.status().isAwaitingOthers() && !deployment.isHealthy());
-    }
-
-    /**
-     * Whether the deployment cannot get over this unhealthy allocation of it: its group may not reschedule it, or an
-     * operator decided on its health. Jobs that run on every node have no reschedule policy; what has ended without a
-     * failure is replaced without one.
-     */
-    static boolean isHopeless(Allocation allocation, JobVersion version) {
-        TaskGroup group = version.spec().group(allocation.slot().group()).orElse(null);
-        ClientStatus client = allocation.status().client();
-        boolean mayBeReplaced = client == ClientStatus.COMPLETE || client == ClientStatus.LOST;
-        if (group == null
-                || allocation.isServerTerminal()
-                || mayBeReplaced
-                || allocation.history().next() != null) {
-            return false;
-        }
-        boolean isDecided = group.update().health() == HealthSource.MANUAL && client == ClientStatus.RUNNING;
-        return isDecided
-                || (!version.spec().type().isOnEveryNode()
-                        && Rescheduling.isLastAttempt(group.policies().reschedule(), allocation));
     }
 
     /** Log time of the next deadline; {@code Long.MAX_VALUE} if none is armed. */
@@ -172,7 +146,8 @@ final class DeploymentRules {
             GroupState now = after.groups().get(i);
             if (then.healthyCount() != now.healthyCount()
                     || then.unhealthyCount() != now.unhealthyCount()
-                    || then.desiredTotal() != now.desiredTotal()) {
+                    || then.desiredTotal() != now.desiredTotal()
+                    || then.canaries().desiredCount() != now.canaries().desiredCount()) {
                 return true;
             }
         }
@@ -181,7 +156,7 @@ final class DeploymentRules {
 
     /**
      * Whether the health of some allocation is known. This may be so for a new deployment, as allocations that are
-     * updated in place keep their health.
+     * updated in place may keep their health.
      */
     static boolean hasHealth(Deployment deployment) {
         return deployment.groups().stream().anyMatch(group -> group.healthyCount() + group.unhealthyCount() > 0);

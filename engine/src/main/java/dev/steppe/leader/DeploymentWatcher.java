@@ -15,6 +15,7 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.reconcile.GroupUpdate;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -213,7 +214,7 @@ public final class DeploymentWatcher {
                 if (!isOfGroup || !isUnhealthy) {
                     continue;
                 }
-                if (version != null && DeploymentRules.isHopeless(row.record(), version)) {
+                if (version != null && GroupUpdate.isFailureFinal(row.record(), version)) {
                     watched.hopeless = group.group();
                 } else if (!row.transition().reschedule()) {
                     unhealthy.add(row.id());

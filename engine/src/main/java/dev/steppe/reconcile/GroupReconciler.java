@@ -1,6 +1,5 @@
 package dev.steppe.reconcile;
 
-import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.HealthSource;
@@ -39,15 +38,12 @@ final class GroupReconciler {
     private final AllocationColumns allocations;
     private final BitSet members;
     private final GroupAllocations groupAllocations;
-    private final Deployment.@Nullable GroupState state;
+    private final GroupUpdate update;
     private final DesiredUpdateCounts counts;
     private final BitSet destructive = new BitSet();
     private final BitSet inPlace = new BitSet();
     private final List<Item> items = new ArrayList<>();
-    private int desiredCanaries;
     private int extraCount; // items that only the serving version's higher count requires
-    private boolean isCanarying;
-    private boolean isCounted;
 
     private enum Cause {
         FRESH,
@@ -81,23 +77,19 @@ final class GroupReconciler {
         this.members = members;
         groupAllocations = new GroupAllocations(reconcileInput, job, group, deploymentContext, draft, members);
         counts = groupAllocations.counts;
-        state = deploymentContext.groupState(group.name());
-        if (state != null) {
-            desiredCanaries = state.canaries().desiredCount();
-            isCanarying = state.canaries().isWaiting();
-        }
+        update = new GroupUpdate(reconcileInput, job, group, deploymentContext);
     }
 
     /** Adds the changes of the group to the draft; returns whether the group is complete and healthy. */
     boolean add() {
         groupAllocations.classify();
         compareVersions();
-        if (isCanarying) {
+        if (update.isCanarying()) {
             removeCanaries(groupAllocations.untainted);
         }
         int missingCanaries = missingCanaries();
         int[] canaryNames = canaryNames(missingCanaries);
-        boolean isReady = !isHeld() && !isCanarying;
+        boolean isReady = update.isRolling();
         collectItems();
         if (isReady && groupAllocations.lostWaits.begunCount() == 0) {
             if (mayRename()) {
@@ -106,25 +98,24 @@ final class GroupReconciler {
             makeUpForGoal();
         }
         groupAllocations.lostWaits.renew();
-        int limit = limit();
-        isCounted = state != null ? deploymentContext.active() != null : needsDeployment();
+        beginDeployment();
         List<ReconcileResult.Placement> places = new ArrayList<>();
         for (Item item : items) {
             if (isReady || isRepair(item)) {
                 place(item, places);
             }
         }
-        updateDestructively(isReady ? limit - Math.min(limit, placeableCount()) : 0);
+        updateDestructively(isReady && !destructive.isEmpty() ? Math.max(0, limit() - placeableCount()) : 0);
         migrate(places);
         truncate(places);
         placeCanaries(canaryNames, places); // last, so that the serving version gets scarce capacity first
         reconcileDraft.places.addAll(places);
         inPlace.stream()
                 .forEach(position -> reconcileDraft.updates.add(
-                        new Plan.InPlace(allocations.record(position).id(), isCounted)));
+                        new Plan.InPlace(allocations.record(position).id(), update.isCounted())));
         counts.inPlace = inPlace.cardinality();
         reconcileDraft.desiredUpdates.put(group.name(), counts.total());
-        return missingCanaries == 0 && places.isEmpty() && isSettled();
+        return missingCanaries == 0 && places.isEmpty() && isQuiet() && update.isHealthy();
     }
 
     /** A unique name is not worth the work of a batch allocation, or an update whose health nobody watches. */
@@ -136,9 +127,6 @@ final class GroupReconciler {
 
     /** Missing allocations that wait for their quota must not stall the update, which may be what makes room. */
     private int placeableCount() {
-        if (destructive.isEmpty()) {
-            return items.size();
-        }
         int freshCount =
                 (int) items.stream().filter(item -> item.cause() == Cause.FRESH).count();
         return items.size() - freshCount + reconcileInput.nodes().admittedByQuota(job, group, freshCount);
@@ -146,10 +134,6 @@ final class GroupReconciler {
 
     private void removeCanaries(BitSet positions) {
         positions.andNot(AllocationColumns.where(positions, groupAllocations::isCanary));
-    }
-
-    private boolean isHeld() {
-        return deploymentContext.isPaused() || deploymentContext.isFailed();
     }
 
     /**
@@ -187,6 +171,7 @@ final class GroupReconciler {
      */
     private void makeUpForGoal() {
         Deployment active = deploymentContext.active();
+        Deployment.GroupState state = update.state;
         if (active == null || state == null || state.isComplete() || !isQuiet()) {
             return;
         }
@@ -203,14 +188,10 @@ final class GroupReconciler {
         failed.subList(0, Math.min(failed.size(), Math.max(0, lackingCount))).forEach(this::replace);
     }
 
-    /**
-     * The number of canaries to place: only before a promotion, and if some allocation needs a destructive update. A
-     * deployment that waits for canaries gets them even if nothing is left to update, or it could never be promoted.
-     */
+    /** The number of canaries to place. */
     private int missingCanaries() {
         int wanted = group.update().canary();
-        boolean areAwaited = isCanarying && deploymentContext.active() != null;
-        if (!deploymentContext.allowsCanaries(group) || (destructive.isEmpty() && !areAwaited)) {
+        if (!update.wantsCanaries(!destructive.isEmpty())) {
             return 0;
         }
         Set<AllocationId> there = new HashSet<>(groupAllocations.canaries.keySet());
@@ -220,54 +201,33 @@ final class GroupReconciler {
         if (there.size() >= wanted) {
             return 0;
         }
-        if (state != null && state.canaries().desiredCount() == 0 && deploymentContext.active() != null) {
-            // The deployment was created for a staged version, when it was unknown whether canaries would be needed.
-            reconcileDraft.adjusted.add(new Plan.GroupGoal(group.name(), state.desiredTotal(), wanted));
+        update.awaitCanaries(wanted);
+        if (update.state != null) {
+            // A deployment for a staged version was created when it was unknown whether canaries would be needed.
+            update.adjust(update.state.desiredTotal(), reconcileDraft);
         }
-        desiredCanaries = wanted;
-        isCanarying = true;
         return wanted - there.size();
     }
 
-    /**
-     * How many allocations may be updated at once: max_parallel minus those whose health is still unknown; 0 if any is
-     * unhealthy.
-     */
     private int limit() {
-        if (group.update().isNone() || (destructive.isEmpty() && groupAllocations.migrating.isEmpty())) {
-            return group.count();
-        }
-        Deployment current = deploymentContext.current();
-        if (current == null) {
-            return group.update().maxParallel();
-        }
-        if (isHeld() || isCanarying) {
-            return 0;
-        }
-        int waitingCount = 0;
         for (Allocation allocation : groupAllocations.migrating.values()) {
-            // Its replacement takes over its turn.
-            boolean isNew = allocation.origin().deploymentId() == current.id();
-            waitingCount += isNew && allocation.status().health() == Health.UNKNOWN ? 1 : 0;
+            if (allocation.status().health() == Health.UNKNOWN) { // Its replacement takes over its turn.
+                update.note(allocation.origin(), Health.UNKNOWN);
+            }
         }
         BitSet untainted = groupAllocations.untainted;
         for (int position = untainted.nextSetBit(0); position >= 0; position = untainted.nextSetBit(position + 1)) {
-            if (allocations.origin(position).deploymentId() == current.id()) {
-                Health health = allocations.status(position).health();
-                if (health == Health.UNHEALTHY) {
-                    return 0;
-                }
-                waitingCount += health == Health.HEALTHY ? 0 : 1;
-            }
+            update.note(
+                    allocations.origin(position), allocations.status(position).health());
         }
-        return Math.max(0, group.update().maxParallel() - waitingCount);
+        return update.limit();
     }
 
     /** Collects what to place: replacements for failed and lost allocations, then allocations for free names. */
     private void collectItems() {
         BitSet held =
                 groupAllocations.untaintedAnd(List.of(groupAllocations.migrating, groupAllocations.rescheduledNow));
-        if (isCanarying) {
+        if (update.isCanarying()) {
             removeCanaries(held);
         }
         int heldCount = held.cardinality();
@@ -299,7 +259,7 @@ final class GroupReconciler {
      * is null.
      */
     private int countMax(@Nullable Allocation previous) {
-        return isCanarying
+        return update.isCanarying()
                 ? groupAllocations.serving().countMax(groupAllocations.serving().versionFor(previous))
                 : group.count();
     }
@@ -309,7 +269,7 @@ final class GroupReconciler {
      * earlier and not replaced then is replaced now, unless it was a canary.
      */
     private void addMissing(int heldCount) {
-        boolean isBeside = isCanarying
+        boolean isBeside = update.isCanarying()
                 && !deploymentContext.isHalted()
                 && groupAllocations.serving().hasVersionFor(null);
         int servingCount = isBeside ? Math.min(groupAllocations.serving().count(), countMax(null)) : 0;
@@ -366,7 +326,7 @@ final class GroupReconciler {
 
     private int nameOf(Allocation allocation) {
         int ordinal = allocation.slot().ordinal();
-        return isCanarying && groupAllocations.isCanary(allocation)
+        return update.isCanarying() && groupAllocations.isCanary(allocation)
                 ? ordinal
                 : groupAllocations.slots.forReplacement(ordinal);
     }
@@ -377,17 +337,13 @@ final class GroupReconciler {
         return sorted;
     }
 
-    /** Whether the group needs a new deployment; adds its goal if so. */
-    private boolean needsDeployment() {
+    /** Adds the group's goal if it needs a new deployment. */
+    private void beginDeployment() {
         int desiredTotal = destructive.cardinality() + inPlace.cardinality() + items.size() - extraCount;
         boolean isUpdating = !destructive.isEmpty() || !inPlace.isEmpty();
-        boolean isOver = deploymentContext.current() != null
-                || (deploymentContext.isDeployed() && job.spec().multiregion() != null);
-        if (isOver || group.update().isNone() || desiredTotal == 0 || (groupAllocations.hasCurrent && !isUpdating)) {
-            return false;
+        if (update.mayBegin() && desiredTotal != 0 && (isUpdating || !groupAllocations.hasCurrent)) {
+            update.begin(desiredTotal, reconcileDraft);
         }
-        reconcileDraft.goals.add(new Plan.GroupGoal(group.name(), desiredTotal, desiredCanaries));
-        return true;
     }
 
     /** The names of new canaries; must be chosen before those of other new allocations. */
@@ -402,7 +358,7 @@ final class GroupReconciler {
                 .lost
                 .values()
                 .forEach(allocation -> lost.set(allocation.slot().ordinal()));
-        int[] ordinals = new int[isHeld() ? 0 : missingCount];
+        int[] ordinals = new int[update.isHeld() ? 0 : missingCount];
         Arrays.setAll(ordinals, unused -> groupAllocations.slots.nextForCanary(replaced, lost));
         return ordinals;
     }
@@ -461,8 +417,8 @@ final class GroupReconciler {
             int ordinal = groupAllocations.slots.forReplacement(allocations.ordinal(position));
             boolean isCurrent = groupAllocations.isCurrent(allocations.origin(position));
             Plan.Stop stop = new Plan.Stop(id, false, isCurrent ? StopReason.NOT_NEEDED : StopReason.UPDATED);
-            reconcileDraft.destructive.add(
-                    new ReconcileResult.Placement(group.name(), ordinal, job, isCounted, id, stop, false, false, ""));
+            reconcileDraft.destructive.add(new ReconcileResult.Placement(
+                    group.name(), ordinal, job, update.isCounted(), id, stop, false, false, ""));
         }
         counts.destructive = count;
         counts.ignore += destructive.cardinality() - count;
@@ -537,28 +493,22 @@ final class GroupReconciler {
     private ReconcileResult.Placement wanted(Item item, Plan.@Nullable Stop stop) {
         Allocation previous = item.previous();
         boolean isCanary = item.cause() == Cause.CANARY
-                || (isCanarying
+                || (update.isCanarying()
                         && previous != null
                         && item.cause() != Cause.LOST
                         && groupAllocations.isCanary(previous));
-        JobVersion version = deploymentContext.isHalted()
-                ? stable()
-                : isCanarying && !isCanary ? groupAllocations.serving().versionFor(previous) : job;
+        boolean isBeside = update.isCanarying() && !isCanary && !deploymentContext.isHalted();
+        JobVersion version = isBeside ? groupAllocations.serving().versionFor(previous) : update.version();
         return new ReconcileResult.Placement(
                 group.name(),
                 item.ordinal(),
                 version,
-                isCounted && version.version() == job.version(),
+                update.isCounted() && version.version() == job.version(),
                 previous == null ? null : previous.id(),
                 stop,
-                isCanary && isCounted,
+                isCanary && update.isCounted(),
                 item.cause() == Cause.RESCHEDULED,
                 "");
-    }
-
-    private JobVersion stable() {
-        JobVersion stable = reconcileInput.stable();
-        return stable != null && stable.spec().group(group.name()).isPresent() ? stable : job;
     }
 
     /** Whether nothing is left to update, to migrate or to place, apart from canaries. */
@@ -570,15 +520,5 @@ final class GroupReconciler {
                 && groupAllocations.rescheduledLater.isEmpty()
                 && items.isEmpty()
                 && groupAllocations.lostWaits.begunCount() == 0;
-    }
-
-    /** Whether the group is quiet and the deployment, if any, is healthy. */
-    private boolean isSettled() {
-        if (!isQuiet() || state == null) {
-            return isQuiet();
-        }
-        boolean isByTotal = reconcileInput.rules().test(ApplyRule.SERVING_VERSION_KEEPS_ITS_COUNT);
-        int wantedCount = isByTotal ? state.desiredTotal() : Math.max(state.desiredTotal(), desiredCanaries);
-        return state.healthyCount() >= wantedCount && !state.canaries().isWaiting();
     }
 }

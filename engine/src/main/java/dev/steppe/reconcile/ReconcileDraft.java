@@ -1,10 +1,15 @@
 package dev.steppe.reconcile;
 
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.DeploymentStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -45,6 +50,21 @@ final class ReconcileDraft {
         }
     }
 
+    /** Marks allocations as lost that were stopped but had not ended when their node went down. */
+    void markStoppedAsLost(ReconcileInput input) {
+        AllocationColumns allocations = input.allocations();
+        for (int position = 0; position < allocations.count(); position++) {
+            ClientStatus client = allocations.status(position).client();
+            boolean hasNotEnded = client == ClientStatus.RUNNING || client == ClientStatus.PENDING;
+            if (allocations.isServerTerminal(position) && hasNotEnded) {
+                NodeRow node = input.nodes().node(allocations.nodeId(position));
+                if (node == null || node.status() == NodeStatus.DOWN) {
+                    stop(allocations.id(position), StopReason.LOST, 0);
+                }
+            }
+        }
+    }
+
     boolean isStopped(AllocationId id) {
         return stopped.contains(id);
     }
@@ -71,13 +91,14 @@ final class ReconcileDraft {
         return positions;
     }
 
-    /** Destructive updates come first, as they free resources that the others may need. */
-    List<ReconcileResult.Placement> placements() {
-        if (destructive.isEmpty()) {
-            return places;
-        }
-        List<ReconcileResult.Placement> all = new ArrayList<>(destructive);
-        all.addAll(places);
-        return all;
+    /** {@code isComplete}: whether all groups have reached the goal of the active deployment, if there is one. */
+    ReconcileResult result(DeploymentContext context, boolean isComplete) {
+        Deployment active = context.active();
+        boolean completes =
+                isComplete && active != null && active.status() == DeploymentStatus.RUNNING && !active.isBaking();
+        Plan.DeploymentChange change = new Plan.DeploymentChange(goals, context.cancelId(), completes, adjusted);
+        marks.removeIf(mark -> isStopped(mark.id()));
+        places.addAll(0, destructive); // They free resources that the others may need.
+        return new ReconcileResult(places, stops, updates, marks, followUps, change, active, desiredUpdates);
     }
 }

@@ -3,14 +3,11 @@ package dev.steppe.reconcile;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
-import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.rollout.Deployment;
-import dev.steppe.model.rollout.DeploymentStatus;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -68,10 +65,10 @@ public final class Reconciler {
         JobVersion job = reconcileInput.job();
         DeploymentContext deploymentContext = DeploymentContext.of(job, deployments(job));
         Map<String, BitSet> byGroup = allocations.byGroup();
-        markStoppedAsLost();
+        reconcileDraft.markStoppedAsLost(reconcileInput);
         if (job == null || job.stopped()) {
             stopJob(job, byGroup);
-            return result(new Plan.DeploymentChange(List.of(), deploymentContext.cancelId(), false), null);
+            return reconcileDraft.result(deploymentContext, false);
         }
         boolean isComplete = true;
         for (TaskGroup group : job.spec().groups()) {
@@ -86,13 +83,7 @@ public final class Reconciler {
         }
         boolean isBatch = job.spec().type().runsToCompletion();
         byGroup.forEach((group, members) -> stopGroup(group, kept(members, isBatch), StopReason.NOT_NEEDED));
-        Deployment active = deploymentContext.active();
-        boolean completes =
-                isComplete && active != null && active.status() == DeploymentStatus.RUNNING && !active.isBaking();
-        return result(
-                new Plan.DeploymentChange(
-                        reconcileDraft.goals, deploymentContext.cancelId(), completes, reconcileDraft.adjusted),
-                active);
+        return reconcileDraft.result(deploymentContext, isComplete);
     }
 
     /**
@@ -108,33 +99,6 @@ public final class Reconciler {
                         .filter(deployment -> deployment.status().isActive())
                         .toList()
                 : reconcileInput.deployments();
-    }
-
-    private ReconcileResult result(Plan.DeploymentChange change, @Nullable Deployment active) {
-        reconcileDraft.marks.removeIf(mark -> reconcileDraft.isStopped(mark.id()));
-        return new ReconcileResult(
-                reconcileDraft.placements(),
-                reconcileDraft.stops,
-                reconcileDraft.updates,
-                reconcileDraft.marks,
-                reconcileDraft.followUps,
-                change,
-                active,
-                reconcileDraft.desiredUpdates);
-    }
-
-    /** Marks allocations as lost that were stopped but had not ended when their node went down. */
-    private void markStoppedAsLost() {
-        for (int position = 0; position < allocations.count(); position++) {
-            ClientStatus client = allocations.status(position).client();
-            boolean hasNotEnded = client == ClientStatus.RUNNING || client == ClientStatus.PENDING;
-            if (allocations.isServerTerminal(position) && hasNotEnded) {
-                NodeRow node = reconcileInput.nodes().node(allocations.nodeId(position));
-                if (node == null || node.status() == NodeStatus.DOWN) {
-                    reconcileDraft.stop(allocations.record(position), StopReason.LOST, 0);
-                }
-            }
-        }
     }
 
     /** Stops all allocations of a stopped or purged job. */

@@ -1,0 +1,157 @@
+package dev.steppe.reconcile;
+
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.HealthSource;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Plan;
+import dev.steppe.model.rollout.Deployment;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The update of one group to the current version, for every type of job: whether it may go on, how many allocations may
+ * be replaced now, and when it is complete or has failed; see {@code engine/docs/jobs/deployments.md}. The group's
+ * reconciler chooses the allocations. Used for one reconciliation.
+ */
+public final class GroupUpdate {
+    /** Null if the current version has no unfinished deployment that includes the group. */
+    final Deployment.@Nullable GroupState state;
+
+    private final ReconcileInput input;
+    private final JobVersion job;
+    private final TaskGroup group;
+    private final DeploymentContext context;
+    private int desiredTotal;
+    private int desiredCanaries;
+    private boolean isCanarying;
+    private boolean isCounted;
+    private int waitingCount;
+    private boolean hasUnhealthy;
+
+    GroupUpdate(ReconcileInput input, JobVersion job, TaskGroup group, DeploymentContext context) {
+        this.input = input;
+        this.job = job;
+        this.group = group;
+        this.context = context;
+        state = context.groupState(group.name());
+        desiredTotal = state == null ? 0 : state.desiredTotal();
+        desiredCanaries = state == null ? 0 : state.canaries().desiredCount();
+        isCanarying = state != null && state.canaries().isWaiting();
+        isCounted = state != null && context.active() != null;
+    }
+
+    /** Whether the current version is paused or has failed: no allocation is replaced for it. */
+    boolean isHeld() {
+        return context.isPaused() || context.isFailed();
+    }
+
+    /** Whether only canaries run the current version until it is promoted. */
+    boolean isCanarying() {
+        return isCanarying;
+    }
+
+    /** Whether outdated allocations are replaced, within the {@link #limit}. */
+    boolean isRolling() {
+        return !isHeld() && !isCanarying;
+    }
+
+    /** Whether new and updated allocations belong to the active deployment, or to the one that is created. */
+    boolean isCounted() {
+        return isCounted;
+    }
+
+    /**
+     * Whether canaries are due: before a promotion, if some allocation needs a destructive update. A deployment that
+     * waits for canaries gets them even if nothing is left to update, or it could never be promoted.
+     */
+    boolean wantsCanaries(boolean isDestructive) {
+        return context.allowsCanaries(group) && (isDestructive || (isCanarying && isCounted));
+    }
+
+    /** Holds the update back until {@code count} canaries are promoted. */
+    void awaitCanaries(int count) {
+        desiredCanaries = count;
+        isCanarying = true;
+    }
+
+    /** Notes an allocation that holds a name. One of the deployment takes a turn until it is healthy. */
+    void note(Allocation.Origin origin, Health health) {
+        Deployment current = context.current();
+        if (current != null && origin.deploymentId() == current.id()) {
+            waitingCount += health == Health.UNKNOWN ? 1 : 0;
+            hasUnhealthy |= health == Health.UNHEALTHY;
+        }
+    }
+
+    /** How many allocations may be replaced now, beside those that were {@linkplain #note noted}. */
+    int limit() {
+        if (isHeld() || hasUnhealthy) {
+            return 0;
+        }
+        if (group.update().isNone()) {
+            return Integer.MAX_VALUE;
+        }
+        return Math.max(0, group.update().maxParallel() - waitingCount);
+    }
+
+    /** Whether a deployment may be created. A version of several regions has only that of its rollout. */
+    boolean mayBegin() {
+        boolean isOver =
+                context.current() != null || (context.isDeployed() && job.spec().multiregion() != null);
+        return !isOver && !group.update().isNone();
+    }
+
+    /** Includes the group in the deployment that {@code draft} creates. */
+    void begin(int total, ReconcileDraft draft) {
+        isCounted = true;
+        desiredTotal = total;
+        draft.goals.add(new Plan.GroupGoal(group.name(), total, desiredCanaries));
+    }
+
+    /** Corrects the goal of the active deployment, if it has other numbers of allocations or canaries. */
+    void adjust(int total, ReconcileDraft draft) {
+        desiredTotal = total;
+        if (state != null
+                && isCounted
+                && (state.desiredTotal() != total || state.canaries().desiredCount() != desiredCanaries)) {
+            draft.adjusted.add(new Plan.GroupGoal(group.name(), total, desiredCanaries));
+        }
+    }
+
+    /** Whether the deployment, if any, has the desired number of healthy allocations, and none awaits promotion. */
+    boolean isHealthy() {
+        boolean isByTotal = input.rules().test(ApplyRule.SERVING_VERSION_KEEPS_ITS_COUNT);
+        int wantedCount = isByTotal ? desiredTotal : Math.max(desiredTotal, desiredCanaries);
+        return state == null || (state.healthyCount() >= wantedCount && !isCanarying);
+    }
+
+    /** The version of new allocations: the current one, or the stable one if a rollout gave the current one up. */
+    JobVersion version() {
+        JobVersion stable = context.isHalted() ? input.stable() : null;
+        return stable != null && stable.spec().group(group.name()).isPresent() ? stable : job;
+    }
+
+    /**
+     * Whether the deployment of {@code version} cannot get over this unhealthy allocation: it will not be rescheduled,
+     * or an operator decided on its health. Jobs that run on every node never reschedule. Other jobs need no attempt to
+     * replace what has ended without a failure.
+     */
+    public static boolean isFailureFinal(Allocation allocation, JobVersion version) {
+        TaskGroup group = version.spec().group(allocation.slot().group()).orElse(null);
+        ClientStatus client = allocation.status().client();
+        if (group == null
+                || allocation.isServerTerminal()
+                || allocation.history().next() != null) {
+            return false;
+        }
+        boolean isDecided = group.update().health() == HealthSource.MANUAL && client == ClientStatus.RUNNING;
+        boolean mayBeReplaced = client == ClientStatus.COMPLETE || client == ClientStatus.LOST;
+        return isDecided
+                || (!mayBeReplaced
+                        && !version.spec().type().isOnEveryNode()
+                        && Rescheduling.isLastAttempt(group.policies().reschedule(), allocation));
+    }
+}
