@@ -10,8 +10,13 @@ import dev.steppe.place.PlaceDocument;
 import dev.steppe.place.WorldPlanning;
 import dev.steppe.place.world.World;
 import dev.steppe.place.world.WorldReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Arbitrary bytes as the world of {@code steppe place}: rejected with a message, or answered, and twice in the same
@@ -24,6 +29,14 @@ import org.junit.jupiter.api.Tag;
 final class WorldDocumentFuzzTest {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
+    /** Inputs beside those of the corpus. */
+    static List<byte[]> worlds() throws IOException {
+        return List.of(
+                Files.readAllBytes(Path.of("src/test/resources/worlds/whole.json")),
+                Files.readAllBytes(Path.of("src/test/resources/dev/steppe/fuzz/fleet.json")));
+    }
+
+    @MethodSource("worlds")
     @FuzzTest(maxDuration = "3m")
     void isRefusedWithAReasonOrAnswered(byte @Nullable [] document) throws Exception {
         World world;
