@@ -10,8 +10,6 @@ import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,14 +27,8 @@ final class AclCommandsTest {
 
     /** Returns all that the command has printed. */
     private String steppe(int exitCode, String secret, String words) {
-        StringWriter printed = new StringWriter();
         String[] arguments = (words + " --address " + address + " --token=" + secret).split(" ", -1);
-        int actual = SteppeMain.commandLineFor(arguments)
-                .setOut(new PrintWriter(printed))
-                .setErr(new PrintWriter(printed))
-                .execute(arguments);
-        assertEquals(exitCode, actual, words + ": " + printed);
-        return printed.toString();
+        return CommandRun.merged(List.of(arguments)).endedWith(exitCode).out();
     }
 
     private static String field(String printed, String name) {

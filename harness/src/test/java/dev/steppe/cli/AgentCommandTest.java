@@ -7,8 +7,6 @@ import dev.steppe.processes.JavaCommand;
 import dev.steppe.processes.StartsProcesses;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,14 +14,12 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @StartsProcesses
@@ -41,12 +37,8 @@ final class AgentCommandTest {
     }
 
     private static void assertRefused(String message, String... options) {
-        StringWriter errors = new StringWriter();
-        CommandLine command = SteppeMain.commandLine().setErr(new PrintWriter(errors));
-        List<String> arguments = new ArrayList<>(List.of("agent"));
-        arguments.addAll(List.of(options));
-        assertEquals(64, command.execute(arguments.toArray(String[]::new)));
-        assertTrue(errors.toString().startsWith(message), errors.toString());
+        String errors = CommandRun.of("agent", options).endedWith(64).err();
+        assertTrue(errors.startsWith(message), errors);
     }
 
     /** A process of its own, ended as a service manager does it. */

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.processes.StartsProcesses;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,10 +26,7 @@ final class BenchCommandTest {
 
     private int run(String... arguments) {
         out.getBuffer().setLength(0);
-        return SteppeMain.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(arguments);
+        return CommandRun.execute(out, err, List.of(arguments));
     }
 
     @ParameterizedTest

@@ -11,8 +11,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.console.Console;
 import dev.steppe.waiting.Eventually;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
 /** Runs the demo at high speed. */
 final class DemoCommandTest {
@@ -31,40 +28,22 @@ final class DemoCommandTest {
     private static final List<Integer> WEB = List.of(10, 6, 5, 3);
     private static final ObjectMapper MAPPER = new ObjectMapper();
 
-    private record Run(int exitCode, String out, String err) {
-        JsonNode document() throws Exception {
-            return MAPPER.readTree(out);
-        }
-
-        /** The regions of version 1, by name. */
-        TreeMap<String, JsonNode> regions() throws Exception {
-            TreeMap<String, JsonNode> regions = new TreeMap<>();
-            document()
-                    .get("rollouts")
-                    .get(1)
-                    .get("regions")
-                    .forEach(region -> regions.put(region.get("name").asText(), region));
-            return regions;
-        }
-
-        JsonNode rollout() throws Exception {
-            return document().get("rollouts").get(1);
-        }
+    private static JsonNode rollout(CommandRun run) throws Exception {
+        return run.document().get("rollouts").get(1);
     }
 
-    private static Run steppe(String... arguments) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        CommandLine line = SteppeMain.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
-        return new Run(line.execute(arguments), out.toString(), err.toString());
+    /** The regions of version 1, by name. */
+    private static TreeMap<String, JsonNode> regions(CommandRun run) throws Exception {
+        TreeMap<String, JsonNode> regions = new TreeMap<>();
+        rollout(run)
+                .get("regions")
+                .forEach(region -> regions.put(region.get("name").asText(), region));
+        return regions;
     }
 
-    private static Run demo(String... more) {
-        List<String> arguments = new ArrayList<>(List.of("demo", "--json", "--speed", "100", "--seed", "7"));
-        arguments.addAll(List.of(more));
-        Run run = steppe(arguments.toArray(new String[0]));
-        assertEquals(0, run.exitCode(), run.err());
-        return run;
+    private static CommandRun demo(String... more) {
+        return CommandRun.of("demo", "--json", "--speed", "100", "--seed", "7", more)
+                .endedWith(0);
     }
 
     private static List<String> texts(JsonNode array) {
@@ -81,7 +60,7 @@ final class DemoCommandTest {
 
     @Test
     void rollsOutInOrderWithDocumentedJson() throws Exception {
-        Run run = demo();
+        CommandRun run = demo();
         JsonNode document = run.document();
         assertEquals(
                 List.of("schema", "seed", "durability", "servers", "speed", "rollouts", "timing"), names(document));
@@ -89,7 +68,7 @@ final class DemoCommandTest {
         assertEquals(7, document.get("seed").asLong());
         assertEquals(3, document.get("servers").asInt());
         assertEquals(2, document.get("rollouts").size());
-        JsonNode rollout = run.rollout();
+        JsonNode rollout = rollout(run);
         assertEquals(
                 List.of("version", "outcome", "submitMs", "roundTrips", "maxRunningSeen", "startOrder", "regions"),
                 names(rollout));
@@ -116,8 +95,8 @@ final class DemoCommandTest {
         assertEquals(4, document.get("timing").size());
     }
 
-    private static void assertRegion(Run run, String region, String status, int specVersion) throws Exception {
-        JsonNode seen = run.regions().get(region);
+    private static void assertRegion(CommandRun run, String region, String status, int specVersion) throws Exception {
+        JsonNode seen = regions(run).get(region);
         assertEquals(status, seen.get("status").asText(), region);
         assertEquals(specVersion, seen.get("specVersion").asInt(), region);
     }
@@ -125,34 +104,33 @@ final class DemoCommandTest {
     @Test
     @Tag("campaign")
     void defaultFailureFailsLaterRegions() throws Exception {
-        Run run = demo("--fail", "bangalore");
+        CommandRun run = demo("--fail", "bangalore");
         assertRegion(run, "tokyo", "blocked", 1);
         assertRegion(run, "bangalore", "failed", 0);
         assertRegion(run, "amsterdam", "failed", 0);
         assertRegion(run, "sao-paulo", "failed", 0);
-        assertEquals("held", run.rollout().get("outcome").asText());
+        assertEquals("held", rollout(run).get("outcome").asText());
         assertEquals(
-                "successful", run.regions().get("bangalore").get("revertStatus").asText());
-        assertTrue(run.regions().get("amsterdam").get("runningAtMs").isNull());
-        assertEquals(0, run.regions().get("amsterdam").get("jobVersion").asInt());
+                "successful", regions(run).get("bangalore").get("revertStatus").asText());
+        assertTrue(regions(run).get("amsterdam").get("runningAtMs").isNull());
+        assertEquals(0, regions(run).get("amsterdam").get("jobVersion").asInt());
     }
 
     @Test
     @Tag("campaign")
     void failAllRollsBackEveryStartedRegion() throws Exception {
-        Run run = demo("--fail", "bangalore", "--on-failure", "fail_all");
+        CommandRun run = demo("--fail", "bangalore", "--on-failure", "fail_all");
         for (String region : ORDER) {
             assertRegion(run, region, "failed", 0);
         }
-        assertEquals("failed", run.rollout().get("outcome").asText());
-        assertEquals(
-                "successful", run.regions().get("tokyo").get("revertStatus").asText());
+        assertEquals("failed", rollout(run).get("outcome").asText());
+        assertEquals("successful", regions(run).get("tokyo").get("revertStatus").asText());
     }
 
     @Test
     @Tag("campaign")
     void failLocalLetsOtherRegionsContinue() throws Exception {
-        Run run = demo("--fail", "bangalore", "--on-failure", "fail_local");
+        CommandRun run = demo("--fail", "bangalore", "--on-failure", "fail_local");
         assertRegion(run, "bangalore", "failed", 0);
         assertRegion(run, "tokyo", "blocked", 1);
         assertRegion(run, "amsterdam", "blocked", 1);
@@ -169,19 +147,19 @@ final class DemoCommandTest {
         JsonNode job = MAPPER.readTree(Path.of("examples", "multiregion.json").toFile());
         ((ObjectNode) job.findValue("Strategy")).put("MaxParallel", ORDER.size());
         Path file = Files.writeString(directory.resolve("job.json"), job.toString());
-        Run run = demo("--job", file.toString(), "--max-parallel", "2", "--servers", "1");
-        assertEquals("successful", run.rollout().get("outcome").asText());
-        int maxRunning = run.rollout().get("maxRunningSeen").asInt();
+        CommandRun run = demo("--job", file.toString(), "--max-parallel", "2", "--servers", "1");
+        assertEquals("successful", rollout(run).get("outcome").asText());
+        int maxRunning = rollout(run).get("maxRunningSeen").asInt();
         assertTrue(maxRunning == 1 || maxRunning == 2, "regions at once: " + maxRunning);
     }
 
     @Test
     @Tag("campaign")
     void jobOfOneRegionRunsInTheFirst() throws Exception {
-        Run run = demo("--job", "examples/service.json", "--servers", "1", "--regions", "tokyo,bangalore");
-        assertEquals(1, run.rollout().get("regions").size());
+        CommandRun run = demo("--job", "examples/service.json", "--servers", "1", "--regions", "tokyo,bangalore");
+        assertEquals(1, rollout(run).get("regions").size());
         assertRegion(run, "tokyo", "successful", 1);
-        assertNull(run.regions().get("bangalore"));
+        assertNull(regions(run).get("bangalore"));
     }
 
     /** In a process of its own, because the command takes over the handlers of signals. */
@@ -228,8 +206,8 @@ final class DemoCommandTest {
                 + " \"Update\": {\"Canary\": 1, \"AutoPromote\": true},"
                 + " \"Tasks\": [" + task + "]}]}";
         Path file = Files.writeString(directory.resolve("job.json"), document);
-        Run run = demo("--job", file.toString(), "--servers", "1");
-        assertEquals("successful", run.rollout().get("outcome").asText());
+        CommandRun run = demo("--job", file.toString(), "--servers", "1");
+        assertEquals("successful", rollout(run).get("outcome").asText());
         assertRegion(run, "tokyo", "successful", 1);
         assertRegion(run, "bangalore", "successful", 1);
     }
@@ -254,16 +232,19 @@ final class DemoCommandTest {
                 }
                 """);
         Path values = Files.writeString(directory.resolve("values.hcl"), "regions = [\"tokyo\", \"bangalore\"]\n");
-        Run run = demo("--job", file.toString(), "--var", "count=3", "--var-file", values.toString(), "--servers", "1");
+        CommandRun run =
+                demo("--job", file.toString(), "--var", "count=3", "--var-file", values.toString(), "--servers", "1");
         assertRegion(run, "tokyo", "successful", 1);
-        assertEquals(3, run.regions().get("bangalore").get("desired").asInt());
-        Run refused = steppe("demo", "--job", file.toString());
+        assertEquals(3, regions(run).get("bangalore").get("desired").asInt());
+        CommandRun refused = CommandRun.of("demo", "--job", file.toString());
         assertEquals(1, refused.exitCode());
         assertEquals(
                 file + ": The variable count has no value; give it with --var count=VALUE or NOMAD_VAR_count,"
                         + " or add a default (line 1, column 1)",
                 refused.err().strip());
-        assertEquals(Console.USAGE_EXIT_CODE, steppe("demo", "--var", "count=3").exitCode());
+        assertEquals(
+                Console.USAGE_EXIT_CODE,
+                CommandRun.of("demo", "--var", "count=3").exitCode());
     }
 
     @ParameterizedTest(name = "{1}")
@@ -282,7 +263,7 @@ final class DemoCommandTest {
                 + task + "]}]}";
         Path file = Files.writeString(directory.resolve("job.json"), document);
         Path data = directory.resolve("data");
-        Run run = steppe("demo", "--servers", "1", "--job", file.toString(), "--dir", data.toString());
+        CommandRun run = CommandRun.of("demo", "--servers", "1", "--job", file.toString(), "--dir", data.toString());
         assertEquals(64, run.exitCode(), run.err());
         assertEquals(1, run.err().lines().count(), run.err());
         assertTrue(run.err().contains(file.toString()) && run.err().contains(reason), run.err());
@@ -291,7 +272,7 @@ final class DemoCommandTest {
 
     @Test
     void regionsMustBeThoseOfTheJob() {
-        Run run = steppe("demo", "--regions", "tokyo,paris");
+        CommandRun run = CommandRun.of("demo", "--regions", "tokyo,paris");
         assertEquals(64, run.exitCode());
         assertTrue(run.err().contains("--regions tokyo,paris"), run.err());
         assertEquals("", run.out());
@@ -299,7 +280,7 @@ final class DemoCommandTest {
 
     @Test
     void unknownOptionIsOneMessage() {
-        Run run = steppe("demo", "--frobnicate");
+        CommandRun run = CommandRun.of("demo", "--frobnicate");
         assertEquals(64, run.exitCode());
         assertEquals(1, run.err().lines().count(), run.err());
         assertEquals("", run.out());
@@ -307,7 +288,7 @@ final class DemoCommandTest {
 
     @Test
     void printsProgressAndTables() {
-        Run run = steppe("demo", "--speed", "100", "--servers", "1", "--quiet");
+        CommandRun run = CommandRun.of("demo", "--speed", "100", "--servers", "1", "--quiet");
         assertEquals(0, run.exitCode(), run.err());
         assertTrue(
                 run.out().contains("order tokyo, bangalore, amsterdam, sao-paulo; never more than 1 running"),

@@ -3,10 +3,9 @@ package dev.steppe.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,15 +17,9 @@ final class ErrorMessageTest {
     private Path directory;
 
     private static void assertSaid(int exitCode, String message, String... arguments) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int code = SteppeMain.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(arguments);
-        assertEquals(message, err.toString().strip());
-        assertEquals(exitCode, code);
-        assertEquals("", out.toString());
+        CommandRun run = CommandRun.of(List.of(arguments)).endedWith(exitCode);
+        assertEquals(message, run.err().strip());
+        assertEquals("", run.out());
     }
 
     @Test

@@ -6,17 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.gate.StandInJmh;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Runs gates on a program that takes the place of JMH. */
 final class GateCommandTest {
@@ -25,12 +20,6 @@ final class GateCommandTest {
 
     private Path out = Path.of("");
     private Path base = Path.of("");
-
-    private record Run(int exitCode, String out, String err) {
-        JsonNode document() throws Exception {
-            return new ObjectMapper().readTree(out);
-        }
-    }
 
     @BeforeEach
     void makeBase() throws Exception {
@@ -46,23 +35,14 @@ final class GateCommandTest {
         return StandInJmh.jar(directory.resolve(name + ".jar"), benchmarks);
     }
 
-    private Run gate(Object... more) {
-        List<String> arguments = new ArrayList<>(List.of("gate", "--quiet", "--out", out.toString()));
-        arguments.addAll(List.of("--config", directory.resolve("gate.json").toString()));
-        for (Object argument : more) {
-            arguments.add(argument.toString());
-        }
-        StringWriter printed = new StringWriter();
-        StringWriter err = new StringWriter();
-        CommandLine line =
-                SteppeMain.commandLine().setOut(new PrintWriter(printed)).setErr(new PrintWriter(err));
-        return new Run(line.execute(arguments.toArray(new String[0])), printed.toString(), err.toString());
+    private CommandRun gate(Object... more) {
+        return CommandRun.of("gate", "--quiet", "--out", out, "--config", directory.resolve("gate.json"), more);
     }
 
     @Test
     void reportsRegression() throws Exception {
         Path head = jar("head", Map.of("a.B.copy", "1100", "a.B.new", "1"));
-        Run run = gate("--base", base, "--head", head, "--json");
+        CommandRun run = gate("--base", base, "--head", head, "--json");
         assertEquals(3, run.exitCode(), run.err() + run.out());
         JsonNode document = run.document();
         assertEquals("schema", document.fieldNames().next());
@@ -81,21 +61,21 @@ final class GateCommandTest {
 
     @Test
     void equalBuildsPass() {
-        Run run = gate("--base", base, "--head", base, "--include", "copy");
+        CommandRun run = gate("--base", base, "--head", base, "--include", "copy");
         assertEquals(0, run.exitCode(), run.err() + run.out());
         assertTrue(run.out().startsWith("no regression" + System.lineSeparator() + "a.B.copy:cpu "), run.out());
     }
 
     @Test
     void cannotTellWithoutCommonBenchmarks() throws Exception {
-        Run run = gate("--base", base, "--head", jar("head", Map.of("a.C", "1")));
+        CommandRun run = gate("--base", base, "--head", jar("head", Map.of("a.C", "1")));
         assertEquals(4, run.exitCode(), run.err() + run.out());
         assertTrue(run.out().contains("there is no metric that both builds have"), run.out());
     }
 
     @Test
     void aBenchmarkThatFailsInTheHeadIsARegression() throws Exception {
-        Run run = gate("--base", base, "--head", jar("head", Map.of("a.B.copy", "1000", "a.B.move", "fails")));
+        CommandRun run = gate("--base", base, "--head", jar("head", Map.of("a.B.copy", "1000", "a.B.move", "fails")));
         assertEquals(3, run.exitCode(), run.err() + run.out());
         assertTrue(
                 run.out().contains("a.B.move fails in the head build: java.lang.IllegalStateException: no luck today"),
@@ -109,7 +89,7 @@ final class GateCommandTest {
     void aBenchmarkThatHangsInTheHeadIsARegression() throws Exception {
         Files.writeString(directory.resolve("gate.json"), "{\"hangTime\": \"1s\"}");
         Path hanging = jar("head", Map.of("a.B.copy", "hangs"));
-        Run run = gate("--base", directory.resolve("absent.jar"), "--allow-missing-base", "--head", hanging);
+        CommandRun run = gate("--base", directory.resolve("absent.jar"), "--allow-missing-base", "--head", hanging);
         assertEquals(3, run.exitCode(), run.err() + run.out());
         assertTrue(run.out().contains("a.B.copy fails in the head build: it hangs"), run.out());
     }
@@ -117,10 +97,10 @@ final class GateCommandTest {
     @Test
     void anAbsentBasePassesOnlyIfAllowed() {
         Path absent = directory.resolve("absent.jar");
-        Run refused = gate("--base", absent, "--head", base);
+        CommandRun refused = gate("--base", absent, "--head", base);
         assertEquals(64, refused.exitCode());
         assertTrue(refused.err().contains("add --allow-missing-base"), refused.err());
-        Run run = gate("--base", absent, "--head", base, "--allow-missing-base");
+        CommandRun run = gate("--base", absent, "--head", base, "--allow-missing-base");
         assertEquals(0, run.exitCode(), run.err() + run.out());
         assertTrue(run.out().contains("nothing is compared"), run.out());
     }
@@ -129,14 +109,14 @@ final class GateCommandTest {
     void stopsABenchmarkWhenTheTimeIsOver() throws Exception {
         Files.writeString(directory.resolve("gate.json"), "{\"clock\": \"cpu\", \"time\": \"1s\"}");
         Path hanging = jar("head", Map.of("a.B", "hangs"));
-        Run run = gate("--base", hanging, "--head", hanging);
+        CommandRun run = gate("--base", hanging, "--head", hanging);
         assertEquals(4, run.exitCode(), run.err() + run.out());
         assertTrue(run.out().contains("the time of 1 s was over during a.B"), run.out());
     }
 
     @Test
     void dryRunProposesThresholds() throws Exception {
-        Run run = gate("--dry-run", "--base", base, "--json");
+        CommandRun run = gate("--dry-run", "--base", base, "--json");
         assertEquals(0, run.exitCode(), run.err() + run.out());
         JsonNode thresholds = run.document().path("proposal").path("thresholds");
         assertEquals(0.01, thresholds.path("a.B.copy:cpu").asDouble());
@@ -145,13 +125,13 @@ final class GateCommandTest {
     @Test
     void refusesWhatIsNoBenchmark() throws Exception {
         Path text = Files.writeString(directory.resolve("text.jar"), "no jar");
-        Run noJar = gate("--base", base, "--head", text);
+        CommandRun noJar = gate("--base", base, "--head", text);
         assertEquals(1, noJar.exitCode());
         assertTrue(noJar.err().startsWith(text + " is no jar ("), noJar.err());
-        Run noMatch = gate("--base", base, "--head", base, "--include", "zebra");
+        CommandRun noMatch = gate("--base", base, "--head", base, "--include", "zebra");
         assertEquals(64, noMatch.exitCode());
         assertTrue(noMatch.err().startsWith("no benchmark matches zebra"), noMatch.err());
-        Run noHead = gate("--base", base);
+        CommandRun noHead = gate("--base", base);
         assertEquals(64, noHead.exitCode());
         assertTrue(noHead.err().startsWith("the option --head is missing"), noHead.err());
     }

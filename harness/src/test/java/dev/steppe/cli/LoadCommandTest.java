@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
 /** Runs a load test that is too small to measure speed. */
 final class LoadCommandTest {
@@ -33,26 +29,15 @@ final class LoadCommandTest {
     @TempDir
     private Path directory;
 
-    private record Run(int exitCode, String out, String err) {
-        JsonNode document() throws Exception {
-            return new ObjectMapper().readTree(out);
-        }
-    }
-
-    private static Run load(String... more) {
-        List<String> arguments = new ArrayList<>(List.of("load", "--json", "--quiet", "--seed", "7"));
-        arguments.addAll(List.of(more));
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        CommandLine line = SteppeMain.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
-        return new Run(line.execute(arguments.toArray(new String[0])), out.toString(), err.toString());
+    private static CommandRun load(String... more) {
+        return CommandRun.of("load", "--json", "--quiet", "--seed", "7", more);
     }
 
     @Test
     void placesAllJobsAndReportsStages() throws Exception {
         Path hlog = directory.resolve("stages.hlog");
         String report = directory.resolve("report").toString();
-        Run run = load(
+        CommandRun run = load(
                 "--nodes",
                 "300",
                 "--jobs",
@@ -98,13 +83,14 @@ final class LoadCommandTest {
         String page = Files.readString(Path.of(report, "report.html"));
         assertTrue(page.contains("600 of 600 allocations placed"), page);
         assertTrue(Files.readString(Path.of(report, "report.md")).startsWith("# Steppe load: c1m"));
-        Run run = load("--compare", report, Path.of(report, "load.json").toString());
+        CommandRun run = load("--compare", report, Path.of(report, "load.json").toString());
         assertEquals(0, run.exitCode(), run.err());
         for (JsonNode figure : run.document().get("figures")) {
             boolean isZero = figure.get("first").asDouble() == 0;
             assertTrue(isZero || figure.get("ratio").asDouble() == 1, figure::toString);
         }
-        Run refused = load("--compare", report, Path.of(report, "report.md").toString());
+        CommandRun refused =
+                load("--compare", report, Path.of(report, "report.md").toString());
         assertEquals(1, refused.exitCode());
         assertTrue(refused.err().contains("report.md is no JSON document"), refused.err());
     }
@@ -112,7 +98,7 @@ final class LoadCommandTest {
     @Test
     void submitsJobsWhenATraceSays() throws Exception {
         Path trace = Files.writeString(directory.resolve("trace.csv"), "seconds,count\n0.2,3\n0,40\n0.1,7\n");
-        Run run = load("--arrivals", trace.toString(), "--nodes", "100", "--replicas", "1", "--warm-up", "0");
+        CommandRun run = load("--arrivals", trace.toString(), "--nodes", "100", "--replicas", "1", "--warm-up", "0");
         assertEquals(0, run.exitCode(), run.err() + run.out());
         JsonNode document = run.document();
         assertEquals(50, document.get("placed").asInt());
@@ -122,7 +108,7 @@ final class LoadCommandTest {
 
     @Test
     void findsTheKneeOfARamp() throws Exception {
-        Run run = load(
+        CommandRun run = load(
                 "--ramp",
                 "100:150",
                 "--slo",
@@ -157,7 +143,7 @@ final class LoadCommandTest {
         "--ramp 100:100 --seconds 1 --slo p99=1ns, 3"
     })
     void endsWithThreeIfTheObjectiveIsMissed(String arguments, int exitCode) throws Exception {
-        Run run = load((arguments + " --count 2 --nodes 40 --replicas 1 --warm-up 0").split(" "));
+        CommandRun run = load((arguments + " --count 2 --nodes 40 --replicas 1 --warm-up 0").split(" "));
         assertEquals(exitCode, run.exitCode(), run.err() + run.out());
         JsonNode slo = run.document().get("slo");
         assertEquals(exitCode == 0, slo.get("kept").asBoolean());
@@ -180,7 +166,7 @@ final class LoadCommandTest {
 
     @Test
     void placesOnNodesThatOnlySendHeartbeats() throws Exception {
-        Run run = load(
+        CommandRun run = load(
                 "--nodes", "300", "--jobs", "2", "--count", "50", "--replicas", "1", "--warm-up", "0", "--heartbeats");
         assertEquals(0, run.exitCode(), run.err() + run.out());
         assertEquals(100, run.document().get("placed").asInt());
@@ -188,7 +174,7 @@ final class LoadCommandTest {
 
     @Test
     void saysWhenThereWasNoSpace() throws Exception {
-        Run run = load("--nodes", "1", "--jobs", "3", "--count", "1000", "--replicas", "1", "--slo", "p50=1h");
+        CommandRun run = load("--nodes", "1", "--jobs", "3", "--count", "1000", "--replicas", "1", "--slo", "p50=1h");
         assertEquals(2, run.exitCode(), run.err() + run.out());
         JsonNode document = run.document();
         assertFalse(document.get("slo").get("kept").asBoolean(), "however fast the others were");
@@ -200,7 +186,7 @@ final class LoadCommandTest {
 
     @Test
     void endsWhenEveryOpenJobLacksCapacity() throws Exception {
-        Run run = load(
+        CommandRun run = load(
                 "--nodes",
                 "1",
                 "--jobs",
@@ -225,7 +211,7 @@ final class LoadCommandTest {
         String file = Files.createFile(directory.resolve("file")).toString();
         String nowhere = directory.resolve("nowhere/stages.hlog").toString();
         for (List<String> target : List.of(List.of("--hlog", nowhere), List.of("--report", file))) {
-            Run run = load(
+            CommandRun run = load(
                     "--nodes",
                     "5",
                     "--jobs",
@@ -260,13 +246,13 @@ final class LoadCommandTest {
                 "--ramp 1:2 --jobs 3",
                 "--closed 1 --burst 2",
                 "--warm --warm-up 0")) {
-            Run run = load(arguments.split(" "));
+            CommandRun run = load(arguments.split(" "));
             assertEquals(64, run.exitCode(), arguments + run.err());
         }
-        Run none = load("--profile", "steady", "--count", "0");
+        CommandRun none = load("--profile", "steady", "--count", "0");
         assertEquals(64, none.exitCode());
         assertTrue(none.err().startsWith("--count must be 1 to 50000, not 0"), none.err());
-        Run run = load("--durability", "perhaps");
+        CommandRun run = load("--durability", "perhaps");
         assertEquals(64, run.exitCode());
         assertTrue(run.err().startsWith("--durability must be forced or unforced, not perhaps"), run.err());
         assertEquals("", run.out());
@@ -276,7 +262,8 @@ final class LoadCommandTest {
     void rejectsDirectoryWithOldData() throws Exception {
         Files.createDirectory(directory.resolve("region-1"));
         for (String durability : List.of("forced", "unforced")) {
-            Run run = load("--jobs", "1", "--count", "1", "--durability", durability, "--dir", directory.toString());
+            CommandRun run =
+                    load("--jobs", "1", "--count", "1", "--durability", durability, "--dir", directory.toString());
             assertEquals(64, run.exitCode(), run.err());
             assertTrue(run.err().startsWith("--dir: " + directory + " is not empty"), run.err());
         }

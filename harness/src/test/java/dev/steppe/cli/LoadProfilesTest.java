@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
@@ -24,22 +22,14 @@ final class LoadProfilesTest {
     @TempDir
     private Path directory;
 
-    private record Run(int exitCode, String out, String err) {}
-
-    private Run load(String options) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        String common = "load --quiet --seed 7 --replicas 1 --warm-up 0 --report " + directory;
-        int exitCode = SteppeMain.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute((common + " " + options).split(" ", -1));
-        return new Run(exitCode, out.toString(), err.toString());
+    private CommandRun load(String options) {
+        String[] common = "load --quiet --seed 7 --replicas 1 --warm-up 0 --report".split(" ", -1);
+        return CommandRun.of(common, directory, options.split(" ", -1));
     }
 
     /** Runs a profile; its text and its page both name {@code operation}. */
     private JsonNode measure(String options, String operation) throws IOException {
-        Run run = load(options);
+        CommandRun run = load(options);
         assertEquals(0, run.exitCode(), run.err() + run.out());
         assertTrue(run.out().contains("each " + operation), run.out());
         assertTrue(Files.readString(directory.resolve("report.html")).contains("Each " + operation));
@@ -111,7 +101,7 @@ final class LoadProfilesTest {
 
     @Test
     void failsIfTheServicesDoNotFit() {
-        Run run = load("--profile services --nodes 1 --deployments 1 --count 1000");
+        CommandRun run = load("--profile services --nodes 1 --deployments 1 --count 1000");
         assertEquals(1, run.exitCode());
         assertTrue(run.err().contains("run it with more --nodes"), run.err());
     }
@@ -128,7 +118,7 @@ final class LoadProfilesTest {
         "--profile dispatch --arrivals none.csv, leave out --arrivals"
     })
     void refusesOptionsThatTheProfileWouldIgnore(String options, String advice) {
-        Run run = load(options);
+        CommandRun run = load(options);
         assertEquals(64, run.exitCode());
         assertTrue(run.err().contains(advice), run.err());
     }

@@ -18,7 +18,6 @@ import dev.steppe.raft.log.RecoveryVerdict.OpenLog;
 import dev.steppe.raft.storage.file.DirectoryVerdict;
 import dev.steppe.raft.storage.file.FileDirectory;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.RandomAccessFile;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -32,7 +31,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Runs {@code steppe log} on intact, torn, damaged and missing directories. */
 final class LogCommandTest {
@@ -78,10 +76,7 @@ final class LogCommandTest {
 
     private int run(String... arguments) throws IOException {
         Map<String, byte[]> before = contents();
-        CommandLine line = SteppeMain.commandLineFor(arguments)
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err));
-        int exitCode = line.execute(arguments);
+        int exitCode = CommandRun.execute(out, err, List.of(arguments));
         Map<String, byte[]> after = contents();
         assertEquals(before.keySet(), after.keySet());
         before.forEach((name, content) -> assertArrayEquals(content, after.get(name), name));

@@ -9,7 +9,6 @@ import dev.steppe.processes.StartsProcesses;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -41,10 +40,7 @@ final class LostOutputTest {
     }
 
     private int run(Writer printed, String... arguments) {
-        return SteppeMain.commandLine()
-                .setOut(new PrintWriter(printed))
-                .setErr(new PrintWriter(err))
-                .execute(arguments);
+        return CommandRun.execute(printed, err, List.of(arguments));
     }
 
     private static Process start(ProcessBuilder.Redirect output, String... arguments) throws IOException {

@@ -3,8 +3,6 @@ package dev.steppe.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +11,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
 /** A malformed job file yields a message that names the field; nothing is started or written. */
 final class MalformedJobTest {
@@ -43,14 +40,11 @@ final class MalformedJobTest {
         String document = example.substring(0, at) + broken + example.substring(at + sound.length());
         Path file = Files.writeString(directory.resolve("job.json"), document, StandardCharsets.UTF_8);
         Path data = directory.resolve("data");
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        CommandLine line = SteppeMain.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
-        int exitCode = line.execute("demo", "--json", "--job", file.toString(), "--dir", data.toString());
-        assertEquals(1, exitCode, err.toString());
-        assertEquals("", out.toString());
-        List<String> messages = err.toString().lines().toList();
-        assertEquals(1, messages.size(), err.toString());
+        CommandRun run =
+                CommandRun.of("demo", "--json", "--job", file, "--dir", data).endedWith(1);
+        assertEquals("", run.out());
+        List<String> messages = run.err().lines().toList();
+        assertEquals(1, messages.size(), run.err());
         assertTrue(messages.get(0).contains(field), messages.get(0));
         try (Stream<Path> left = Files.exists(data) ? Files.list(data) : Stream.empty()) {
             assertEquals(0, left.count(), "nothing was written");

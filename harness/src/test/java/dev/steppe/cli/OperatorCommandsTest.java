@@ -4,19 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.dev.ApiClient;
-import dev.steppe.agent.dev.DevAgent;
+import dev.steppe.agent.dev.CheckedAgent;
 import dev.steppe.agent.dev.DevOptions;
-import dev.steppe.runtime.HaltSwitch;
-import dev.steppe.server.ServerWorld;
 import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.waiting.Eventually;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,62 +19,34 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** The commands for jobs, nodes, allocations and deployments, against an agent in this process. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class OperatorCommandsTest {
-    private static final HaltSwitch.Recorder HALTS = new HaltSwitch.Recorder();
     private static final String PROMPT = "$ steppe ";
 
     @TempDir
     private static Path directory;
 
-    private static DevAgent agent;
+    @AutoClose
+    private static CheckedAgent agent;
 
     @BeforeAll
     static void start() throws Exception {
-        DevOptions options = new DevOptions(List.of("east", "west"), true, 4, 0, directory);
-        agent = DevAgent.start(options, ServerWorld.real().with(HALTS));
-    }
-
-    @AfterAll
-    static void stop() {
-        agent.close();
-        assertEquals(List.of(), HALTS.halts());
-    }
-
-    /** What a command printed, and its exit code. */
-    private record Run(int exitCode, String out, String err) {
-        JsonNode document() throws IOException {
-            return new ObjectMapper().readTree(out);
-        }
-    }
-
-    private static Run steppe(List<String> words) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        String[] arguments = words.toArray(String[]::new);
-        CommandLine line = SteppeMain.commandLineFor(arguments)
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err));
-        int exitCode = line.execute(arguments);
-        return new Run(exitCode, out.toString(), err.toString());
+        agent = new CheckedAgent(new DevOptions(List.of("east", "west"), true, 4, 0, directory));
     }
 
     /** Runs a command against the agent. */
-    private static Run command(String... words) {
+    private static CommandRun command(String... words) {
         List<String> all = new ArrayList<>(List.of(words));
-        all.add(
-                words[1].equals("pool") ? 3 : 2,
-                "--address=" + agent.addresses().get("east"));
-        return steppe(all);
+        all.add(words[1].equals("pool") ? 3 : 2, "--address=" + agent.address());
+        return CommandRun.of(all);
     }
 
     private static Path file(String name) throws Exception {
@@ -91,15 +58,15 @@ final class OperatorCommandsTest {
 
     @Test
     void statusShowsWhateverAnIdNames() throws Exception {
-        String address = agent.addresses().get("east");
+        String address = agent.address();
         String node = new ApiClient(address)
                 .await("/v1/nodes", nodes -> !nodes.isEmpty())
                 .at("/0/ID")
                 .asText();
-        Run shown = steppe(List.of("status", "--address=" + address, node));
+        CommandRun shown = CommandRun.of("status", "--address=" + address, node);
         assertEquals(0, shown.exitCode(), shown.err());
         assertTrue(shown.out().startsWith("node " + node.substring(0, 8)), shown.out());
-        Run listed = steppe(List.of("status", "--address=" + address));
+        CommandRun listed = CommandRun.of("status", "--address=" + address);
         assertEquals(0, listed.exitCode(), listed.err());
     }
 
@@ -114,7 +81,7 @@ final class OperatorCommandsTest {
             for (int i = 0; i < words.length; i++) {
                 words[i] = words[i].endsWith(".hcl") ? file(words[i]).toString() : found(words[i]);
             }
-            Run run = command(words);
+            CommandRun run = command(words);
             actual.append(line).append('\n').append(masked(run.out() + run.err()));
             actual.append("exit code ").append(run.exitCode()).append("\n\n");
         }
@@ -136,7 +103,7 @@ final class OperatorCommandsTest {
                 }
                 """);
         String warning = "warning: group \"g\": restart.render_templates";
-        for (Run run : List.of(
+        for (CommandRun run : List.of(
                 command("job", "validate", file.toString()),
                 command("job", "plan", file.toString()),
                 command("job", "run", "--detach", file.toString()))) {
@@ -155,7 +122,7 @@ final class OperatorCommandsTest {
                 .replaceAll("rollout (east|west)-\\d+-\\d+", "rollout #")
                 .replaceAll(" \\d+s +-", " #s     -")
                 .replaceAll("Index\" : \\d+", "Index\" : #")
-                .replace(agent.addresses().get("east"), "http://east");
+                .replace(agent.address(), "http://east");
     }
 
     /** Words with a dollar sign are looked up when the command runs. */
@@ -215,23 +182,25 @@ final class OperatorCommandsTest {
                         .path("text")
                         .asText());
 
-        Run plain = command("alloc", "exec", "-i=false", "-t=false", id, "sh", "-c", "echo out; echo err >&2; exit 7");
-        assertEquals(new Run(7, "out\n", "err\n"), plain);
-        Run inTerminal = command("alloc", "exec", "-i=false", "-t", id, "sh", "-c", "test -t 1 && echo yes");
-        assertEquals(new Run(0, "yes\r\n", ""), inTerminal);
-        Run described = command("alloc", "exec", "--json", "-i=false", id, "sh", "-c", "echo $NOMAD_ALLOC_ID; exit 3");
+        CommandRun plain =
+                command("alloc", "exec", "-i=false", "-t=false", id, "sh", "-c", "echo out; echo err >&2; exit 7");
+        assertEquals(new CommandRun(7, "out\n", "err\n"), plain);
+        CommandRun inTerminal = command("alloc", "exec", "-i=false", "-t", id, "sh", "-c", "test -t 1 && echo yes");
+        assertEquals(new CommandRun(0, "yes\r\n", ""), inTerminal);
+        CommandRun described =
+                command("alloc", "exec", "--json", "-i=false", id, "sh", "-c", "echo $NOMAD_ALLOC_ID; exit 3");
         assertEquals(3, described.exitCode());
         assertEquals("steppe/alloc-exec/v1", described.document().path("schema").asText());
         assertEquals(id + "\n", described.document().path("stdout").asText());
         assertEquals(
-                new Run(1, "", "the allocation has the tasks main: name one of them with --task\n"),
+                new CommandRun(1, "", "the allocation has the tasks main: name one of them with --task\n"),
                 command("alloc", "exec", "-task=other", id, "true"));
 
         InputStream standardInput = System.in;
         byte[] much = "0123456789abcdef".repeat(20_000).getBytes(StandardCharsets.UTF_8);
         System.setIn(new ByteArrayInputStream(much));
         try {
-            Run echoed = command("alloc", "exec", "-t=false", id, "cat");
+            CommandRun echoed = command("alloc", "exec", "-t=false", id, "cat");
             assertEquals(new String(much, StandardCharsets.UTF_8), echoed.out());
         } finally {
             System.setIn(standardInput);
@@ -243,7 +212,7 @@ final class OperatorCommandsTest {
                         .document()
                         .at("/allocation/ClientStatus")
                         .asText());
-        Run late = command("alloc", "exec", "-i=false", id, "true");
+        CommandRun late = command("alloc", "exec", "-i=false", id, "true");
         assertEquals(1, late.exitCode());
         assertTrue(late.err().contains("main"), late.err());
     }
@@ -253,7 +222,7 @@ final class OperatorCommandsTest {
     void reportsARolloutThatWaitsForAnOperator() throws Exception {
         String regions = file("regions.nomad.hcl").toString();
         assertEquals(0, command("job", "run", regions).exitCode());
-        Run held = command("job", "run", "-json", "-var=west=unhealthy", regions);
+        CommandRun held = command("job", "run", "-json", "-var=west=unhealthy", regions);
         assertEquals(1, held.exitCode(), held.err());
         JsonNode document = held.document();
         assertEquals("held", document.path("outcome").asText(), held.out());
@@ -276,21 +245,21 @@ final class OperatorCommandsTest {
         int port = PortReservations.reserve(1);
         String address = "http://127.0.0.1:" + port;
         assertEquals(
-                new Run(
+                new CommandRun(
                         1,
                         "",
                         "no agent answers at " + address
                                 + ": start one with steppe agent, or name another with --address\n"),
-                steppe(List.of("job", "status", "-address=" + address)));
+                CommandRun.of("job", "status", "-address=" + address));
         assertEquals(
-                new Run(1, "", "\"ftp://x\" is no address of an agent: write it like http://127.0.0.1:4646\n"),
-                steppe(List.of("node", "status", "--address", "ftp://x")));
-        assertEquals(64, steppe(List.of("job")).exitCode());
+                new CommandRun(1, "", "\"ftp://x\" is no address of an agent: write it like http://127.0.0.1:4646\n"),
+                CommandRun.of("node", "status", "--address", "ftp://x"));
+        assertEquals(64, CommandRun.of("job").exitCode());
     }
 
     @Test
     void completesCommandsAndOptions() {
-        String script = steppe(List.of("completion", "bash")).out();
+        String script = CommandRun.of("completion", "bash").out();
         assertTrue(script.startsWith("#!/usr/bin/env bash"), script);
         assertTrue(script.contains("eligibility") && script.contains("-check-index"), script);
     }
@@ -298,7 +267,8 @@ final class OperatorCommandsTest {
     @Test
     void writesAndReadsVariables() throws Exception {
         Path text = Files.writeString(directory.resolve("certificate.txt"), "two\nlines\n");
-        Run written = command("var", "put", "nomad/jobs/shop", "user=joe", "pass=a=b", "at=\\@home", "text=@" + text);
+        CommandRun written =
+                command("var", "put", "nomad/jobs/shop", "user=joe", "pass=a=b", "at=\\@home", "text=@" + text);
         assertEquals(0, written.exitCode(), written.err());
         assertTrue(written.out().startsWith("variable nomad/jobs/shop written, index "), written.out());
         String all = command("var", "get", "nomad/jobs/shop").out();
@@ -306,20 +276,20 @@ final class OperatorCommandsTest {
         assertEquals(
                 "two\nlines\n",
                 command("var", "get", "-item=text", "nomad/jobs/shop").out());
-        Run again = command("var", "put", "nomad/jobs/shop", "user=hunter2");
+        CommandRun again = command("var", "put", "nomad/jobs/shop", "user=hunter2");
         assertEquals(1, again.exitCode());
         assertTrue(
                 again.err().startsWith("variable nomad/jobs/shop exists: replace it with --force or --check-index "),
                 again.err());
-        Run document = command("var", "put", "-force", "-json", "nomad/jobs/shop", "user=hunter2");
+        CommandRun document = command("var", "put", "-force", "-json", "nomad/jobs/shop", "user=hunter2");
         assertEquals("steppe/var-put/v1", document.document().path("schema").asText());
         long index = document.document().at("/variable/ModifyIndex").asLong();
         assertEquals(
                 "variable nomad/jobs/shop has the index " + index + ", not 1: read it again\n",
                 command("var", "purge", "-check-index=1", "nomad/jobs/shop").err());
-        Run malformed = command("var", "put", "nomad/jobs/shop", "hunter2");
+        CommandRun malformed = command("var", "put", "nomad/jobs/shop", "hunter2");
         assertEquals(64, malformed.exitCode());
-        for (Run quiet : List.of(written, again, document, malformed, command("var", "list", "nomad/"))) {
+        for (CommandRun quiet : List.of(written, again, document, malformed, command("var", "list", "nomad/"))) {
             assertTrue(!(quiet.out() + quiet.err()).contains("hunter2"), quiet.toString());
         }
         assertTrue(command("var", "list", "nomad/").out().contains("default    nomad/jobs/shop  " + index));

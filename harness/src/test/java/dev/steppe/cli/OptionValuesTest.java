@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.console.Range;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.reflect.Field;
 import java.util.List;
@@ -23,10 +22,7 @@ final class OptionValuesTest {
     private final StringWriter err = new StringWriter();
 
     private int run(String arguments) {
-        return SteppeMain.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(arguments.split(" ", -1));
+        return CommandRun.execute(out, err, List.of(arguments.split(" ", -1)));
     }
 
     private static Stream<CommandLine> withSubcommands(CommandLine line) {

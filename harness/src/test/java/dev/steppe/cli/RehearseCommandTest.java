@@ -6,32 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
 /** Rehearses the rollout of the example job. */
 final class RehearseCommandTest {
     private static final String JOB = "examples/multiregion.json";
 
-    private record Run(int exitCode, String out, String err) {}
-
-    private static Run steppe(List<String> arguments) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        CommandLine line = SteppeMain.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
-        return new Run(line.execute(arguments.toArray(new String[0])), out.toString(), err.toString());
-    }
-
     private static ObjectNode rehearse(String faults) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("rehearse", JOB, "--json"));
         arguments.addAll(List.of(faults.split(" ")));
-        Run run = steppe(arguments);
+        CommandRun run = CommandRun.of(arguments);
         assertEquals(0, run.exitCode(), run.err());
         return (ObjectNode) new ObjectMapper().readTree(run.out());
     }
@@ -75,7 +63,7 @@ final class RehearseCommandTest {
     void namesAWrongFault(String fault, String message) {
         List<String> arguments = new ArrayList<>(List.of("rehearse", JOB));
         arguments.addAll(List.of(fault.split(" ")));
-        Run run = steppe(arguments);
+        CommandRun run = CommandRun.of(arguments);
         assertEquals(64, run.exitCode());
         assertTrue(run.err().startsWith(message), run.err());
     }

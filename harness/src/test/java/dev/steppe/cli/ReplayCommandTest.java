@@ -30,10 +30,7 @@ final class ReplayCommandTest {
         List<String> arguments = new ArrayList<>(List.of(
                 "replay", "openb", "--nodes", TABLES + "small-machines.csv", "--pods", TABLES + "small-pods.csv"));
         arguments.addAll(List.of(options));
-        return SteppeMain.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(arguments.toArray(new String[0]));
+        return CommandRun.execute(out, err, arguments);
     }
 
     @Test

@@ -7,8 +7,6 @@ import dev.steppe.cases.CaseFile;
 import dev.steppe.cases.CaseLine;
 import dev.steppe.cases.CaseTable;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +15,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /**
  * Runs every case in {@code src/test/resources/cases} through {@code steppe place}; then checks that every id of this
@@ -52,20 +49,15 @@ final class SchedulingCasesTest {
             }
         }
         Path file = Files.writeString(directory.resolve("world.json"), world.text());
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        CommandLine command =
-                SteppeMain.commandLineFor("place").setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
-        int exitCode = command.execute("place", "--world", file.toString(), "--explain", "--json");
+        CommandRun run = CommandRun.of("place", "--world", file, "--explain", "--json");
         for (CaseLine line : lines) {
             if (line.word(0).equals("refused")) {
-                assertEquals(1, exitCode, out.toString());
-                assertTrue(err.toString().contains(line.expected()), err.toString());
+                run.isRefused(1, line.expected());
                 return;
             }
         }
-        assertTrue(exitCode == 0 || exitCode == 2, exitCode + ": " + err);
-        CaseAnswer response = new CaseAnswer(CaseWorld.JSON.readTree(out.toString()));
+        assertTrue(run.exitCode() == 0 || run.exitCode() == 2, run::toString);
+        CaseAnswer response = new CaseAnswer(CaseWorld.JSON.readTree(run.out()));
         for (CaseLine line : lines) {
             if (line.isExpectation()) {
                 response.check(line);

@@ -3,14 +3,8 @@ package dev.steppe.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.steppe.agent.dev.DevAgent;
-import dev.steppe.agent.dev.DevOptions;
-import dev.steppe.runtime.HaltSwitch;
-import dev.steppe.server.ServerWorld;
+import dev.steppe.agent.dev.CheckedAgent;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +14,6 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** The commands for servers and evaluations, against an agent in this process. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -35,12 +28,10 @@ final class ServerCommandsTest {
     /** The file has each command, what it prints, and its exit code. */
     @Test
     void printsWhatTheTranscriptSays() throws Exception {
-        HaltSwitch.Recorder halts = new HaltSwitch.Recorder();
         String expected = Files.readString(file("servers.txt"), StandardCharsets.UTF_8);
         StringBuilder actual = new StringBuilder();
-        DevOptions options = new DevOptions(List.of("global"), false, 3, 0, directory);
-        try (DevAgent agent = DevAgent.start(options, ServerWorld.real().with(halts))) {
-            address = String.valueOf(agent.addresses().get("global"));
+        try (CheckedAgent agent = new CheckedAgent(directory, 3, "global")) {
+            address = agent.address();
             for (String line :
                     expected.lines().filter(line -> line.startsWith(PROMPT)).toList()) {
                 List<String> words = new ArrayList<>();
@@ -51,7 +42,6 @@ final class ServerCommandsTest {
             }
         }
         assertEquals(expected, actual.toString());
-        assertEquals(List.of(), halts.halts());
     }
 
     private static Path file(String name) throws Exception {
@@ -61,19 +51,14 @@ final class ServerCommandsTest {
 
     /** What the command prints, without what is different in every run, and its exit code. */
     private String run(List<String> words) {
-        StringWriter out = new StringWriter();
-        PrintWriter writer = new PrintWriter(out);
-        CommandLine line = SteppeMain.commandLine().setOut(writer).setErr(writer);
-        List<String> all = new ArrayList<>(words);
-        all.add("--address=" + address);
-        int exitCode = line.execute(all.toArray(String[]::new));
-        return out.toString()
+        CommandRun run = CommandRun.merged(words, "--address=" + address);
+        return run.out()
                         .replaceAll("\\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\\b", "#")
                         .replaceAll("\\b[0-9a-f]{8}\\b", "########")
                         .replaceAll("127.0.0.1:\\d+", "127.0.0.1:#")
                         .replaceAll("BUILD +", "BUILD  ") // The engine may come from a jar or from classes.
                         .replaceAll("unpackaged|\\S+\\+#{8}", "#####")
-                + "exit code " + exitCode + "\n";
+                + "exit code " + run.exitCode() + "\n";
     }
 
     /** Words with a dollar sign are looked up when the command runs. */
@@ -88,10 +73,6 @@ final class ServerCommandsTest {
     }
 
     private JsonNode row(String... words) throws IOException {
-        StringWriter out = new StringWriter();
-        List<String> all = new ArrayList<>(List.of(words));
-        all.addAll(List.of("--json", "--address=" + address));
-        SteppeMain.commandLine().setOut(new PrintWriter(out)).execute(all.toArray(String[]::new));
-        return new ObjectMapper().readTree(out.toString());
+        return CommandRun.of(words, "--json", "--address=" + address).document();
     }
 }

@@ -16,7 +16,6 @@ import dev.steppe.raft.node.SkipFile;
 import dev.steppe.raft.storage.file.DirectoryVerdict;
 import dev.steppe.raft.storage.file.FileDirectory;
 import dev.steppe.raft.storage.file.ReadOnlyDirectory;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,10 +60,8 @@ final class SkipCommandTest {
     }
 
     private int skip(Path directory, int index, int term) {
-        return SteppeMain.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute("log", "skip", "--index", "" + index, "--term", "" + term, directory.toString());
+        return CommandRun.execute(
+                out, err, "log", "skip", "--index", "" + index, "--term", "" + term, directory.toString());
     }
 
     private List<SkippedEntry> skipped() throws OperatingFault {

@@ -6,12 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.process.AgentProcess;
-import dev.steppe.cli.SteppeMain;
+import dev.steppe.cli.CommandRun;
 import dev.steppe.processes.StartsProcesses;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -52,17 +49,8 @@ final class ConfiguredNodeTest {
 
     private String serverAddress = "";
 
-    private record Result(int exitCode, String text) {}
-
-    private Result steppe(String... words) {
-        List<String> arguments = new ArrayList<>(List.of(words));
-        arguments.addAll(List.of("--address", serverAddress));
-        StringWriter text = new StringWriter();
-        int exitCode = SteppeMain.commandLine()
-                .setOut(new PrintWriter(text))
-                .setErr(new PrintWriter(text))
-                .execute(arguments.toArray(String[]::new));
-        return new Result(exitCode, text.toString());
+    private CommandRun steppe(String... words) {
+        return CommandRun.merged(words, "--address", serverAddress);
     }
 
     @Test
@@ -81,16 +69,16 @@ final class ConfiguredNodeTest {
             assertEquals("", server.write("/v1/jobs", JOB).path("Warnings").asText(""));
             refusesInvalidMetadata(server, node);
 
-            Result applied = steppe("node", "meta", "apply", "-node-id", node, "-unset", "zone", "rack=r1");
-            assertEquals(0, applied.exitCode(), applied.text());
+            CommandRun applied = steppe("node", "meta", "apply", "-node-id", node, "-unset", "zone", "rack=r1");
+            assertEquals(0, applied.exitCode(), applied.out());
             server.await("/v1/job/web/allocations", rows -> isAny(rows, "running"));
             assertEquals(
                     "[{\"Name\":\"where\",\"TaskGroupName\":\"app\",\"TaskName\":\"main\",\"Command\":\"sh\","
                             + "\"Args\":[\"-c\",\"echo $RACK $NOMAD_IP_http; exit 3\"]}]",
                     server.read("/v1/job/web/actions").toString());
-            Result action = steppe("job", "action", "-json", "-i=false", "-job", "web", "where");
-            assertEquals(3, action.exitCode(), action.text());
-            assertTrue(action.text().contains("r1 127.0.0.1"), action.text());
+            CommandRun action = steppe("job", "action", "-json", "-i=false", "-job", "web", "where");
+            assertEquals(3, action.exitCode(), action.out());
+            assertTrue(action.out().contains("r1 127.0.0.1"), action.out());
 
             agents.end(client);
             ApiClient restarted = LocalAgents.ready(agents.start("client", CLIENT.formatted(rpc, true)));
@@ -107,8 +95,8 @@ final class ConfiguredNodeTest {
                             .map(Map.Entry::getKey)
                             .toList());
             assertEquals("lo", row.at("/HostNetworks/inner/Interface").asText());
-            Result refused = steppe("job", "action", "-i=false", "-job", "web", "where");
-            assertTrue(refused.text().contains("client.disable_remote_exec"), refused.text());
+            CommandRun refused = steppe("job", "action", "-i=false", "-job", "web", "where");
+            assertTrue(refused.out().contains("client.disable_remote_exec"), refused.out());
 
             server.done("DELETE", "/v1/job/web", "");
             server.await("/v1/job/web/allocations", rows -> !isAny(rows, "running"));

@@ -1,16 +1,13 @@
 package dev.steppe.endtoend;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.agent.dev.ApiClient;
-import dev.steppe.cli.SteppeMain;
+import dev.steppe.cli.CommandRun;
 import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Random;
@@ -29,8 +26,6 @@ final class FullStateTest {
 
     @TempDir
     private Path directory;
-
-    private final StringWriter output = new StringWriter();
 
     @Test
     void fillsOnlyTheSmallestHeapAndRestoresWhatItSaves() throws Exception {
@@ -58,11 +53,11 @@ final class FullStateTest {
             } while (reply.status() != 507 && number < 400);
             assertTrue(reply.text().contains("(-Xmx), beginning with server 3"), reply.text());
 
-            assertEquals(0, snapshot("save", small, file), output::toString);
+            snapshot("save", small, file);
             api.done("DELETE", "/v1/job/job-0?purge=true", "");
             api.done("DELETE", "/v1/job/job-1?purge=true", "");
             api.writeRepeatable("/v1/jobs", job(number));
-            assertEquals(0, snapshot("restore", small, file), output::toString);
+            snapshot("restore", small, file);
             small.api().await("/v1/job/job-0");
             assertFalse(small.log().contains("OutOfMemoryError"));
         }
@@ -84,10 +79,8 @@ final class FullStateTest {
                 .orElseThrow();
     }
 
-    private int snapshot(String verb, RunningAgent agent, Path file) {
-        return SteppeMain.commandLine()
-                .setOut(new PrintWriter(output))
-                .setErr(new PrintWriter(output))
-                .execute("operator", "snapshot", verb, "-address", agent.address(), file.toString());
+    private static void snapshot(String verb, RunningAgent agent, Path file) {
+        CommandRun.of("operator", "snapshot", verb, "-address", agent.address(), file)
+                .endedWith(0);
     }
 }

@@ -5,8 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.agent.variable.VariableKeys;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import dev.steppe.cli.CommandRun;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A region that begins with one server and grows to three while it runs. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class JoiningServerTest {
-
     @TempDir
     private Path directory;
 
@@ -64,17 +62,8 @@ final class JoiningServerTest {
     }
 
     private static void add(AgentProcess agent, int member, String address) {
-        StringWriter out = new StringWriter();
-        int exitCode = dev.steppe.cli.SteppeMain.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(out))
-                .execute(
-                        "operator",
-                        "raft",
-                        "add-peer",
-                        "--address=" + agent.address(),
-                        "--member=" + member,
-                        "--peer-address=" + address);
-        assertEquals(0, exitCode, out.toString());
+        List<String> peer = List.of("--member=" + member, "--peer-address=" + address);
+        CommandRun.of("operator", "raft", "add-peer", "--address=" + agent.address(), peer)
+                .endedWith(0);
     }
 }

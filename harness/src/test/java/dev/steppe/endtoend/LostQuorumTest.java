@@ -7,10 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.dev.ApiClient.Reply;
 import dev.steppe.agent.process.AgentProcess;
-import dev.steppe.cli.SteppeMain;
+import dev.steppe.cli.CommandRun;
 import dev.steppe.waiting.Eventually;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
@@ -134,12 +132,6 @@ final class LostQuorumTest {
     }
 
     private static String steppe(int expectedCode, Object... words) {
-        StringWriter out = new StringWriter();
-        int exitCode = SteppeMain.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(out))
-                .execute(Stream.of(words).map(Object::toString).toArray(String[]::new));
-        assertEquals(expectedCode, exitCode, out::toString);
-        return out.toString();
+        return CommandRun.merged(words).endedWith(expectedCode).out();
     }
 }

@@ -4,7 +4,7 @@ import static dev.steppe.endtoend.RemoteLoadTest.steppe;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.agent.dev.ApiClient;
-import dev.steppe.endtoend.RemoteLoadTest.Run;
+import dev.steppe.cli.CommandRun;
 import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
@@ -76,7 +76,8 @@ final class NomadLoadTest {
             Eventually.holds("Nomad has a leader", () -> isReady(nomadApi));
             steppe("load --address " + own).isRefused(1, "add --submit-only");
             for (String profile : List.of("single", "dispatch", "mixed")) {
-                Run run = steppe("load --json --submit-only --jobs 5 --address " + own + " --profile " + profile);
+                CommandRun run =
+                        steppe("load --json --submit-only --jobs 5 --address " + own + " --profile " + profile);
                 assertEquals(5, run.document(0).get("jobs").asInt());
                 assertEquals(0, nomadApi.read("/v1/jobs?namespace=*").size());
                 assertEquals(1, nomadApi.read("/v1/namespaces").size());

@@ -11,19 +11,16 @@ import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.api.Engine;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.base.OperatingFault;
-import dev.steppe.cli.SteppeMain;
+import dev.steppe.cli.CommandRun;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -66,13 +63,9 @@ final class RegionRestoreTest {
     }
 
     private int steppe(Object... words) {
-        StringWriter out = new StringWriter();
-        int exitCode = SteppeMain.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(out))
-                .execute(Stream.of(words).map(Object::toString).toArray(String[]::new));
-        output = out.toString();
-        return exitCode;
+        CommandRun run = CommandRun.merged(words);
+        output = run.out();
+        return run.exitCode();
     }
 
     private void done(Object... words) {

@@ -6,13 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.agent.remote.OperatorTls;
 import dev.steppe.agent.tls.CertificateAuthority;
 import dev.steppe.agent.tls.CertificateAuthority.Names;
-import dev.steppe.cli.SteppeMain;
+import dev.steppe.cli.CommandRun;
 import dev.steppe.load.LoadOptions;
 import dev.steppe.load.LoadSession;
 import dev.steppe.load.RemoteSession;
@@ -20,9 +19,6 @@ import dev.steppe.load.RemoteTarget;
 import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.waiting.Eventually;
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,18 +42,6 @@ final class RemoteLoadTest {
     private static LocalAgents agents;
     private static String address;
     private static ApiClient api;
-
-    record Run(int exitCode, String out, String err) {
-        JsonNode document(int expectedCode) throws IOException {
-            assertEquals(expectedCode, exitCode, err + out);
-            return new ObjectMapper().readTree(out);
-        }
-
-        void isRefused(int expectedCode, String message) {
-            assertEquals(expectedCode, exitCode, err + out);
-            assertTrue(err.contains(message), err);
-        }
-    }
 
     @BeforeAll
     static void start() throws Exception {
@@ -83,17 +67,11 @@ final class RemoteLoadTest {
         assertEquals(List.of(), agents.halts());
     }
 
-    static Run steppe(String arguments) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int exitCode = SteppeMain.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(err))
-                .execute(arguments.split(" "));
-        return new Run(exitCode, out.toString(), err.toString());
+    static CommandRun steppe(String arguments) {
+        return CommandRun.of(List.of(arguments.split(" ")));
     }
 
-    private static Run load(String arguments) {
+    private static CommandRun load(String arguments) {
         return steppe("load --json --seed 7 --address " + address + " " + arguments);
     }
 

@@ -9,7 +9,7 @@ import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.base.OperatingFault;
-import dev.steppe.cli.SteppeMain;
+import dev.steppe.cli.CommandRun;
 import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.ByteArrayInputStream;
@@ -17,8 +17,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +25,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
-import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -74,16 +71,9 @@ final class SnapshotRoutesTest {
     }
 
     private int snapshot(String verb, AgentProcess agent, Object... more) {
-        StringWriter out = new StringWriter();
-        int exitCode = SteppeMain.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(out))
-                .execute(Stream.concat(
-                                Stream.of("operator", "snapshot", verb, "-address", agent.address()),
-                                Stream.of(more).map(Object::toString))
-                        .toArray(String[]::new));
-        output = out.toString();
-        return exitCode;
+        CommandRun run = CommandRun.merged("operator", "snapshot", verb, "-address", agent.address(), more);
+        output = run.out();
+        return run.exitCode();
     }
 
     private void done(String verb, AgentProcess agent, Object... more) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.steppe.agent.dev.ApiClient.Reply;
-import dev.steppe.server.ServerWorld;
 import dev.steppe.waiting.Eventually;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -16,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,21 +24,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** Requests that would cost an agent much time or memory. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class CostlyRequestTest {
-    @TempDir
-    private static Path directory;
+    @AutoClose
+    private static CheckedAgent agent;
 
-    private static DevAgent agent;
     private static ApiClient client;
 
     @BeforeAll
-    static void start() throws Exception {
-        agent = DevAgent.start(new DevOptions(List.of("global"), false, 2, 0, directory), ServerWorld.real());
-        client = new ApiClient(agent.addresses().get("global"));
-    }
-
-    @AfterAll
-    static void stop() {
-        agent.close();
+    static void start(@TempDir Path directory) throws Exception {
+        agent = new CheckedAgent(directory, 2, "global");
+        client = agent.api();
     }
 
     private static String jobFileWith(String expression) {
@@ -67,7 +60,7 @@ final class CostlyRequestTest {
 
     @Test
     void evaluatesJobFilesOnAThreadOfTheirOwn() {
-        HttpRequest slow = HttpRequest.newBuilder(URI.create(agent.addresses().get("global") + "/v1/jobs/%70arse"))
+        HttpRequest slow = HttpRequest.newBuilder(URI.create(agent.address() + "/v1/jobs/%70arse"))
                 .PUT(HttpRequest.BodyPublishers.ofString(jobFileWith("bcrypt(\"a\", 12)")))
                 .build();
         HttpClient http = HttpClient.newHttpClient();

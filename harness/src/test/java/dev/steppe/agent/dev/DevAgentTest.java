@@ -9,8 +9,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.dev.ApiClient.Reply;
-import dev.steppe.runtime.HaltSwitch;
-import dev.steppe.server.ServerWorld;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +22,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,27 +31,17 @@ import org.junit.jupiter.api.io.TempDir;
 /** A development agent with two regions, called over HTTP as its clients do. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class DevAgentTest {
-    private static final HaltSwitch.Recorder HALTS = new HaltSwitch.Recorder();
+    @AutoClose
+    private static CheckedAgent agent;
 
-    @TempDir
-    private static Path directory;
-
-    private static DevAgent agent;
     private static String address;
     private static ApiClient client;
 
     @BeforeAll
-    static void start() throws Exception {
-        DevOptions options = new DevOptions(List.of("east", "west"), false, 6, 0, directory);
-        agent = DevAgent.start(options, ServerWorld.real().with(HALTS));
-        address = agent.addresses().get("east");
+    static void start(@TempDir Path directory) throws Exception {
+        agent = new CheckedAgent(directory, 6, "east", "west");
+        address = agent.address();
         client = new ApiClient(address);
-    }
-
-    @AfterAll
-    static void stop() {
-        agent.close();
-        assertEquals(List.of(), HALTS.halts());
     }
 
     private static boolean isStatus(JsonNode row, String status) {
@@ -168,7 +156,7 @@ final class DevAgentTest {
 
     @Test
     void answersEqualReadsAlikeUntilSomethingChanges() throws Exception {
-        ApiClient west = new ApiClient(agent.addresses().get("west"));
+        ApiClient west = agent.api("west");
         Reply before = west.get("/v1/nodes");
         assertEquals(before.text(), west.get("/v1/nodes").text());
         assertEquals(before.index(), west.get("/v1/nodes").index());
@@ -311,7 +299,7 @@ final class DevAgentTest {
                 "Multiregion": {"Strategy": {"MaxParallel": 1, "OnFailure": "fail_local"}, "Regions": [
                  {"Name": "east", "Count": 2}, {"Name": "west", "Count": 1, "Meta": {"simulate": "%s"}}]},
                 """;
-        ApiClient west = new ApiClient(agent.addresses().get("west"));
+        ApiClient west = agent.api("west");
         west.write("/v1/jobs", ApiJobs.service("world", 0, 1, regions.formatted("")));
         for (String region : List.of("east", "west")) {
             west.await("/v1/job/world/deployment?region=" + region, row -> isStatus(row, "successful"));

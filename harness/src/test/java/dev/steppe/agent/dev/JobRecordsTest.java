@@ -5,11 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient.Reply;
-import dev.steppe.runtime.HaltSwitch;
-import dev.steppe.server.ServerWorld;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,25 +16,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a development agent keeps about jobs: their files, and who scaled them. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class JobRecordsTest {
-    private static final HaltSwitch.Recorder HALTS = new HaltSwitch.Recorder();
+    @AutoClose
+    private static CheckedAgent agent;
 
-    @TempDir
-    private static Path directory;
-
-    private static DevAgent agent;
     private static ApiClient client;
 
     @BeforeAll
-    static void start() throws Exception {
-        DevOptions options = new DevOptions(List.of("global"), false, 2, 0, directory);
-        agent = DevAgent.start(options, ServerWorld.real().with(HALTS));
-        client = new ApiClient(agent.addresses().get("global"));
-    }
-
-    @AfterAll
-    static void stop() {
-        agent.close();
-        assertEquals(List.of(), HALTS.halts());
+    static void start(@TempDir Path directory) throws Exception {
+        agent = new CheckedAgent(directory, 2, "global");
+        client = agent.api();
     }
 
     private static JsonNode submit(String id, int version, String source) throws Exception {

@@ -6,11 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient.Reply;
 import dev.steppe.processes.StartsProcesses;
-import dev.steppe.runtime.HaltSwitch;
-import dev.steppe.server.ServerWorld;
 import java.nio.file.Path;
-import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,17 +19,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @StartsProcesses
 final class NomadRefusalsTest {
-    private static final HaltSwitch.Recorder HALTS = new HaltSwitch.Recorder();
     private static final int ID_LENGTH = 36;
     private static final String UNKNOWN_ID = "11111111-2222-3333-4444-555555555555";
     private static final String SCALING = "\"Scaling\": {\"Min\": 1, \"Max\": 5},";
     private static final String NEVER_DONE = "\"Update\": {\"Canary\": 1, \"MinHealthyTime\": 240000000000},";
     private static final String QUICKLY_DONE = "\"Update\": {\"MinHealthyTime\": 1000000},";
 
-    @TempDir
-    private static Path directory;
+    @AutoClose
+    private static CheckedAgent agent;
 
-    private static DevAgent agent;
     private static ApiClient client;
     private static String ended;
     private static String canary;
@@ -56,10 +51,9 @@ final class NomadRefusalsTest {
     }
 
     @BeforeAll
-    static void start() throws Exception {
-        DevOptions options = new DevOptions(List.of("east", "west"), false, 2, 0, directory);
-        agent = DevAgent.start(options, ServerWorld.real().with(HALTS));
-        client = new ApiClient(agent.addresses().get("east"));
+    static void start(@TempDir Path directory) throws Exception {
+        agent = new CheckedAgent(directory, 2, "east", "west");
+        client = agent.api();
         submit(job("a", "service", "", SCALING + QUICKLY_DONE));
         submit(job("c", "service", "", QUICKLY_DONE));
         submit(job("sys", "system", "", ""));
@@ -72,12 +66,6 @@ final class NomadRefusalsTest {
         submit(job("c", "service", "", NEVER_DONE));
         canary = awaitDeployment("c", "running").path("ID").asText();
         client.write("/v1/job/c/versions/x/tag", "{\"Version\": 0}");
-    }
-
-    @AfterAll
-    static void stop() {
-        agent.close();
-        assertEquals(List.of(), HALTS.halts());
     }
 
     private static void assertRefused(int status, String words, Reply reply) {

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.dev.ApiClient.Reply;
 import dev.steppe.agent.object.ApiJson;
-import dev.steppe.server.ServerWorld;
 import dev.steppe.waiting.Eventually;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,26 +27,22 @@ final class PlacementApiTest {
     @TempDir
     private static Path directory;
 
-    private static DevAgent agent;
+    @AutoClose
+    private static CheckedAgent agent;
+
     private static ApiClient client;
     private static String root;
 
     @BeforeAll
     static void start() throws Exception {
-        agent = DevAgent.start(
+        agent = new CheckedAgent(
                 new DevOptions(List.of("global"), false, 6, 0, directory, true),
-                ServerWorld.real(),
                 node -> node.name().endsWith("-1") ? GpuNodes.of(node, "default") : node);
-        client = new ApiClient(agent.addresses().get("global"));
+        client = agent.api();
         root = Eventually.value(() -> client.send("PUT", "/v1/acl/bootstrap", ""), reply -> reply.status() == 200)
                 .json()
                 .path("SecretID")
                 .asText();
-    }
-
-    @AfterAll
-    static void stop() {
-        agent.close();
     }
 
     private static Reply send(String secret, String method, String path, String body) throws Exception {

@@ -4,31 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.steppe.server.ServerWorld;
 import java.nio.file.Path;
-import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Quotas through the HTTP API. */
 final class QuotaApiTest {
-    @TempDir
-    private static Path directory;
+    @AutoClose
+    private static CheckedAgent agent;
 
-    private static DevAgent agent;
     private static ApiClient client;
 
     @BeforeAll
-    static void start() throws Exception {
-        agent = DevAgent.start(new DevOptions(List.of("global"), false, 1, 0, directory), ServerWorld.real());
-        client = new ApiClient(agent.addresses().get("global"));
-    }
-
-    @AfterAll
-    static void stop() {
-        agent.close();
+    static void start(@TempDir Path directory) throws Exception {
+        agent = new CheckedAgent(directory, 1, "global");
+        client = agent.api();
     }
 
     private static String json(String text) {

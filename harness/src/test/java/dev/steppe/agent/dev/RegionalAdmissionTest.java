@@ -6,11 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient.Reply;
 import dev.steppe.processes.StartsProcesses;
-import dev.steppe.runtime.HaltSwitch;
-import dev.steppe.server.ServerWorld;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,29 +18,20 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @StartsProcesses
 final class RegionalAdmissionTest {
-    private static final HaltSwitch.Recorder HALTS = new HaltSwitch.Recorder();
     private static final String REGIONS = """
             "Multiregion": {"Strategy": {"MaxParallel": 1}, "Regions": [{"Name": "east"}, {"Name": "west"}]},""";
 
-    @TempDir
-    private static Path directory;
+    @AutoClose
+    private static CheckedAgent agent;
 
-    private static DevAgent agent;
     private static ApiClient east;
     private static ApiClient west;
 
     @BeforeAll
-    static void start() throws Exception {
-        DevOptions options = new DevOptions(List.of("east", "west"), false, 2, 0, directory);
-        agent = DevAgent.start(options, ServerWorld.real().with(HALTS));
-        east = new ApiClient(agent.addresses().get("east"));
-        west = new ApiClient(agent.addresses().get("west"));
-    }
-
-    @AfterAll
-    static void stop() {
-        agent.close();
-        assertEquals(List.of(), HALTS.halts());
+    static void start(@TempDir Path directory) throws Exception {
+        agent = new CheckedAgent(directory, 2, "east", "west");
+        east = agent.api();
+        west = agent.api("west");
     }
 
     private static void assertRefusedByWest(String id, String reason) throws Exception {

@@ -5,11 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.steppe.runtime.HaltSwitch;
-import dev.steppe.server.ServerWorld;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Each region keeps its own values of a job of several regions, however the job is submitted again. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class RegionalCountsTest {
-    private static final HaltSwitch.Recorder HALTS = new HaltSwitch.Recorder();
     private static final String REGIONS = """
             "Meta": {"tier": "any"}, "Multiregion": {"Strategy": {"MaxParallel": 1}, "Regions": [
              {"Name": "east", "Count": 2, "Datacenters": ["*", "e"], "NodePool": "all", "Meta": {"tier": "e", "e": "1"}},
@@ -27,24 +24,15 @@ final class RegionalCountsTest {
     private static final String EAST = " in [\"*\",\"e\"] of all with {\"e\":\"1\",\"tier\":\"e\"}";
     private static final String WEST = " in [\"*\"] of default with {\"tier\":\"any\"}";
 
-    @TempDir
-    private static Path directory;
+    @AutoClose
+    private static CheckedAgent agent;
 
-    private static DevAgent agent;
     private static ApiClient client;
 
     @BeforeAll
-    static void start() throws Exception {
-        agent = DevAgent.start(
-                new DevOptions(List.of("east", "west"), false, 2, 0, directory),
-                ServerWorld.real().with(HALTS));
-        client = new ApiClient(agent.addresses().get("east"));
-    }
-
-    @AfterAll
-    static void stop() {
-        agent.close();
-        assertEquals(List.of(), HALTS.halts());
+    static void start(@TempDir Path directory) throws Exception {
+        agent = new CheckedAgent(directory, 2, "east", "west");
+        client = agent.api();
     }
 
     private static ObjectNode read(String job, String region) throws Exception {

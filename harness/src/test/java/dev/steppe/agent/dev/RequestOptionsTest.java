@@ -7,15 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient.Reply;
 import dev.steppe.processes.StartsProcesses;
-import dev.steppe.runtime.HaltSwitch;
-import dev.steppe.server.ServerWorld;
 import dev.steppe.waiting.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,26 +23,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @StartsProcesses
 final class RequestOptionsTest {
-    private static final HaltSwitch.Recorder HALTS = new HaltSwitch.Recorder();
-
     @TempDir
     private static Path directory;
 
-    private static DevAgent agent;
+    @AutoClose
+    private static CheckedAgent agent;
+
     private static ApiClient client;
 
     @BeforeAll
     static void start() throws Exception {
-        agent = DevAgent.start(
-                new DevOptions(List.of("global"), true, 0, 0, directory.resolve("agent")),
-                ServerWorld.real().with(HALTS));
-        client = new ApiClient(agent.addresses().get("global"));
-    }
-
-    @AfterAll
-    static void stop() {
-        agent.close();
-        assertEquals(List.of(), HALTS.halts());
+        agent = new CheckedAgent(new DevOptions(List.of("global"), true, 0, 0, directory.resolve("agent")));
+        client = agent.api();
     }
 
     private static String json(String text) {

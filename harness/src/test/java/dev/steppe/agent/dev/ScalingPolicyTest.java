@@ -9,16 +9,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.dev.ApiClient.Reply;
 import dev.steppe.agent.object.ApiJson;
-import dev.steppe.cli.SteppeMain;
-import dev.steppe.runtime.HaltSwitch;
-import dev.steppe.server.ServerWorld;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import dev.steppe.cli.CommandRun;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The scaling blocks of jobs, as autoscalers and operators read them. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ScalingPolicyTest {
-    private static final HaltSwitch.Recorder HALTS = new HaltSwitch.Recorder();
     private static final String LIST = "/v1/scaling/policies";
 
     /** A batch job has no deployments, so that it can be scaled at any time. */
@@ -69,23 +62,15 @@ final class ScalingPolicyTest {
             }
             """;
 
-    @TempDir
-    private static Path directory;
+    @AutoClose
+    private static CheckedAgent agent;
 
-    private static DevAgent agent;
     private static ApiClient client;
 
     @BeforeAll
-    static void start() throws Exception {
-        DevOptions options = new DevOptions(List.of("global"), false, 2, 0, directory);
-        agent = DevAgent.start(options, ServerWorld.real().with(HALTS));
-        client = new ApiClient(agent.addresses().get("global"));
-    }
-
-    @AfterAll
-    static void stop() {
-        agent.close();
-        assertEquals(List.of(), HALTS.halts());
+    static void start(@TempDir Path directory) throws Exception {
+        agent = new CheckedAgent(directory, 2, "global");
+        client = agent.api();
     }
 
     private static JsonNode json(String text) throws Exception {
@@ -238,13 +223,7 @@ final class ScalingPolicyTest {
     }
 
     private static String steppe(String verb, String... rest) {
-        List<String> words = new ArrayList<>(List.of(
-                "scaling", "policy", verb, "--address=" + agent.addresses().get("global")));
-        words.addAll(List.of(rest));
-        String[] arguments = words.toArray(String[]::new);
-        StringWriter text = new StringWriter();
-        PrintWriter writer = new PrintWriter(text);
-        SteppeMain.commandLine().setOut(writer).setErr(writer).execute(arguments);
-        return text.toString();
+        return CommandRun.merged("scaling", "policy", verb, "--address=" + agent.address(), rest)
+                .out();
     }
 }

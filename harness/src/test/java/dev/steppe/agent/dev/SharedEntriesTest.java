@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.steppe.runtime.HaltSwitch;
-import dev.steppe.server.ServerWorld;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,26 +21,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** Requests that arrive together may share an entry of the log; each is answered as if it had come alone. */
 final class SharedEntriesTest {
     private static final int REQUEST_COUNT = 48;
-    private static final HaltSwitch.Recorder HALTS = new HaltSwitch.Recorder();
 
-    @TempDir
-    private static Path directory;
+    @AutoClose
+    private static CheckedAgent agent;
 
-    private static DevAgent agent;
     private static ApiClient client;
 
     @BeforeAll
-    static void start() throws Exception {
-        agent = DevAgent.start(
-                new DevOptions(List.of("global"), false, 2, 0, directory),
-                ServerWorld.real().with(HALTS));
-        client = new ApiClient(agent.addresses().get("global"));
-    }
-
-    @AfterAll
-    static void stop() {
-        agent.close();
-        assertEquals(List.of(), HALTS.halts());
+    static void start(@TempDir Path directory) throws Exception {
+        agent = new CheckedAgent(directory, 2, "global");
+        client = agent.api();
     }
 
     private static List<JsonNode> writeAtOnce(String path, IntFunction<String> body) throws Exception {

@@ -152,10 +152,6 @@ final class Page implements AutoCloseable {
         await(textOf(selector) + ".includes(" + quoted(text) + ")");
     }
 
-    void awaitNoText(String selector, String text) {
-        await("!" + textOf(selector) + ".includes(" + quoted(text) + ")");
-    }
-
     /** The visible text of all elements that match. */
     String text(String selector) {
         return eval(textOf(selector)).asText();

@@ -4,31 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
-import dev.steppe.agent.dev.DevAgent;
+import dev.steppe.agent.dev.CheckedAgent;
 import dev.steppe.agent.dev.DevOptions;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.model.node.Node;
-import dev.steppe.runtime.HaltSwitch;
-import dev.steppe.server.ServerWorld;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /** A development agent in this JVM, whose first region serves the page. With ACLs, it is bootstrapped. */
-final class Site implements AutoCloseable {
-    private final HaltSwitch.Recorder halts = new HaltSwitch.Recorder();
-    private final Map<String, ApiClient> apis = new LinkedHashMap<>();
-    private final DevAgent agent;
-    private final String firstRegion;
+final class Site extends CheckedAgent {
     private String managementSecret = "";
     private int policyCount;
 
     private Site(DevOptions options, UnaryOperator<Node> variant) throws OperatingFault {
-        agent = DevAgent.start(options, ServerWorld.real().with(halts), variant);
-        agent.addresses().forEach((region, address) -> apis.put(region, new ApiClient(address)));
-        firstRegion = options.regions().get(0);
+        super(options, variant);
     }
 
     static Site start(DevOptions options) throws OperatingFault, IOException, InterruptedException {
@@ -47,16 +36,7 @@ final class Site implements AutoCloseable {
     }
 
     String url(String path) {
-        return agent.addresses().get(firstRegion) + path;
-    }
-
-    /** Without a token. */
-    ApiClient api() {
-        return api(firstRegion);
-    }
-
-    ApiClient api(String region) {
-        return apis.get(region);
+        return address() + path;
     }
 
     String managementSecret() {
@@ -83,11 +63,5 @@ final class Site implements AutoCloseable {
         String token = "{\"Name\": \"tester\", \"Type\": \"client\", \"Global\": true, \"Policies\": [\"%s\"]}"
                 .formatted(name);
         return write("/v1/acl/token", token).path("SecretID").asText();
-    }
-
-    @Override
-    public void close() {
-        agent.close();
-        assertEquals(List.of(), halts.halts());
     }
 }
