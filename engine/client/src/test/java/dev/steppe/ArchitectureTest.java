@@ -14,9 +14,9 @@ final class ArchitectureTest extends ArchitectureContract {
             client.files       | IO |
             client.link        | IO |
             client.provider    | IO |
-            client.consul      | IO | client.provider
-            client.template    | IO | client.provider
             download           | IO |
+            client.consul      | IO | client.provider download
+            client.template    | IO | client.provider
             client.archive     | IO | client.files
             client.fingerprint | IO | client.driver
             client.network     | IO | client.driver client.files
@@ -24,7 +24,7 @@ final class ArchitectureTest extends ArchitectureContract {
             client.process     | IO | client.driver client.files
             client.artifact    | IO | client.archive client.files download
             client.qemu        | IO | client.driver client.files client.process
-            client.vault       | IO | client.driver client.provider
+            client.vault       | IO | client.driver client.provider download
             client             | IO | client.archive client.artifact client.consul client.driver client.files client.fingerprint client.network client.provider client.template client.vault download
             client.session     | IO | client client.driver client.link client.network client.provider download
             """);

@@ -1,10 +1,9 @@
 package dev.steppe.client;
 
+import dev.steppe.download.EventLoops;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import java.io.IOException;
@@ -20,13 +19,7 @@ import java.util.function.Function;
  * choice nor begin with HTTP/2 in plain text. One event loop, started by the first such check, serves the whole JVM.
  */
 final class CheckConnections {
-    private static final Vertx VERTX = Vertx.vertx(new VertxOptions()
-            .setUseDaemonThread(true)
-            .setEventLoopPoolSize(1)
-            .setWorkerPoolSize(1)
-            .setInternalBlockingPoolSize(1)
-            .setFileSystemOptions(
-                    new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+    private static final Vertx VERTX = EventLoops.single();
 
     private CheckConnections() {}
 

@@ -1,8 +1,6 @@
 package dev.steppe.download;
 
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.PoolOptions;
@@ -74,13 +72,7 @@ public final class WebClient implements AutoCloseable {
 
     private synchronized HttpClientAgent client(boolean isTrusting) {
         if (loop == null) {
-            loop = Vertx.vertx(new VertxOptions()
-                    .setEventLoopPoolSize(1)
-                    .setWorkerPoolSize(1)
-                    .setInternalBlockingPoolSize(1)
-                    .setUseDaemonThread(true)
-                    .setFileSystemOptions(
-                            new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+            loop = EventLoops.single();
         }
         HttpClientAgent client = clients.get(isTrusting);
         if (client == null) {

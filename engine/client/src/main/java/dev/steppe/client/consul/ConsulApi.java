@@ -1,12 +1,11 @@
 package dev.steppe.client.consul;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.download.EventLoops;
 import dev.steppe.jobspec.Jackson;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
@@ -187,13 +186,7 @@ final class ConsulApi implements AutoCloseable {
         if (isClosed) {
             throw new RejectedExecutionException("the client has ended");
         } else if (loop == null) {
-            loop = Vertx.vertx(new VertxOptions()
-                    .setUseDaemonThread(true)
-                    .setEventLoopPoolSize(1)
-                    .setWorkerPoolSize(1)
-                    .setInternalBlockingPoolSize(1)
-                    .setFileSystemOptions(
-                            new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+            loop = EventLoops.single();
         }
         return loop;
     }
