@@ -93,12 +93,6 @@ final class WorldRegion {
         return newest;
     }
 
-    boolean hasOpenDeployment() {
-        boolean[] open = new boolean[1];
-        view().forEachOpenDeployment(deployment -> open[0] = true);
-        return open[0];
-    }
-
     /** The desired release; empty if the job does not exist. */
     String release() {
         JobVersion job = view().job(WorldJobs.APP);

@@ -70,20 +70,6 @@ final class ClusterFixture implements AutoCloseable {
                 .id();
     }
 
-    Engine leader() {
-        return engine(leaderId());
-    }
-
-    /** An engine that does not lead. */
-    Engine follower() {
-        int leaderId = leaderId();
-        return engines.entrySet().stream()
-                .filter(entry -> entry.getKey() != leaderId)
-                .findFirst()
-                .orElseThrow()
-                .getValue();
-    }
-
     @Override
     public void close() {
         engines.values().forEach(Engine::close);

@@ -47,16 +47,6 @@ record Mutant(String id, String what, String killer, boolean mayHang, List<Chang
      */
     record Change(String file, String before, String after) {}
 
-    /** Class of the killer, as the JVM calls it. */
-    String killerClass() {
-        return "dev.steppe." + killer.substring(0, killer.lastIndexOf('.'));
-    }
-
-    /** Method of the killer. */
-    String killerMethod() {
-        return killer.substring(killer.lastIndexOf('.') + 1);
-    }
-
     /** Number of the mistake in the list of forty; 0 for one that the list names as spare. */
     int mistakeNumber() {
         return id.startsWith("M") ? Integer.parseInt(id.substring(1, 3)) : 0;

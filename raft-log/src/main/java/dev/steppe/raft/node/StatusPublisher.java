@@ -108,10 +108,6 @@ final class StatusPublisher {
         poll(core);
     }
 
-    int maxEntryBytes() {
-        return config.maxEntryBytes();
-    }
-
     void applied(long index, long hash) {
         appliedIndex = index;
         stateHash = hash;

@@ -127,11 +127,6 @@ final class CoreGroup {
         return talk();
     }
 
-    CoreGroup asks(int id, RaftInput input) {
-        step(actors.get(id), input, List.of());
-        return talk();
-    }
-
     CoreGroup expectsLeader(int id, long term) {
         assertEquals(Role.LEADER, core(id).role());
         assertEquals(term, core(id).term());

@@ -17,16 +17,6 @@ import org.junit.jupiter.api.Test;
 class AutomaticTimingTest {
     private static final RaftConfig.Timing FROM_1_TO_4_S = new RaftConfig.Timing(100, 1_000, 4_000, true);
 
-    private static void commit(InvokedGroup group, int count) {
-        long target = group.proposalRecord.count(Outcome.APPLIED) + count;
-        Server leader = group.leader();
-        for (int i = 0; i < count; i++) {
-            assertEquals(ProposeVerdict.ACCEPTED, group.proposalRecord.propose(leader.node, 100));
-            group.round();
-        }
-        group.until(() -> group.proposalRecord.count(Outcome.APPLIED) == target, "not everything was applied");
-    }
-
     private static long timeoutMs(Server server) {
         return server.node.status().timing().electionTimeoutMs();
     }
@@ -68,7 +58,7 @@ class AutomaticTimingTest {
     @Test
     void beginsWithTheLongest() {
         InvokedGroup group = InvokedGroup.timed(3, 401, FROM_1_TO_4_S);
-        commit(group, 10);
+        group.commitExactly(10);
         assertTrue(allGoBy(group, 4_000));
         long silenceMs = silenceMs(group);
         // The last heartbeat may have arrived a tenth of a second before the leader died.
@@ -79,7 +69,7 @@ class AutomaticTimingTest {
     @Test
     void fallsWithTheBroadcastTimeAndIsInForceEverywhere() {
         InvokedGroup group = InvokedGroup.timed(3, 402, FROM_1_TO_4_S);
-        commit(group, 1_500);
+        group.commitExactly(1_500);
         group.until(() -> allGoBy(group, 2_000), "the time-out does not fall");
         for (int round = 0; round < 12_000; round++) {
             group.round();
@@ -94,7 +84,7 @@ class AutomaticTimingTest {
     @Test
     void growsAtOnceWithTheBroadcastTime() {
         InvokedGroup group = InvokedGroup.timed(3, 403, FROM_1_TO_4_S);
-        commit(group, 1_500);
+        group.commitExactly(1_500);
         group.until(() -> allGoBy(group, 2_000), "the time-out does not fall");
         for (int i = 0; i < 4; i++) {
             commitSlowly(group, 300);
@@ -110,7 +100,7 @@ class AutomaticTimingTest {
     @Test
     void staysWhereItIsFixed() {
         InvokedGroup group = new InvokedGroup(3, 404);
-        commit(group, 1_500);
+        group.commitExactly(1_500);
         for (int i = 0; i < 4; i++) {
             commitSlowly(group, 300);
         }

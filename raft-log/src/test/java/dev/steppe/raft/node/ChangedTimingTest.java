@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.api.ReadListener;
 import dev.steppe.raft.node.InvokedGroup.Server;
-import dev.steppe.raft.node.ProposalRecord.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,26 +29,18 @@ class ChangedTimingTest {
         }
     };
 
-    private static void commit(InvokedGroup group, int count) {
-        long target = group.proposalRecord.count(Outcome.APPLIED) + count;
-        while (group.proposalRecord.count(Outcome.APPLIED) < target) {
-            group.proposalRecord.propose(group.leader().node, 100);
-            group.round();
-        }
-    }
-
     @ParameterizedTest
     @ValueSource(longs = {431, 432, 433})
     void answersNoStaleReadByALeaseBeyondTheOthersTimeOuts(long seed) {
         InvokedGroup group = InvokedGroup.leasing(3, seed, SLOW);
-        commit(group, 20);
+        group.commit(20);
         Server old = group.leader();
         for (Server server : group.servers) {
             if (server != old) {
                 server.stop();
                 server.timing = QUICK;
                 server.start();
-                commit(group, 20);
+                group.commit(20);
             }
         }
         for (int round = 0; round < 1_000; round++) {
@@ -66,7 +57,7 @@ class ChangedTimingTest {
             }
         }
         group.until(() -> group.leader() != old, "no other member is elected");
-        commit(group, 5);
+        group.commit(5);
         assertNotEquals(group.leader(), old);
         old.node.read(listener);
         for (int turn = 0; turn < 5; turn++) {

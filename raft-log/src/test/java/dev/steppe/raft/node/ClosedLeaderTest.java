@@ -18,19 +18,11 @@ class ClosedLeaderTest {
     private static final long ELECTION_MIN_NS =
             TimeUnit.MILLISECONDS.toNanos(RaftConfig.Timing.DEFAULT.electionMinMs());
 
-    private static void commit(InvokedGroup group, int count) {
-        long target = group.proposalRecord.count(Outcome.APPLIED) + count;
-        while (group.proposalRecord.count(Outcome.APPLIED) < target) {
-            group.proposalRecord.propose(group.leader().node, 100);
-            group.round();
-        }
-    }
-
     @Test
     void transfersItsLeadershipAndAnswersEveryProposer() {
         InvokedGroup group = new InvokedGroup(3, 401);
         for (int turn = 0; turn < 5; turn++) {
-            commit(group, 50);
+            group.commit(50);
             Server leader = group.leader();
             RaftNode<Long> node = leader.node;
             long term = node.status().term();
@@ -47,20 +39,20 @@ class ClosedLeaderTest {
             assertEquals(0, group.proposalRecord.count(Outcome.UNKNOWN));
             leader.start();
         }
-        commit(group, 10);
+        group.commit(10);
         group.agree();
     }
 
     @Test
     void doesNotWaitIfNoMemberCanTakeOver() {
         InvokedGroup alone = new InvokedGroup(1, 402);
-        commit(alone, 10);
+        alone.commit(10);
         long aloneNs = alone.clock.nanoTime();
         alone.leader().stopAmongOthers();
         assertTrue(alone.clock.nanoTime() - aloneNs < ELECTION_MIN_NS / 10);
 
         InvokedGroup group = new InvokedGroup(3, 403);
-        commit(group, 10);
+        group.commit(10);
         Server leader = group.leader();
         group.servers.stream()
                 .filter(server -> server != leader)
@@ -75,7 +67,7 @@ class ClosedLeaderTest {
     @ValueSource(ints = {0, 400})
     void waitsForOneElectionTimeOutAtMost(int silentMs) {
         InvokedGroup group = new InvokedGroup(3, 404);
-        commit(group, 10);
+        group.commit(10);
         Server leader = group.leader();
         for (Server other : group.servers) {
             if (other != leader) {
@@ -90,6 +82,6 @@ class ClosedLeaderTest {
         long startNs = group.clock.nanoTime();
         leader.stopAmongOthers();
         assertTrue(group.clock.nanoTime() - startNs <= (silentMs == 0 ? 11 : 1) * ELECTION_MIN_NS / 10);
-        commit(group, 10);
+        group.commit(10);
     }
 }

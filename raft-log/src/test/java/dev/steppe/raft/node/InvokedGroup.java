@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.raft.api.Member;
+import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.api.RaftStatus.Role;
+import dev.steppe.raft.node.ProposalRecord.Outcome;
 import dev.steppe.raft.node.flight.EntryWatch;
 import dev.steppe.raft.storage.memory.MemoryDisk;
 import dev.steppe.raft.storage.memory.PowerLossModel;
@@ -326,6 +328,27 @@ final class InvokedGroup {
             round();
         }
         assertTrue(condition.getAsBoolean(), what);
+    }
+
+    /** Proposes a command in each round until {@code count} more are applied; further ones may be on their way. */
+    void commit(int count) {
+        long target = proposalRecord.count(Outcome.APPLIED) + count;
+        for (int round = 0; proposalRecord.count(Outcome.APPLIED) < target; round++) {
+            assertTrue(round < 30_000, "commands are not applied");
+            proposalRecord.propose(leader().node, 100);
+            round();
+        }
+    }
+
+    /** Proposes {@code count} commands to the present leader, and waits until all are applied. */
+    void commitExactly(int count) {
+        long target = proposalRecord.count(Outcome.APPLIED) + count;
+        Server leader = leader();
+        for (int i = 0; i < count; i++) {
+            assertEquals(ProposeVerdict.ACCEPTED, proposalRecord.propose(leader.node, 100));
+            round();
+        }
+        until(() -> proposalRecord.count(Outcome.APPLIED) == target, "not everything was applied");
     }
 
     /** Starts a server that is not a member yet. */

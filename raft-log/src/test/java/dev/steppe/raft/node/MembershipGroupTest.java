@@ -41,14 +41,6 @@ class MembershipGroupTest {
         throw new AssertionError(change + " is not done: " + words);
     }
 
-    private static void commit(InvokedGroup group, int count) {
-        long target = group.proposalRecord.count(Outcome.APPLIED) + count;
-        while (group.proposalRecord.count(Outcome.APPLIED) < target) {
-            group.proposalRecord.propose(group.leader().node, 100);
-            group.round();
-        }
-    }
-
     private void grow(InvokedGroup group, int id) {
         Server joined = group.join(id);
         change(group, new MembershipChange.AddLearner(new Membership.Server(id, 0, "server-" + id, 0)));
@@ -59,11 +51,11 @@ class MembershipGroupTest {
     @Test
     void growsFromThreeToFiveAndShrinksAgain() {
         InvokedGroup group = new InvokedGroup(3, 91, RaftConfig.Limits.TINY, OFTEN);
-        commit(group, 2_000);
+        group.commit(2_000);
         grow(group, 4);
         grow(group, 5);
         assertEquals(5, group.leader().node.status().group().membership().voterCount());
-        commit(group, 100);
+        group.commit(100);
         group.agree();
         assertTrue(group.servers.get(3).machine.restoreCount > 0, "the learner got no snapshot");
         Server old = group.leader();
@@ -80,14 +72,14 @@ class MembershipGroupTest {
         change(group, new MembershipChange.Remove(other));
         group.server(other).stop();
         assertEquals(3, next.node.status().group().membership().voterCount());
-        commit(group, 100);
+        group.commit(100);
         for (Server server : group.servers) {
             if (server.node != null) {
                 server.crash(PowerLossModel.LOSE_ALL);
                 server.start();
             }
         }
-        commit(group, 100);
+        group.commit(100);
         assertEquals(3, group.leader().node.status().group().membership().voterCount());
         assertEquals("", group.proposalRecord.fault());
     }
@@ -95,27 +87,27 @@ class MembershipGroupTest {
     @Test
     void acceptsAWipedServerOnlyAsANewMember() {
         InvokedGroup group = new InvokedGroup(3, 92, RaftConfig.Limits.TINY, OFTEN);
-        commit(group, 500);
+        group.commit(500);
         group.until(
                 () -> group.leader().node.status().group().membership().servers().stream()
                         .allMatch(server -> server.directoryId() != 0),
                 "directories are not pinned");
         Server wiped = group.follower();
         group.wipe(wiped);
-        commit(group, 100);
+        group.commit(100);
         assertEquals(0, wiped.machine.commands.size(), "a wiped server was restored under its old id");
         change(group, new MembershipChange.Remove(wiped.id));
         change(group, new MembershipChange.AddLearner(new Membership.Server(wiped.id, 0, "server-" + wiped.id, 0)));
         group.until(() -> wiped.machine.commands.size() >= 600, "it does not catch up");
         change(group, new MembershipChange.Promote(wiped.id));
-        commit(group, 10);
+        group.commit(10);
         group.agree();
     }
 
     @Test
     void transfersTheLeadershipUnderLoad() {
         InvokedGroup group = new InvokedGroup(3, 93);
-        commit(group, 50);
+        group.commit(50);
         for (int turn = 0; turn < 6; turn++) {
             Server old = group.leader();
             int target = turn % 2 == 0 ? 0 : group.follower().id;
@@ -127,7 +119,7 @@ class MembershipGroupTest {
             group.until(() -> !words.isEmpty(), "no word");
             assertEquals(List.of("done"), words);
             group.until(() -> !old.leads(), "it keeps leading");
-            commit(group, 20);
+            group.commit(20);
         }
         group.until(() -> group.proposalRecord.count(Outcome.WAITING) == 0, "a proposal has no outcome");
         group.agree();
@@ -136,14 +128,14 @@ class MembershipGroupTest {
     @Test
     void restoresADamagedMemberAndHaltsWhenAMajorityIsDamaged() {
         InvokedGroup group = new InvokedGroup(3, 94, RaftConfig.Limits.TINY, OFTEN);
-        commit(group, 2_000);
+        group.commit(2_000);
         Server damaged = group.follower();
         damaged.crash(PowerLossModel.LOSE_ALL);
         damaged.corruptLog();
         damaged.start();
         assertTrue(damaged.node.status().group().isQuarantined());
         group.until(() -> !damaged.node.status().group().isQuarantined(), "it is not healed");
-        commit(group, 10);
+        group.commit(10);
         group.agree();
         group.servers.forEach(server -> server.crash(PowerLossModel.LOSE_ALL));
         group.servers.stream().limit(2).forEach(Server::corruptHardState);
@@ -159,19 +151,19 @@ class MembershipGroupTest {
     @Test
     void restoresADamagedMemberOfAGroupThatGrewFromOne() {
         InvokedGroup group = new InvokedGroup(1, 97);
-        commit(group, 200);
+        group.commit(200);
         grow(group, 2);
         grow(group, 3);
         Server first = group.server(1);
-        commit(group, 3_000);
+        group.commit(3_000);
         group.agree();
         first.crash(PowerLossModel.LOSE_ALL);
         first.disk.flipBit("segments/segment-0000000000000001", 200_000, 3);
-        commit(group, 10);
+        group.commit(10);
         first.start();
         assertTrue(first.node.status().group().isQuarantined(), "the damage was not found");
         group.until(() -> !first.node.status().group().isQuarantined(), "it is not healed");
-        commit(group, 10);
+        group.commit(10);
         group.agree();
     }
 
@@ -179,17 +171,17 @@ class MembershipGroupTest {
     @Test
     void restoresAMemberWithoutHardStateOfAGroupThatGrewFromOne() {
         InvokedGroup group = new InvokedGroup(1, 98, RaftConfig.Limits.TINY, OFTEN);
-        commit(group, 200);
+        group.commit(200);
         grow(group, 2);
         grow(group, 3);
-        commit(group, 2_000);
+        group.commit(2_000);
         Server first = group.server(1);
         first.crash(PowerLossModel.LOSE_ALL);
         first.corruptHardState();
         first.start();
         assertTrue(first.node.status().group().isQuarantined(), "the damage was not found");
         group.until(() -> !first.node.status().group().isQuarantined(), "it is not healed");
-        commit(group, 10);
+        group.commit(10);
         group.agree();
     }
 
@@ -197,7 +189,7 @@ class MembershipGroupTest {
     @Test
     void refusesToStartADamagedSoleMember() {
         InvokedGroup group = new InvokedGroup(3, 99);
-        commit(group, 200);
+        group.commit(200);
         Server last = group.leader();
         for (int id = 1; id <= 3; id++) {
             if (id != last.id) {
@@ -205,7 +197,7 @@ class MembershipGroupTest {
                 change(group, new MembershipChange.Remove(id));
             }
         }
-        commit(group, 3_000);
+        group.commit(3_000);
         last.crash(PowerLossModel.LOSE_ALL);
         last.disk.flipBit("segments/segment-0000000000000001", 200_000, 3);
         OperatingFault refusal = assertThrows(OperatingFault.class, last::open);
@@ -218,12 +210,12 @@ class MembershipGroupTest {
     @Test
     void refusesAnImpossibleChangeOnce() {
         InvokedGroup group = new InvokedGroup(3, 95);
-        commit(group, 10);
+        group.commit(10);
         assertEquals(
                 ProposeVerdict.ACCEPTED,
                 group.leader().node.changeMembership(new MembershipChange.Promote(9), listener));
         group.until(() -> !words.isEmpty(), "no word");
-        commit(group, 10);
+        group.commit(10);
         assertEquals(1, words.size(), words::toString);
         assertTrue(words.get(0).startsWith("no such step"), words.get(0));
     }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.raft.api.Member;
 import dev.steppe.raft.node.InvokedGroup.Server;
-import dev.steppe.raft.node.ProposalRecord.Outcome;
 import dev.steppe.raft.quorum.Membership;
 import java.util.List;
 import java.util.Set;
@@ -15,16 +14,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Members that return with their directories at other addresses. */
 class MovedMembersTest {
     private final InvokedGroup group = new InvokedGroup(3, 417).unstarted();
-
-    private void commit(int count) {
-        long target = group.proposalRecord.count(Outcome.APPLIED) + count;
-        group.until(
-                () -> {
-                    group.proposalRecord.propose(group.leader().node, 100);
-                    return group.proposalRecord.count(Outcome.APPLIED) >= target;
-                },
-                "nothing is committed any more");
-    }
 
     private static String hostOf(int id, Set<Integer> movedIds) {
         return (movedIds.contains(id) ? "elsewhere-" : "server-") + id;
@@ -52,7 +41,7 @@ class MovedMembersTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
     void findEachOtherAtTheAddressesOfTheNewConfiguration(int movedBits) {
-        commit(50);
+        group.commit(50);
         group.until(
                 () -> group.servers.stream().allMatch(MovedMembersTest::isPinned), "the log does not say who is who");
         group.agree();
@@ -64,20 +53,20 @@ class MovedMembersTest {
             server.configure(members(movedIds));
             server.start();
         }
-        commit(50);
+        group.commit(50);
         group.agree();
     }
 
     /** Only the moving member is configured anew; the others learn the address from the log, also after a restart. */
     @Test
     void areFoundByMembersWithTheOldConfiguration() {
-        commit(50);
+        group.commit(50);
         for (int id = 1; id <= 3; id++) {
             Server mover = group.server(id);
             mover.stop();
             mover.configure(members(Set.of(id)));
             mover.start();
-            commit(50);
+            group.commit(50);
             group.agree();
             String host = hostOf(id, Set.of(id));
             group.until(
@@ -87,7 +76,7 @@ class MovedMembersTest {
         }
         group.servers.forEach(Server::stop);
         group.servers.forEach(Server::start);
-        commit(50);
+        group.commit(50);
         group.agree();
         assertEquals(List.of("elsewhere-1", "elsewhere-2", "elsewhere-3"), hosts(group.leader()));
     }

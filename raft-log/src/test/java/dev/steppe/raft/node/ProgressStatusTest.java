@@ -13,7 +13,6 @@ import dev.steppe.raft.api.ProgressStatus.SnapshotFailures;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.api.RaftGauges;
 import dev.steppe.raft.node.InvokedGroup.Server;
-import dev.steppe.raft.node.ProposalRecord.Outcome;
 import dev.steppe.raft.quorum.Membership;
 import dev.steppe.raft.storage.memory.PowerLossModel;
 import java.util.ArrayList;
@@ -27,16 +26,6 @@ class ProgressStatusTest {
     private static final int APPLY_AGENT = 3;
     private static final RaftConfig.Options OFTEN =
             RaftConfig.Options.DEFAULT.with(new RaftConfig.Snapshots(16 << 10, 0, 0));
-
-    private static void commit(InvokedGroup group, int count) {
-        long target = group.proposalRecord.count(Outcome.APPLIED) + count;
-        group.until(
-                () -> {
-                    group.proposalRecord.propose(group.leader().node, 100);
-                    return group.proposalRecord.count(Outcome.APPLIED) >= target;
-                },
-                "commands are not applied");
-    }
 
     private static void change(InvokedGroup group, MembershipChange change) {
         ChangeWords words = new ChangeWords();
@@ -70,7 +59,7 @@ class ProgressStatusTest {
     @Test
     void showsALeaderHowFarEachFollowerIs() {
         InvokedGroup group = new InvokedGroup(3, 611);
-        commit(group, 50);
+        group.commit(50);
         group.agree();
         pass(group, 300);
         Server leader = group.leader();
@@ -83,7 +72,7 @@ class ProgressStatusTest {
         assertTrue(seen.roundTripUs() >= 0 && seen.roundTripUs() <= 10_000, seen.toString());
         assertEquals(List.of(), progress(follower).followers());
         follower.crash(PowerLossModel.KEEP_ALL);
-        commit(group, 10);
+        group.commit(10);
         pass(group, 3_000);
         assertTrue(of(leader, follower).silentMs() >= 2_500, "a follower that is gone is shown as heard");
         assertEquals(Feeding.PROBING, of(leader, follower).feeding());
@@ -92,12 +81,12 @@ class ProgressStatusTest {
     @Test
     void showsHowMuchOfASnapshotWasSentToALearner() {
         InvokedGroup group = new InvokedGroup(1, 612, RaftConfig.Limits.TINY, OFTEN);
-        commit(group, 3_000);
+        group.commit(3_000);
         Server leader = group.leader();
         Server learner = group.join(2);
         change(group, new MembershipChange.AddLearner(new Membership.Server(2, 0, "server-2", 0)));
         learner.crash(PowerLossModel.KEEP_ALL);
-        commit(group, 3_000);
+        group.commit(3_000);
         pass(group, 300);
         FollowerProgress seen = of(leader, learner);
         assertFalse(seen.isVoter());
@@ -114,7 +103,7 @@ class ProgressStatusTest {
     @Test
     void showsForHowLongEntriesWaitToBeApplied() {
         InvokedGroup group = new InvokedGroup(1, 613);
-        commit(group, 50);
+        group.commit(50);
         group.agree();
         Server server = group.leader();
         assertEquals(0, progress(server).applyLagMs());
@@ -141,7 +130,7 @@ class ProgressStatusTest {
     @Test
     void reportsWhyTheLastSnapshotFailed() {
         InvokedGroup group = new InvokedGroup(1, 614);
-        commit(group, 500);
+        group.commit(500);
         group.agree();
         Server server = group.leader();
         assertEquals(SnapshotFailures.NONE, progress(server).snapshotFailures());
@@ -157,7 +146,7 @@ class ProgressStatusTest {
     @Test
     void showsRemovalToALeaderButNotToAServerThatHasYetToJoin() {
         InvokedGroup group = new InvokedGroup(3, 615);
-        commit(group, 50);
+        group.commit(50);
         Server joining = group.join(4);
         Server old = group.leader();
         pass(group, 300);
@@ -172,7 +161,7 @@ class ProgressStatusTest {
     @Test
     void showsNoRemovalToAnAddedServerThatRestartsAlone() {
         InvokedGroup group = new InvokedGroup(1, 616);
-        commit(group, 50);
+        group.commit(50);
         Server founder = group.leader();
         Server added = group.join(2);
         change(group, new MembershipChange.AddLearner(new Membership.Server(2, 0, "server-2", 0)));
@@ -189,7 +178,7 @@ class ProgressStatusTest {
     @Test
     void givesEveryNumberAName() {
         InvokedGroup group = new InvokedGroup(3, 616);
-        commit(group, 50);
+        group.commit(50);
         pass(group, 300);
         Set<String> names = new TreeSet<>();
         List<Integer> followerIds = new ArrayList<>();

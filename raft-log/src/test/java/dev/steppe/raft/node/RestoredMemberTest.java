@@ -22,17 +22,9 @@ class RestoredMemberTest {
     private static final RaftConfig.Options OFTEN =
             RaftConfig.Options.DEFAULT.with(new RaftConfig.Snapshots(64 << 10, 16 << 10, 256 << 10));
 
-    private static void commit(InvokedGroup group, int count) {
-        long target = group.proposalRecord.count(Outcome.APPLIED) + count;
-        while (group.proposalRecord.count(Outcome.APPLIED) < target) {
-            group.proposalRecord.propose(group.leader().node, 100);
-            group.round();
-        }
-    }
-
     private static InvokedGroup group(long seed) {
         InvokedGroup group = new InvokedGroup(3, seed);
-        commit(group, 50);
+        group.commit(50);
         group.agree();
         return group;
     }
@@ -62,7 +54,7 @@ class RestoredMemberTest {
 
     private static void isDetectedAndRestored(InvokedGroup group, Server restored) {
         group.until(() -> isKnownToBeRestored(restored), "the older copy is not detected");
-        commit(group, 20);
+        group.commit(20);
         group.until(() -> !restored.node.status().group().isQuarantined(), "it is not healed");
         assertEquals("", restored.node.status().group().quarantineReason());
         group.agree();
@@ -76,17 +68,17 @@ class RestoredMemberTest {
             Server member = group.follower();
             MemoryDisk copy = copyOfStopped(member);
             for (int i = 0; i < restartCount; i++) {
-                commit(group, 10);
+                group.commit(10);
                 restart(member);
             }
-            commit(group, 50);
+            group.commit(50);
             group.agree();
             setBack(member, copy);
             isDetectedAndRestored(group, member);
             group.servers.stream()
                     .filter(server -> server != member && !server.leads())
                     .forEach(other -> other.crash(PowerLossModel.LOSE_ALL));
-            commit(group, 20);
+            group.commit(20);
         }
     }
 
@@ -99,7 +91,7 @@ class RestoredMemberTest {
         InvokedGroup group = group(510);
         Server member = group.follower();
         MemoryDisk copy = member.disk.copy();
-        commit(group, 50);
+        group.commit(50);
         group.agree();
         setBack(member, copy);
         isDetectedAndRestored(group, member);
@@ -108,12 +100,12 @@ class RestoredMemberTest {
     @Test
     void isRestoredWhenTheLeaderHasCompactedTheMissingEntries() {
         InvokedGroup group = new InvokedGroup(3, 520, RaftConfig.Limits.TINY, OFTEN);
-        commit(group, 100);
+        group.commit(100);
         group.agree();
         Server member = group.follower();
         MemoryDisk copy = copyOfStopped(member);
         restart(member);
-        commit(group, 2_000);
+        group.commit(2_000);
         group.agree();
         setBack(member, copy);
         isDetectedAndRestored(group, member);
@@ -153,7 +145,7 @@ class RestoredMemberTest {
         assertTrue(isKnownToBeRestored(member));
         leader.start();
         group.until(() -> group.servers.stream().anyMatch(Server::leads), "no member leads");
-        commit(group, 10);
+        group.commit(10);
         group.agree();
     }
 
@@ -171,7 +163,7 @@ class RestoredMemberTest {
         restart(member);
         assertTrue(isKnownToBeRestored(member));
         group.until(() -> !member.node.status().group().isQuarantined(), "it is not healed");
-        commit(group, 10);
+        group.commit(10);
         group.agree();
     }
 
@@ -185,7 +177,7 @@ class RestoredMemberTest {
         List<MemoryDisk> copies =
                 others.stream().map(server -> server.disk.copy()).toList();
         others.forEach(RestoredMemberTest::restart);
-        commit(group, 50);
+        group.commit(50);
         group.agree();
         others.forEach(server -> server.crash(PowerLossModel.LOSE_ALL));
         for (int i = 0; i < others.size(); i++) {
@@ -216,10 +208,10 @@ class RestoredMemberTest {
     @Test
     void countsOnlyOnceItIsRestoredIfItStartsFromABackup() {
         InvokedGroup group = new InvokedGroup(3, 560, RaftConfig.Limits.TINY, OFTEN);
-        commit(group, 500);
+        group.commit(500);
         Server member = group.follower();
         MemoryDisk backup = backUp(member);
-        commit(group, 500);
+        group.commit(500);
         group.agree();
         group.servers.forEach(server -> server.crash(PowerLossModel.LOSE_ALL));
         member.disk = backup;
@@ -238,7 +230,7 @@ class RestoredMemberTest {
         List<MemoryDisk> backups = new ArrayList<>();
         for (Server server : group.servers) {
             backups.add(backUp(server));
-            commit(group, 20);
+            group.commit(20);
         }
         group.servers.forEach(server -> server.crash(PowerLossModel.LOSE_ALL));
         for (int i = 0; i < backups.size(); i++) {

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.api.ReadListener;
 import dev.steppe.raft.node.InvokedGroup.Server;
-import dev.steppe.raft.node.ProposalRecord.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -29,17 +28,9 @@ class SuspendedLeaderTest {
         }
     };
 
-    private static void commit(InvokedGroup group, int count) {
-        long target = group.proposalRecord.count(Outcome.APPLIED) + count;
-        while (group.proposalRecord.count(Outcome.APPLIED) < target) {
-            group.proposalRecord.propose(group.leader().node, 100);
-            group.round();
-        }
-    }
-
     private static InvokedGroup leasing(long seed) {
         InvokedGroup group = InvokedGroup.leasing(3, seed, RaftConfig.Timing.DEFAULT);
-        commit(group, 20);
+        group.commit(20);
         for (int round = 0; round < 1_000; round++) {
             group.round(); // Directories are pinned, which ends the leases of the previous membership.
         }
@@ -140,7 +131,7 @@ class SuspendedLeaderTest {
     @Test
     void aSoleVoterOffersItsIndexWithoutALeaseUntilItIsClosed() {
         InvokedGroup group = new InvokedGroup(1, 449);
-        commit(group, 1);
+        group.commit(1);
         Server alone = group.leader();
         group.clock.advanceNs(60_000_000_000L);
 

@@ -4,25 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.node.InvokedGroup.Server;
-import dev.steppe.raft.node.ProposalRecord.Outcome;
 import dev.steppe.raft.storage.memory.MemoryDisk;
 import dev.steppe.raft.storage.memory.PowerLossModel;
 import org.junit.jupiter.api.Test;
 
 /** A new disk under an old id ({@code raft-log/FAULTS.md#membership-and-upgrade}), and the beginning of new groups. */
 class WipedDirectoryTest {
-    private static void commit(InvokedGroup group, int count) {
-        long target = group.proposalRecord.count(Outcome.APPLIED) + count;
-        Server leader = group.leader();
-        for (int i = 0; i < count; i++) {
-            assertEquals(ProposeVerdict.ACCEPTED, group.proposalRecord.propose(leader.node, 100));
-            group.round();
-        }
-        group.until(() -> group.proposalRecord.count(Outcome.APPLIED) == target, "not everything was applied");
-    }
-
     private static void wipe(Server server) {
         server.crash(PowerLossModel.LOSE_ALL);
         server.disk = new MemoryDisk();
@@ -41,7 +29,7 @@ class WipedDirectoryTest {
         InvokedGroup group = new InvokedGroup(3, 201).unstarted();
         Server away = group.server(3);
         away.crash(PowerLossModel.LOSE_ALL);
-        commit(group, 100);
+        group.commitExactly(100);
         Server server = group.server(1);
         Server wiped = group.server(2);
         server.crash(PowerLossModel.LOSE_ALL);
@@ -53,7 +41,7 @@ class WipedDirectoryTest {
         }
         assertTrue(isQuarantined(wiped));
         server.start();
-        commit(group, 10);
+        group.commitExactly(10);
         assertEquals(110, server.machine.commands.size(), "an acknowledged command is gone");
     }
 
@@ -61,11 +49,11 @@ class WipedDirectoryTest {
     @Test
     void isIgnoredWhileTheOldDirectoryIsPinned() {
         InvokedGroup group = new InvokedGroup(3, 202);
-        commit(group, 10);
+        group.commitExactly(10);
         group.agree();
         Server wiped = group.follower();
         wipe(wiped);
-        commit(group, 10);
+        group.commitExactly(10);
         for (int round = 0; round < 6_000; round++) {
             group.round();
         }
@@ -83,7 +71,7 @@ class WipedDirectoryTest {
         }
         assertTrue(isQuarantined(group.server(1)) && isQuarantined(group.server(3)));
         late.start();
-        commit(group, 10);
+        group.commitExactly(10);
         group.agree();
     }
 
@@ -102,7 +90,7 @@ class WipedDirectoryTest {
                 group.round();
             }
             group.servers.stream().filter(server -> server.node == null).forEach(Server::start);
-            commit(group, 3);
+            group.commitExactly(3);
             group.agree();
         }
     }
