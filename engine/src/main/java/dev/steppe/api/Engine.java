@@ -12,6 +12,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.quota.QuotaStatus;
@@ -339,11 +340,19 @@ public interface Engine extends AutoCloseable {
     CompletableFuture<EngineAnswer> report(String nodeId, List<AllocationReport> reports);
 
     /**
-     * Where the job runs, as soon as every evaluation of the job that existed at the call is finished; after opening,
-     * as soon as the state is recovered. Completes exceptionally with {@code CancellationException} if the engine
-     * closes first, or if its queue is full.
+     * Where the job runs and what it waits for, as soon as every evaluation of the job that existed at the call is
+     * finished, except those scheduled for later; after opening, as soon as the state is recovered. Completes
+     * exceptionally with {@code CancellationException} if the engine closes first, or if its queue is full.
      */
     CompletableFuture<Placements> settled(JobKey job);
+
+    /**
+     * Whether the job is converged in the newest state, is being planned, or what it waits for; empty if it does not
+     * exist. Reads the rows of the job on the calling thread.
+     */
+    default Optional<JobState> state(JobKey job) {
+        throw new UnsupportedOperationException(NOT_SUPPORTED);
+    }
 
     /**
      * The newest published state. Empty at first after opening: any answer, or {@link #settled}, waits for recovery.

@@ -2,6 +2,7 @@ package dev.steppe.api;
 
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.JobState;
 import java.util.List;
 
 /**
@@ -10,11 +11,25 @@ import java.util.List;
  * @param running allocations that should run and have not ended, ordered by group and ordinal; includes allocations
  *     that no client has reported as running yet
  * @param failures groups that found no node for some allocations, with the reasons
+ * @param state whether the job is converged, and what it waits for otherwise; a job that does not exist is converged
  */
-public record Placements(List<Allocation> running, List<GroupFailure> failures) {
+public record Placements(List<Allocation> running, List<GroupFailure> failures, JobState state) {
+    /** Of a job that waits for nothing but its {@code failures}. */
+    public Placements(List<Allocation> running, List<GroupFailure> failures) {
+        this(
+                running,
+                failures,
+                JobState.waitingFor(failures.stream().map(Placements::waitOf).toList()));
+    }
+
     /** Takes ordered copies. */
     public Placements {
         running = List.copyOf(running);
         failures = List.copyOf(failures);
+    }
+
+    private static JobState.Wait waitOf(GroupFailure failure) {
+        return JobState.Wait.of(failure.quotaShortage() == null ? JobState.Reason.CAPACITY : JobState.Reason.QUOTA)
+                .withGroup(failure.group(), failure.unplacedCount());
     }
 }

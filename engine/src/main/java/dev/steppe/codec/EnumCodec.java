@@ -65,7 +65,8 @@ public final class EnumCodec<E extends Enum<E>> implements ValueCodec<E> {
             Evaluation.Trigger.ROLLING_UPDATE,
             Evaluation.Trigger.PREEMPTION,
             Evaluation.Trigger.MAX_DISCONNECT_TIMEOUT,
-            Evaluation.Trigger.RECONNECT));
+            Evaluation.Trigger.RECONNECT,
+            Evaluation.Trigger.SWEEP));
 
     public static final EnumCodec<Evaluation.Status> EVALUATION_STATUS = new EnumCodec<>(List.of(
             Evaluation.Status.PENDING,

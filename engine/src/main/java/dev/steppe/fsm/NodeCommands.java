@@ -3,12 +3,9 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
-import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Lineage;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.Node;
@@ -204,36 +201,16 @@ final class NodeCommands {
         nodes.forEach(node -> pools.add(node.nodePool()));
         for (JobKey key : entry.state().jobsOnEveryNode()) {
             JobVersion job = entry.state().job(key);
-            if (job != null && !job.stopped() && !job.spec().lineage().isParent() && !isOver(entry, job)) {
+            if (job != null
+                    && !job.stopped()
+                    && !job.spec().lineage().isParent()
+                    && !entry.state().isRunOver(job)) {
                 String pool = job.spec().nodePool();
                 if (pool.equals(Job.ALL_POOL) || pools.contains(pool)) {
                     jobs.add(key);
                 }
             }
         }
-    }
-
-    /**
-     * Whether a sysbatch job has finished, so that nodes which join later do not run it: it has placed allocations, and
-     * none is live or waiting. A launch of a periodic job that found no node is over when the next launch has taken
-     * place.
-     */
-    private static boolean isOver(EntryTx entry, JobVersion job) {
-        if (job.spec().type() != JobType.SYSBATCH
-                || !entry.state().follows(ApplyRule.ENDED_RUNS_STAY_ENDED)
-                || entry.state().isUnderWay(job.key())) {
-            return false;
-        }
-        return job.indexes().placementIndex() > job.indexes().jobModifyIndex() || isMissed(entry, job);
-    }
-
-    /** Whether it is a launch of a periodic job that was followed by another one. */
-    private static boolean isMissed(EntryTx entry, JobVersion job) {
-        Lineage lineage = job.spec().lineage();
-        return !lineage.parentId().isEmpty()
-                && !lineage.dispatched()
-                && entry.state().lastLaunchMs(new JobKey(job.key().namespace(), lineage.parentId()))
-                        != job.submitTimeMs();
     }
 
     /** The existing nodes among those named, each once. */

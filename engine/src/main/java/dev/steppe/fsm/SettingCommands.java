@@ -3,13 +3,16 @@ package dev.steppe.fsm;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.state.StateTx;
 import org.jspecify.annotations.Nullable;
 
 /** Commands that change region-wide settings. */
@@ -36,9 +39,18 @@ final class SettingCommands {
             if (!isNewRegion) {
                 entry.requestSnapshot(); // No later start replays the entries of the lower level.
             }
-            entry.state().putLevel(command.level());
+            raise(entry.state(), command.level(), entry.index());
         }
         return entry.done();
+    }
+
+    /** Records where the sweep begins, which leaves the jobs of earlier releases as they are. */
+    static void raise(StateTx state, int level, long index) {
+        boolean wasSwept = state.follows(ApplyRule.LEADERS_SWEEP_JOBS);
+        state.putLevel(level);
+        if (!wasSwept && state.follows(ApplyRule.LEADERS_SWEEP_JOBS) && state.hasJobs()) {
+            state.putKeyValue(Tables.SWEPT_SINCE.storedKey(""), Opaque.NONE, index);
+        }
     }
 
     /** The built-in pools {@code default} and {@code all} cannot be changed. */

@@ -77,7 +77,7 @@ final class SnapshotCommands {
         StateTx restored = store.tx();
         AllocationId last = restored.lastAllocationId();
         long term = Math.max(entry.term(), last == null ? 0 : last.term()) + 1;
-        restored.putLevel(level);
+        SettingCommands.raise(restored, level, index);
         store.putShift(new LogShift(
                 before.index() + index - entry.index(),
                 before.term() + term - entry.term(),

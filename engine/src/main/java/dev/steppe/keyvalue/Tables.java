@@ -63,6 +63,13 @@ public final class Tables {
     public static final KeyValueTable<String, Opaque> SCHEDULER_CONFIGURED = new KeyValueTable<>(
             "operator/scheduler-configured", KeyCodec.SINGLE, RowCodec.BYTES, KeyValueTable.Owner.none());
 
+    /**
+     * One row without a value, whose key is the empty text. The entry that took over jobs from a level without the
+     * sweep wrote it; a region that never had such jobs has no row.
+     */
+    public static final KeyValueTable<String, Opaque> SWEPT_SINCE =
+            new KeyValueTable<>("operator/swept-since", KeyCodec.SINGLE, RowCodec.BYTES, KeyValueTable.Owner.none());
+
     /** Every table: what the garbage collector scans, and what must have a golden file. */
     public static final List<KeyValueTable<?, ?>> ALL = List.of(
             Namespace.TABLE,
@@ -78,6 +85,7 @@ public final class Tables {
             ScalingIndexes.TABLE,
             AutopilotConfig.TABLE,
             SCHEDULER_CONFIGURED,
+            SWEPT_SINCE,
             QueueSettings.OF_REGION,
             QueueSettings.OF_POOLS,
             QueueSettings.WEIGHTS,

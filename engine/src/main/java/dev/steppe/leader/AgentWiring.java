@@ -257,7 +257,7 @@ public final class AgentWiring implements RoleListener {
                 new PeriodicJobs(environment.wallClock()),
                 scheduling.retention(),
                 new StateBudget(raft),
-                new EvaluationDispatcher(proposals, appendedViews, planners, environment.meter()));
+                new EvaluationDispatcher(proposals, appendedViews, planners, environment));
         federation.admitBy(tasks);
         RequestValidator validator = new RequestValidator(scheduling.entryMaxBytes());
         PendingRegistrations pending = new PendingRegistrations();

@@ -224,6 +224,12 @@ public final class EvalBroker {
         return ready.size();
     }
 
+    /** Whether an evaluation of the job is ready, leased or awaits another delivery. */
+    boolean isPlanning(JobKey key) {
+        JobEvaluations job = jobs.get(key);
+        return job != null && job.holder != null;
+    }
+
     /** Number of jobs in the queue, woken or not. */
     int blockedCount() {
         return queue.size();

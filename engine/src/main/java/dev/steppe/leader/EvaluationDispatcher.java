@@ -8,6 +8,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Claims;
 import dev.steppe.queue.QueueView;
+import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * does not lead.
  */
 final class EvaluationDispatcher {
+    private static final System.Logger LOG = System.getLogger("dev.steppe");
     private static final int DRAIN_MAX = 512;
     /** Conclusions, or new evaluations, in one entry. */
     private static final int ROWS_MAX = 256;
@@ -35,6 +37,9 @@ final class EvaluationDispatcher {
     private final ViewSink<AppendedView> views;
     private final List<PlannerAgent> planners;
     private final EvalBroker broker;
+    private final ServerMeter meter;
+    private final ServerWatch watch;
+    private final JobSweep sweep = new JobSweep();
     private final Consumer<AppendedView> viewHandler = this::onView;
     private final PlannerLeases leases = new PlannerLeases();
     private final List<Conclusion> conclusions = new ArrayList<>();
@@ -51,6 +56,9 @@ final class EvaluationDispatcher {
     /** Null while this server follows. */
     private @Nullable AppendedView view;
 
+    /** A slice of the sweep that is examined, and not judged yet. */
+    private JobExaminer.@Nullable Report swept;
+
     private @Nullable QueueView plannersQueue;
     private volatile @Nullable QueueView committedQueue;
     private long term;
@@ -60,7 +68,12 @@ final class EvaluationDispatcher {
     private record Shown(AppendedView view, @Nullable QueueView queue) {}
 
     EvaluationDispatcher(
-            Proposals proposals, ViewSink<AppendedView> views, List<PlannerAgent> planners, ServerMeter meter) {
+            Proposals proposals,
+            ViewSink<AppendedView> views,
+            List<PlannerAgent> planners,
+            AgentWiring.Environment environment) {
+        meter = environment.meter();
+        watch = environment.watch();
         this.proposals = proposals;
         this.views = views;
         this.planners = planners;
@@ -89,6 +102,8 @@ final class EvaluationDispatcher {
         term = newTerm;
         nowMs = newNowMs;
         leases.reset(planners, nowMs);
+        sweep.reset(nowMs);
+        swept = null;
         conclusions.clear();
         followUps.clear();
         rebuild(views.published().get());
@@ -98,6 +113,8 @@ final class EvaluationDispatcher {
         view = null;
         views.drain(viewHandler, Integer.MAX_VALUE);
         broker.follow();
+        sweep.reset(nowMs);
+        swept = null;
         readyCount.setOpaque(0);
         leaseCount.setOpaque(0);
         plannersQueue = null;
@@ -161,7 +178,49 @@ final class EvaluationDispatcher {
         int grantedCount = grantLeases(current);
         readyCount.setOpaque(broker.readyCount());
         leaseCount.setOpaque(leases.count());
-        return viewCount + grantedCount + flush();
+        int workCount = viewCount + grantedCount + flush();
+        // An evaluation may be on its way in any view that is not drained, and in any proposal that is not applied.
+        boolean isIdle = workCount == 0 && broker.readyCount() == 0 && !proposals.hasRepetitions();
+        return isIdle && !planners.isEmpty() ? sweep(current) : workCount;
+    }
+
+    /** Judges the last slice of the sweep, or has the next one examined. */
+    private int sweep(AppendedView current) {
+        JobExaminer.Report report = swept;
+        if (report != null) {
+            if (!report.findings().isEmpty() && !report.slice().view().isCommitted()) {
+                return 0; // The deployment watcher has not seen that view.
+            }
+            swept = null;
+            meter.onSwept(report.rowCount());
+            repair(sweep.judge(report, broker::isPlanning, nowMs));
+            return 1;
+        }
+        // Always the same planner, as the scorers of an embedder belong to one thread.
+        PlannerAgent planner = planners.get(planners.size() - 1);
+        Claims claims = plannersQueue == null ? Claims.NONE : plannersQueue.claims();
+        JobExaminer.Slice slice = leases.isIdle(planner) ? sweep.next(current, claims, nowMs) : null;
+        if (slice != null && !planner.post(new PlannerMessage.SweepRequested(slice))) {
+            sweep.reset(nowMs);
+        }
+        return slice == null ? 0 : 1;
+    }
+
+    void onSwept(JobExaminer.Report report) {
+        if (sweep.awaits(report)) {
+            swept = report;
+        }
+    }
+
+    private void repair(List<JobExaminer.Finding> findings) {
+        for (JobExaminer.Finding finding : findings) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "job " + finding.job() + " had no evaluation to " + finding.change() + "; the sweep creates one");
+            meter.onRepair();
+            watch.repaired(finding.job(), finding.change());
+            followUps.add(new Command.CreateEvaluations.Asked(finding.job(), Evaluation.Trigger.SWEEP, 0, 0));
+        }
     }
 
     /** Planners must know of a claim before they get a lease that it concerns. */
@@ -203,6 +262,7 @@ final class EvaluationDispatcher {
                 break;
             }
             leases.add(planner, leaseClaim);
+            sweep.onLease(lease.evaluation().job());
             leasedCount++;
             planner = leases.next();
         }

@@ -42,6 +42,15 @@ public record GuardedWatch(ServerWatch watch) implements ServerWatch {
     }
 
     @Override
+    public void repaired(JobKey job, String change) {
+        try {
+            watch.repaired(job, change);
+        } catch (Throwable e) {
+            CallbackFault.threw(watch, e);
+        }
+    }
+
+    @Override
     public void applied(int memberId, long index) {
         try {
             watch.applied(memberId, index);

@@ -440,7 +440,7 @@ public final class LeaderAgent implements WakeableAgent {
     }
 
     void onAwaitSettled(LeaderMessage.AwaitSettled request) {
-        settled.add(request.job(), published.get(), request.settled());
+        settled.add(request.job(), published.get(), leading ? raft.entryTimeMs() : 0, request.settled());
     }
 
     /**

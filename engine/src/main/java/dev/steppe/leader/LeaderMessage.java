@@ -31,6 +31,7 @@ public sealed interface LeaderMessage {
                     LeaseFinished,
                     LeaseFailed,
                     LeaseContinued,
+                    SweepReported,
                     ProposalOutcome,
                     GroupResponse,
                     FromServer {}
@@ -122,6 +123,14 @@ public sealed interface LeaderMessage {
         @Override
         public void deliver(LeaderAgent leader) {
             leader.dispatcher().onFailed(this);
+        }
+    }
+
+    /** The planner has examined a slice of the sweep, or as much of it as other work allowed. */
+    record SweepReported(JobExaminer.Report report) implements Internal {
+        @Override
+        public void deliver(LeaderAgent leader) {
+            leader.dispatcher().onSwept(report);
         }
     }
 

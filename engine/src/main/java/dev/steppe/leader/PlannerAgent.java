@@ -61,6 +61,8 @@ final class PlannerAgent implements WakeableAgent {
     private final Published<Optional<ClaimedView>> queueView = new Published<>(Optional.empty());
 
     private final PlannerTurnover turnover = new PlannerTurnover();
+    private final JobExaminer examiner = new JobExaminer();
+    private JobExaminer.@Nullable Slice slice;
     private Planner planner;
     /** The newest view that the planner has planned on. */
     private long plannedIndex;
@@ -134,7 +136,7 @@ final class PlannerAgent implements WakeableAgent {
 
     @Override
     public boolean isDormant() {
-        return queue.isEmpty() && waiting.isEmpty();
+        return queue.isEmpty() && waiting.isEmpty() && slice == null;
     }
 
     @Override
@@ -216,12 +218,16 @@ final class PlannerAgent implements WakeableAgent {
     public int doWork() {
         StateView newest = appended.get().uncommitted();
         turnover.onSize(newest.sizeBytes());
+        examiner.onIndex(newest.index());
         boolean isIdle = isDormant() && submitted.isEmpty();
         if (isIdle && plannedIndex > 0 && turnover.isRenewalDue(newest.index() - plannedIndex)) {
             renew();
         }
         int workCount = inbox.drain(delivery, 2 * LEASES_MAX);
         Work work = queue.isEmpty() ? begin() : queue.getFirst();
+        if (slice != null) {
+            workCount += sweep(slice, work == null);
+        }
         if (work == null) {
             renewFor(appended.get()); // Otherwise the caches of a former leader would retain a second state.
             return workCount;
@@ -236,6 +242,20 @@ final class PlannerAgent implements WakeableAgent {
             return workCount + send(work, submit);
         }
         return workCount + finish(work);
+    }
+
+    void onSweep(PlannerMessage.SweepRequested request) {
+        slice = request.slice();
+    }
+
+    /** A planner with other work returns the slice unexamined. */
+    private int sweep(JobExaminer.Slice requested, boolean isIdle) {
+        JobExaminer.Report report = examiner.examine(requested, planner, () -> isIdle && inbox.waitingCount() == 0);
+        if (!toLeader.offer(new LeaderMessage.SweepReported(report))) {
+            return 0;
+        }
+        slice = null;
+        return 1;
     }
 
     /** Starts the next lease. Starts none while planning is paused: waiting leases may then expire. */

@@ -44,6 +44,11 @@ final class PlannerLeases {
         return count;
     }
 
+    /** Whether the planner has no lease. */
+    boolean isIdle(PlannerAgent planner) {
+        return entryOf(planner).claims.isEmpty();
+    }
+
     /** The planner that gets the next lease; null if all are busy or full. */
     @Nullable
     PlannerAgent next() {

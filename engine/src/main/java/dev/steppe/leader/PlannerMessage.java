@@ -16,6 +16,14 @@ sealed interface PlannerMessage {
         }
     }
 
+    /** From the leader agent: jobs to examine, unless the planner has other work. */
+    record SweepRequested(JobExaminer.Slice slice) implements PlannerMessage {
+        @Override
+        public void deliver(PlannerAgent planner) {
+            planner.onSweep(this);
+        }
+    }
+
     /** From the applier: the response to {@code plan}, which was submitted in {@code term}. */
     record PlanResponse(Plan plan, long term, PlanAnswer response) implements PlannerMessage {
         @Override

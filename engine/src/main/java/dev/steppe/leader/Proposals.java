@@ -45,6 +45,7 @@ final class Proposals {
     private int openCount;
     private long repeatMs;
     private int endedLeadershipCount;
+    private int repetitionCount;
 
     /** Receives the outcome of a proposal: exactly one method is called once, on the owner. */
     interface OutcomeHandler {
@@ -97,7 +98,13 @@ final class Proposals {
      * proposals while its disk is full or it offers its leadership to another server, and may lead on afterwards.
      */
     void proposeRepeatedly(Command command) {
+        repetitionCount++;
         propose(command, new Repetition(command));
+    }
+
+    /** Whether a command of {@link #proposeRepeatedly} is neither applied nor given up. */
+    boolean hasRepetitions() {
+        return repetitionCount > 0;
     }
 
     /** Passes a refusal to {@code handler} without an entry; by mailbox, like every outcome. */
@@ -123,6 +130,7 @@ final class Proposals {
         waiting.removeIf(waiter -> waiter.handler() == UNANSWERED || waiter.handler() instanceof Repetition);
         declined.clear();
         repeatMs = 0;
+        repetitionCount = 0;
         endedLeadershipCount++;
     }
 
@@ -188,13 +196,21 @@ final class Proposals {
         }
 
         @Override
-        public void applied(CommandOutcome outcome) {}
+        public void applied(CommandOutcome outcome) {
+            end();
+        }
 
         @Override
         public void lost(Loss loss, String reason) {
             if (loss == Loss.NOT_LED && leadership == endedLeadershipCount && ++count <= REPETITIONS_MAX) {
                 declined.add(this);
+            } else {
+                end();
             }
+        }
+
+        private void end() {
+            repetitionCount -= leadership == endedLeadershipCount ? 1 : 0;
         }
     }
 

@@ -10,25 +10,28 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Callbacks that wait until the evaluations of a job are finished. Owned by the leader agent. */
+/** Callbacks that wait until the due evaluations of a job are finished. Owned by the leader agent. */
 final class SettledJobs {
     private final Map<JobKey, List<Waiting>> waiting = new LinkedHashMap<>();
     private @Nullable StateView seen;
     private long checkedCount;
 
     /**
-     * {@code evalId} is the newest evaluation that must be finished; 0 = none. Views before {@code fromIndex} are
-     * ignored.
+     * {@code evalId} is the newest evaluation that must be finished if it is due at {@code nowMs}; 0 = none. Views
+     * before {@code fromIndex} are ignored.
      */
-    private record Waiting(JobKey job, long evalId, long fromIndex, Consumer<StateView> settled) {}
+    private record Waiting(JobKey job, long evalId, long nowMs, long fromIndex, Consumer<StateView> settled) {}
 
-    /** Calls {@code settled} once every evaluation of {@code job} that is in {@code view} is finished. */
-    void add(JobKey job, StateView view, Consumer<StateView> settled) {
+    /**
+     * Calls {@code settled} once every evaluation of {@code job} that is in {@code view}, and due at log time
+     * {@code nowMs}, is finished.
+     */
+    void add(JobKey job, StateView view, long nowMs, Consumer<StateView> settled) {
         List<Evaluation> evaluations = view.evaluationsOfJob(job);
         long newest = evaluations.isEmpty()
                 ? 0
                 : evaluations.get(evaluations.size() - 1).id();
-        Waiting waiter = new Waiting(job, newest, view.index(), settled);
+        Waiting waiter = new Waiting(job, newest, nowMs, view.index(), settled);
         if (isSettled(waiter, view)) {
             settled.accept(view);
         } else {
@@ -92,7 +95,7 @@ final class SettledJobs {
             return false;
         }
         for (Evaluation evaluation : view.evaluationsOfJob(waiter.job)) {
-            if (evaluation.id() <= waiter.evalId && evaluation.status() == Evaluation.Status.PENDING) {
+            if (evaluation.id() <= waiter.evalId && evaluation.isDueAt(Math.max(waiter.nowMs, view.logTimeMs()))) {
                 return false;
             }
         }

@@ -27,6 +27,8 @@ public final class ServerMeter {
     private final IndexTimes applied = new IndexTimes();
     private final AtomicLongArray planCounts = new AtomicLongArray(Outcome.values().length);
     private final AtomicLong placementCount = new AtomicLong();
+    private final AtomicLong sweptRowCount = new AtomicLong();
+    private final AtomicLong repairCount = new AtomicLong();
     private final SortedMap<String, IntSupplier> backlogs = new TreeMap<>();
     private Supplier<StateUsage> stateUsage = () -> new StateUsage(0, Long.MAX_VALUE, 0);
     private LongSupplier budgetRefusalCount = () -> 0;
@@ -124,6 +126,26 @@ public final class ServerMeter {
             }
         }
         placementCount.setOpaque(placementCount.getPlain() + placedCount);
+    }
+
+    /** The sweep has read so many rows and nodes. On the leader agent. */
+    public void onSwept(long rowCount) {
+        sweptRowCount.setOpaque(sweptRowCount.getPlain() + rowCount);
+    }
+
+    /** The sweep creates an evaluation. On the leader agent. */
+    public void onRepair() {
+        repairCount.setOpaque(repairCount.getPlain() + 1);
+    }
+
+    /** Rows and nodes that the sweep has read. */
+    public long sweptRowCount() {
+        return sweptRowCount.getOpaque();
+    }
+
+    /** Evaluations that the sweep has created. */
+    public long repairCount() {
+        return repairCount.getOpaque();
     }
 
     /** The times of a stage. Every server records FORCE, and only a leader the others. */

@@ -157,9 +157,7 @@ public final class EvaluationRun {
             return attempt.end();
         }
         if (refusedCount >= attemptsMax()) {
-            // Jobs that run on every node are evaluated again when a node changes.
-            Waiting waiting = evaluation.type().isOnEveryNode() ? Waiting.NONE : Waiting.FOR_CALM;
-            return new Step.Conclude(Evaluation.Status.FAILED, attempt.snapshotIndex(), List.of(), waiting);
+            return new Step.Conclude(Evaluation.Status.FAILED, attempt.snapshotIndex(), List.of(), Waiting.FOR_CALM);
         }
         return new Step.Await(waitIndex);
     }

@@ -3,7 +3,6 @@ package dev.steppe.planner;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.planner.EvaluationRun.Step;
@@ -32,8 +31,18 @@ final class FaultReport {
         return of(evaluation, view, said);
     }
 
-    /** The same for a reason in words. */
-    static Step.@Nullable Conclude of(Evaluation evaluation, StateView view, String said) {
+    /** The plan can neither be written to the log nor be split: each group fails with this reason. */
+    static PlanAttempt tooLong(
+            Evaluation evaluation, StateView view, long sizeBytes, long bytesMax, boolean allAtOnce) {
+        String reason = "the plan may take " + sizeBytes + " bytes of the log, and an entry has room for " + bytesMax
+                + (allAtOnce ? "; ask for fewer allocations, or leave out AllAtOnce" : "");
+        Step.Conclude end = of(evaluation, view, reason);
+        return end == null
+                ? PlanAttempt.nothing(view.index())
+                : new PlanAttempt(view.index(), true, null, false, end.failures(), end.waiting(), end.status());
+    }
+
+    private static Step.@Nullable Conclude of(Evaluation evaluation, StateView view, String said) {
         JobVersion job = view.job(evaluation.job());
         if (job == null || job.stopped()) {
             return null;
@@ -46,14 +55,7 @@ final class FaultReport {
                 isBlocked ? Evaluation.Status.BLOCKED : Evaluation.Status.COMPLETE,
                 view.index(),
                 failures,
-                isBlocked ? Waiting.NONE : waiting(job));
-    }
-
-    /** Retries after a while; jobs that run on every node are retried when a node changes. */
-    private static Waiting waiting(JobVersion job) {
-        return job.spec().type().isOnEveryNode()
-                ? new Waiting(Waiting.NONE.blockage(), "", Trigger.QUEUED_ALLOCS)
-                : Waiting.FOR_CALM;
+                isBlocked ? Waiting.NONE : Waiting.FOR_CALM);
     }
 
     private static GroupFailure failure(JobVersion job, TaskGroup group, StateView view, String reason) {

@@ -40,6 +40,7 @@ import dev.steppe.state.proposal.ProposedState;
 import dev.steppe.state.proposal.RecordCache;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -123,10 +124,26 @@ public final class Planner {
 
     /** The same for a job at {@code position} of the queue, which keeps off the nodes that jobs ahead of it claim. */
     PlanAttempt attempt(Evaluation evaluation, StateView view, Claims claims, QueuePosition position) {
+        return attempt(evaluation, view, claims, position, view.logTimeMs());
+    }
+
+    /** The same at log time {@code nowMs}, which a view of a quiet region lags behind. */
+    PlanAttempt attempt(Evaluation evaluation, StateView view, Claims claims, QueuePosition position, long nowMs) {
         Attempt attempt = new Attempt(evaluation, proposalOn(view));
+        attempt.nowMs = nowMs;
         attempt.yieldTo(claims, view.job(evaluation.job()), position);
         PlanAttempt result = attempt.answer();
-        return beginsToCheckEachNode(result, view) ? attempt(evaluation, view, claims, position) : result;
+        return beginsToCheckEachNode(result, view) ? attempt(evaluation, view, claims, position, nowMs) : result;
+    }
+
+    /** What the reconciler wants, for a planner that has seen no view. Reads the fleet only if the reconciler does. */
+    ReconcileResult wanted(Evaluation evaluation, StateView view) {
+        JobVersion job = Objects.requireNonNull(view.job(evaluation.job()));
+        changesParser(view);
+        Attempt attempt = new Attempt(evaluation, new ProposedState(view));
+        return job.spec().type().isOnEveryNode()
+                ? attempt.onEveryNode(attempt.reconcileInput(job)).reconcileResult()
+                : Reconciler.reconcile(attempt.reconcileInput(job));
     }
 
     /** A check that refuses a chosen node tells the nodes of a family apart, although it has not declared that. */
@@ -177,13 +194,7 @@ public final class Planner {
     private ProposedState proposalOn(StateView view) {
         ProposedState proposal = context;
         context = null;
-        ConditionParser now = ConditionParser.in(view::follows);
-        if (now != conditionParser) { // rare; the old search has cached parsed constraints
-            conditionParser = now;
-            renewSearch();
-            proposal = null;
-        }
-        if (proposal != null && proposal.view() == view) {
+        if (!changesParser(view) && proposal != null && proposal.view() == view) {
             search.resume();
         } else {
             proposal = new ProposedState(view, records);
@@ -194,6 +205,16 @@ public final class Planner {
         latest = proposal;
         latestPlacements = null;
         return proposal;
+    }
+
+    /** Rarely true; the old search has cached parsed constraints. */
+    private boolean changesParser(StateView view) {
+        ConditionParser before = conditionParser;
+        conditionParser = ConditionParser.in(view::follows);
+        if (conditionParser != before) {
+            renewSearch();
+        }
+        return conditionParser != before;
     }
 
     /** How many nodes this planner has looked at: the cost of its decisions, independent of the machine. */
@@ -236,6 +257,7 @@ public final class Planner {
         private SortedMap<String, List<NodeVerdict>> nodes = Collections.emptySortedMap();
         private SortedMap<String, Remedy> remedies = Collections.emptySortedMap();
         private Counts counts = Counts.NONE;
+        private long nowMs;
         private boolean isAccount; // whether to count the changes of each group
         private boolean explains; // whether to collect the verdicts of the nodes as well
         private @Nullable JobVersion submitted; // takes the place of the current version
@@ -248,6 +270,7 @@ public final class Planner {
             this.evaluation = evaluation;
             this.proposal = proposal;
             view = proposal.view();
+            nowMs = view.logTimeMs();
             QuotaBudget budget = Quota.budgetOf(view, evaluation.job().namespace());
             quota = budget == null ? null : budget.after(inFlight.usageUnder(budget.quota(), view));
         }
@@ -280,7 +303,8 @@ public final class Planner {
             JobVersion job = submitted == null ? view.job(evaluation.job()) : submitted;
             JobType type = job == null ? evaluation.type() : job.spec().type();
             if (type.isOnEveryNode()) {
-                return onEveryNode(reconcileInput(job));
+                SystemReconcileResult result = onEveryNode(reconcileInput(job));
+                return plan(job, result.reconcileResult(), draft -> noteFailures(job, result, draft), result);
             }
             ReconcileResult wanted = job != null && !isAccount && isNew(job)
                     ? Reconciler.ofNewJob(job)
@@ -293,28 +317,28 @@ public final class Planner {
             return !job.stopped() && view.isUnplaced(job.key());
         }
 
-        /**
-         * Plans a system job. The reconciler needs to know which nodes have capacity; see
-         * {@code engine/docs/jobs/system-jobs.md}, Full nodes.
-         */
-        private PlanAttempt onEveryNode(ReconcileInput reconcileInput) {
+        /** The reconciler needs to know which nodes have capacity: {@code engine/docs/jobs/system-jobs.md}. */
+        private SystemReconcileResult onEveryNode(ReconcileInput reconcileInput) {
             JobVersion job = reconcileInput.job();
-            SystemReconcileResult result = SystemReconciler.reconcile(
+            return SystemReconciler.reconcile(
                     reconcileInput,
                     new FleetNodes(view, proposal, job, this),
-                    new SystemNodeCheck(proposal, search, job, this));
-            return plan(
-                    job,
-                    result.reconcileResult(),
-                    draft -> {
-                        if (job != null) {
-                            noteFailures(job, result, draft);
-                        }
-                    },
-                    result);
+                    new SystemNodeCheck(proposal, search(), job, this));
         }
 
-        private void noteFailures(JobVersion job, SystemReconcileResult result, PlanDraft draft) {
+        /** Only {@link #wanted} begins before the search has seen a view. */
+        private PlacementSearch search() {
+            if (latest == null) {
+                latest = proposal;
+                search.show(proposal);
+            }
+            return search;
+        }
+
+        private void noteFailures(@Nullable JobVersion job, SystemReconcileResult result, PlanDraft draft) {
+            if (job == null) {
+                return;
+            }
             for (TaskGroup group : job.spec().groups()) {
                 int queued = result.queued().getOrDefault(group.name(), 0);
                 if (queued > 0 || result.ruledOut().contains(group.name())) {
@@ -366,7 +390,7 @@ public final class Planner {
                 change = new Plan.DeploymentChange(List.of(), change.cancelId(), false);
             }
             if (draft.sizeBytes() > bytesMax) {
-                return tooLong(draft.sizeBytes(), bytesMax, allAtOnce);
+                return FaultReport.tooLong(evaluation, view, draft.sizeBytes(), bytesMax, allAtOnce);
             }
             if (isAccount) {
                 counts = new Counts(wanted.desiredUpdates(), queued(job, draft), draft.preemptions());
@@ -403,7 +427,6 @@ public final class Planner {
             List<GroupFailure> failures = draft.failures();
             boolean waits = !failures.isEmpty() && (system == null || !fullNodeId.isEmpty());
             boolean staysBlocked = waits && evaluation.status() == Evaluation.Status.BLOCKED;
-            boolean isLookedAtLater = !plan.followUps().isEmpty() && view.logTimeMs() <= evaluation.waitUntilMs();
             return new PlanAttempt(
                     view.index(),
                     true,
@@ -412,24 +435,11 @@ public final class Planner {
                             || (job != null
                                     && (exceedsCounts(job, draft) || (failures.isEmpty() && mayComplete(job, plan)))),
                     failures,
-                    waits && (staysBlocked || !isLookedAtLater) ? waiting(draft, fullNodeId) : Waiting.NONE,
+                    waits ? waiting(draft, fullNodeId) : Waiting.NONE,
                     staysBlocked ? Evaluation.Status.BLOCKED : Evaluation.Status.COMPLETE);
         }
 
-        /** The plan can neither be written to the log nor be split: each group fails with this reason. */
-        private PlanAttempt tooLong(long sizeBytes, long bytesMax, boolean allAtOnce) {
-            String reason = "the plan may take " + sizeBytes + " bytes of the log, and an entry has room for "
-                    + bytesMax + (allAtOnce ? "; ask for fewer allocations, or leave out AllAtOnce" : "");
-            EvaluationRun.Step.Conclude end = FaultReport.of(evaluation, view, reason);
-            return end == null
-                    ? PlanAttempt.nothing(view.index())
-                    : new PlanAttempt(view.index(), true, null, false, end.failures(), end.waiting(), end.status());
-        }
-
-        /**
-         * What the job waits for. A blocked evaluation keeps waiting; otherwise a new one is created, unless a
-         * follow-up evaluates the job later anyway.
-         */
+        /** What the job waits for. A blocked evaluation keeps waiting; otherwise a new one is created. */
         private Waiting waiting(PlanDraft draft, String nodeId) {
             boolean isBlocked = evaluation.status() == Evaluation.Status.BLOCKED;
             return new Waiting(
@@ -502,7 +512,7 @@ public final class Planner {
                     job,
                     view.stableVersion(key),
                     evaluation,
-                    view.logTimeMs(),
+                    nowMs,
                     new AllocationColumns(view.cursorOfJob(key)),
                     view.deploymentsOfJob(key),
                     view::evaluation,
@@ -532,7 +542,7 @@ public final class Planner {
             if (!groupContext.feasibility().isCandidate(node.ordinal())) {
                 return false;
             }
-            search.stop(allocation);
+            search().stop(allocation);
             boolean hasCapacity = groupContext.feasibility().reason(node.ordinal()) == null
                     && search.shortage(
                                     groupContext.request(ordinal, Wish.Where.only(allocation.nodeId()), false),
@@ -559,20 +569,6 @@ public final class Planner {
             SchedulerConfig ofPool = view.config().in(view.pool(version.spec().nodePool()));
             QuotaFilter filter = quota == null ? null : new QuotaFilter(quota, GroupUsage.of(spec, ofPool), view);
             return new GroupContext(version, spec, ofPool, feasibility, claims, filter);
-        }
-    }
-
-    /** The stored versions of a job, including those of earlier incarnations. */
-    private record KeptVersions(
-            StateView view, JobKey key, @Nullable JobVersion submitted) implements ReconcileInput.Versions {
-        @Override
-        public @Nullable JobVersion version(long version) {
-            return submitted != null && submitted.version() == version ? submitted : view.jobVersion(key, version);
-        }
-
-        @Override
-        public @Nullable JobVersion earlier(long createIndex, long version) {
-            return view.jobVersion(key, createIndex, version);
         }
     }
 

@@ -21,6 +21,8 @@ final class SupportedTriggers {
             Trigger.NODE_DRAIN,
             Trigger.ALLOC_STOP,
             Trigger.QUEUED_ALLOCS,
+            Trigger.MAX_PLAN_ATTEMPTS,
+            Trigger.SWEEP,
             Trigger.JOB_SCALING,
             Trigger.RECONNECT);
 

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,11 @@ public record ReconcileResult(
         desiredUpdates = desiredUpdates.isEmpty()
                 ? Collections.emptySortedMap()
                 : Collections.unmodifiableSortedMap(new TreeMap<>(desiredUpdates));
+    }
+
+    /** Whether the job needs no change. */
+    public boolean isEmpty() {
+        return Stream.of(placements, stops, updates, marks, followUps).allMatch(List::isEmpty) && deployment.isNone();
     }
 
     /**

@@ -43,6 +43,7 @@ import dev.steppe.model.node.NodeRules;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.quota.QuotaStatus;
@@ -482,13 +483,12 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public CompletableFuture<Placements> settled(JobKey job) {
-        Required.value("job", job);
-        if (!sender.hasToken()) {
-            return leader.settled(job, view -> JobPlacements.of(job, view));
-        }
-        return leader.current()
-                .thenApply(view -> sender.require(rights -> rights.allows(Capability.READ_JOB, job.namespace()), view))
-                .thenCompose(allowed -> leader.settled(job, view -> JobPlacements.of(job, view)));
+        return new JobPlacements(Required.value("job", job), sender, settings).settled(leader);
+    }
+
+    @Override
+    public Optional<JobState> state(JobKey job) {
+        return new JobPlacements(Required.value("job", job), sender, settings).state(server.view());
     }
 
     @Override

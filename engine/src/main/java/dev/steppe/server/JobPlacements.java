@@ -1,26 +1,57 @@
 package dev.steppe.server;
 
+import dev.steppe.api.EngineConfig;
 import dev.steppe.api.Placements;
+import dev.steppe.feasible.PluginChecks;
+import dev.steppe.model.acl.Capability;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.JobState;
+import dev.steppe.planner.JobInspection;
 import dev.steppe.state.StateView;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
-/** Reads the {@link Placements} of a job from a view. */
+/** Reads the {@link Placements} and the state of one job for an embedder. */
 final class JobPlacements {
     private static final Comparator<Allocation> BY_SLOT = Comparator.<Allocation, String>comparing(
                     allocation -> allocation.slot().group())
             .thenComparingInt(allocation -> allocation.slot().ordinal());
 
-    private JobPlacements() {}
+    private final JobKey job;
+    private final EngineSender sender;
+    private final PluginChecks checks;
 
-    static Placements of(JobKey job, StateView view) {
+    JobPlacements(JobKey job, EngineSender sender, EngineConfig settings) {
+        this.job = job;
+        this.sender = sender;
+        checks = ServerWiring.checks(settings.environment());
+    }
+
+    CompletableFuture<Placements> settled(LeaderClient leader) {
+        return sender.hasToken()
+                ? leader.current().thenApply(this::readable).thenCompose(allowed -> leader.settled(job, this::of))
+                : leader.settled(job, this::of);
+    }
+
+    Optional<JobState> state(StateView view) {
+        return Optional.ofNullable(JobInspection.stateOf(job, readable(view), checks));
+    }
+
+    private StateView readable(StateView view) {
+        return sender.require(rights -> rights.allows(Capability.READ_JOB, job.namespace()), view);
+    }
+
+    private Placements of(StateView view) {
         List<Allocation> running = view.cursorOfJob(job).records(allocation -> !allocation.isTerminal());
         running.sort(BY_SLOT);
-        return new Placements(running, failures(view.evaluationsOfJob(job)));
+        JobState state = Objects.requireNonNullElse(JobInspection.stateOf(job, view, checks), JobState.CONVERGED);
+        return new Placements(running, failures(view.evaluationsOfJob(job)), state);
     }
 
     /** The failures of the newest evaluation; later evaluations may still be open. */

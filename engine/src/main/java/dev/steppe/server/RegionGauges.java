@@ -62,6 +62,8 @@ public final class RegionGauges {
             add("steppe_plans_total", labels, (double) meter.planCount(outcome));
         }
         add("steppe_placements_total", Map.of(), (double) meter.placementCount());
+        add("steppe_sweep_rows_total", Map.of(), (double) meter.sweptRowCount());
+        add("steppe_sweep_repairs_total", Map.of(), (double) meter.repairCount());
         add("steppe_raft_written_bytes_total", Map.of(), (double) meter.writtenBytes());
         StateUsage usage = meter.stateUsage();
         add("steppe_state_bytes", Map.of(), (double) usage.sizeBytes());

@@ -5,7 +5,9 @@ import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Lineage;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -435,6 +437,29 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         JobRow job = jobRow(key);
         return job != null
                 && (isAnyOpen(job.evaluations(), evaluations()) || isAnyOpen(job.allocations(), allocations()));
+    }
+
+    /**
+     * Whether a sysbatch job has finished, so that nodes which join later do not run it: it has placed allocations, and
+     * none is live or waiting. A launch of a periodic job that found no node is over when the next launch has taken
+     * place.
+     */
+    public final boolean isRunOver(JobVersion job) {
+        if (job.spec().type() != JobType.SYSBATCH
+                || !follows(ApplyRule.ENDED_RUNS_STAY_ENDED)
+                || isUnderWay(job.key())) {
+            return false;
+        }
+        Lineage lineage = job.spec().lineage();
+        boolean isMissedLaunch = !lineage.parentId().isEmpty()
+                && !lineage.dispatched()
+                && lastLaunchMs(new JobKey(job.key().namespace(), lineage.parentId())) != job.submitTimeMs();
+        return job.indexes().placementIndex() > job.indexes().jobModifyIndex() || isMissedLaunch;
+    }
+
+    /** Whether the state knows any job, with or without a version. */
+    public final boolean hasJobs() {
+        return jobRows().rowCount() > 0;
     }
 
     private static boolean isAnyOpen(OrdinalRun run, Rows<?> rows) {

@@ -10,7 +10,12 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
@@ -20,6 +25,7 @@ import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -76,6 +82,22 @@ final class EngineQueueTest {
                 engine.queue().jobs().stream()
                         .map(waiting -> waiting.job().id())
                         .toList());
+    }
+
+    @Test
+    void settlesWhileARetryIsDelayedAndTellsWhatTheJobWaitsFor() {
+        Reschedule later = new Reschedule(3, 86_400_000, 600_000, Reschedule.Growth.CONSTANT, 0, false);
+        Job job = Job.batch("shot", job("shot", 1).groups().get(0).withReschedule(later));
+        run(job);
+        AllocationId failed = engine.view().allocations(job.key()).get(0).id();
+        accept(engine.report("n", List.of(new AllocationReport(failed, ClientStatus.FAILED, Health.UNKNOWN))));
+        workUntil(() -> engine.view().allocation(failed).orElseThrow().history().followUpEvalId() != 0);
+        JobState state = await(engine.settled(job.key())).state();
+        assertEquals(
+                List.of(JobState.Reason.RESCHEDULE_DELAY),
+                state.waits().stream().map(JobState.Wait::reason).toList());
+        assertEquals(Optional.of(state), engine.state(job.key()));
+        assertEquals(Optional.empty(), engine.state(JobKey.of("unknown")));
     }
 
     @Test

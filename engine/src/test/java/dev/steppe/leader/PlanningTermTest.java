@@ -118,7 +118,7 @@ final class PlanningTermTest {
                 new PeriodicJobs(() -> 0),
                 Retention.forever(),
                 new StateBudget(raft),
-                new EvaluationDispatcher(proposals, appendedViews, planners, environment.meter()));
+                new EvaluationDispatcher(proposals, appendedViews, planners, environment));
         leader = leader();
         planner = addPlanner();
         write(new Command.RegisterNodes(List.of(ServerFixture.node("n1"), ServerFixture.node("n2"))));

@@ -44,14 +44,14 @@ final class SettledJobsTest {
     @Test
     void settlesAtOnceWithoutOpenEvaluations() {
         StateView view = apply(new Command.RegisterNodes(List.of(ServerFixture.node("n1"))));
-        jobs.add(KEY, view, settled -> settledAt.add(settled.index()));
+        jobs.add(KEY, view, 0, settled -> settledAt.add(settled.index()));
         assertEquals(List.of(1L), settledAt);
     }
 
     @Test
     void waitsForEvaluationsOpenAtTheCallAndForNoLaterOnes() {
         StateView requested = submit(1);
-        jobs.add(KEY, requested, settled -> settledAt.add(settled.index()));
+        jobs.add(KEY, requested, 0, settled -> settledAt.add(settled.index()));
         StateView later = submit(2);
         jobs.onView(later);
         assertEquals(List.of(), settledAt);
@@ -65,11 +65,11 @@ final class SettledJobsTest {
             JobKey other = JobKey.of("other-" + i);
             StateView view = apply(new Command.SubmitJob(ServerFixture.job(other, 1), Command.ANY_INDEX, 0));
             jobs.onView(view);
-            jobs.add(other, view, settled -> settledAt.add(settled.index()));
+            jobs.add(other, view, 0, settled -> settledAt.add(settled.index()));
         }
         StateView submitted = submit(1);
         jobs.onView(submitted);
-        jobs.add(KEY, submitted, settled -> settledAt.add(settled.index()));
+        jobs.add(KEY, submitted, 0, settled -> settledAt.add(settled.index()));
         jobs.onView(conclude(submitted, 0));
         assertEquals(List.of(202L), settledAt);
         assertEquals(1, jobs.checkedCount());
@@ -79,7 +79,7 @@ final class SettledJobsTest {
     void settlesAfterMissedViews() {
         StateView submitted = submit(1);
         jobs.onView(submitted);
-        jobs.add(KEY, submitted, settled -> settledAt.add(settled.index()));
+        jobs.add(KEY, submitted, 0, settled -> settledAt.add(settled.index()));
         conclude(submitted, 0);
         jobs.onView(apply(new Command.RegisterNodes(List.of(ServerFixture.node("n1")))));
         assertEquals(List.of(3L), settledAt);
@@ -89,7 +89,7 @@ final class SettledJobsTest {
     void ignoresAViewOlderThanTheCall() {
         StateView before = apply(new Command.RegisterNodes(List.of(ServerFixture.node("n1"))));
         StateView requested = submit(1);
-        jobs.add(KEY, requested, settled -> settledAt.add(settled.index()));
+        jobs.add(KEY, requested, 0, settled -> settledAt.add(settled.index()));
         jobs.onView(before);
         assertEquals(List.of(), settledAt, "nothing was asked then, and that is no answer");
         jobs.onView(conclude(requested, 0));

@@ -107,8 +107,8 @@ final class EvaluationRunTest {
 
     /** Case Y21. */
     @ParameterizedTest
-    @CsvSource({"SERVICE,5,true", "BATCH,2,true", "SYSTEM,5,false", "SYSBATCH,2,false"})
-    void limitsAttemptsByJobType(JobType type, int attemptCount, boolean isRequestedAgain) {
+    @CsvSource({"SERVICE,5", "BATCH,2", "SYSTEM,5", "SYSBATCH,2"})
+    void limitsAttemptsByJobType(JobType type, int attemptCount) {
         world.nodes(EngineWorld.node("n1", 20_000));
         Job job = job("typed", group("web", 1, Update.NONE, "a")).withType(type);
         EvaluationRun run = new EvaluationRun(planner, world.submit(job), 0);
@@ -117,9 +117,8 @@ final class EvaluationRunTest {
             assertEquals(new Step.Await(0), run.answered(PlanOutcome.REFUSED, 0));
         }
         assertInstanceOf(Step.Submit.class, run.plan(world.view()));
-        Waiting waiting = isRequestedAgain ? Waiting.FOR_CALM : Waiting.NONE;
         assertEquals(
-                new Step.Conclude(Evaluation.Status.FAILED, 2, List.of(), waiting),
+                new Step.Conclude(Evaluation.Status.FAILED, 2, List.of(), Waiting.FOR_CALM),
                 run.answered(PlanOutcome.REFUSED, 0));
     }
 

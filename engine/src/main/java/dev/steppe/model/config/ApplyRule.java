@@ -252,6 +252,12 @@ public enum ApplyRule {
     RUNS_NO_PLUGINS(3),
 
     /**
+     * The leader creates the evaluations that jobs lack, and the state records which jobs are older than this rule.
+     * Before, an evaluation has no such trigger.
+     */
+    LEADERS_SWEEP_JOBS(3),
+
+    /**
      * The image of a state has equal groups once and the last change of each table, and an operator's snapshot may pass
      * through the log compressed. Before, the image repeats the groups for every job, and a compressed image is refused
      * as unreadable.

@@ -103,7 +103,8 @@ public record Evaluation(
         ROLLING_UPDATE,
         PREEMPTION,
         MAX_DISCONNECT_TIMEOUT,
-        RECONNECT;
+        RECONNECT,
+        SWEEP;
 
         /** As operators see it: {@code job-register}. */
         public String text() {
@@ -126,6 +127,11 @@ public record Evaluation(
         public boolean isTerminal() {
             return this == COMPLETE || this == FAILED || this == CANCELED;
         }
+    }
+
+    /** Whether it is pending, and a planner may have it at log time {@code nowMs}. */
+    public boolean isDueAt(long nowMs) {
+        return status == Status.PENDING && waitUntilMs <= nowMs;
     }
 
     /** The same evaluation waiting for another change; bound to {@code newNodeId} unless that is empty. */

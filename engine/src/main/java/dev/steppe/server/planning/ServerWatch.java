@@ -44,6 +44,9 @@ public interface ServerWatch extends EntryWatch {
         answered(job, response);
     }
 
+    /** The sweep creates an evaluation that {@code job} lacked, to make {@code change}, which is written for people. */
+    default void repaired(JobKey job, String change) {}
+
     /** Member {@code memberId} has applied every entry up to {@code index}; called before the view is published. */
     default void applied(int memberId, long index) {}
 }

@@ -97,7 +97,7 @@ final class EvaluationPagesTest {
                             .nodeId(trigger + " " + type + " " + status)
                             .build();
                     storesAndReturns(row);
-                    sum += EvaluationPages.hashAsColumns(row);
+                    sum += trigger == Trigger.SWEEP ? 0 : EvaluationPages.hashAsColumns(row); // No release has that.
                 }
             }
         }

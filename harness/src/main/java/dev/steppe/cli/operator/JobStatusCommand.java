@@ -3,6 +3,7 @@ package dev.steppe.cli.operator;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.object.ApiDeployment;
 import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJobState;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiQueue;
 import dev.steppe.agent.remote.AgentClient;
@@ -45,6 +46,14 @@ final class JobStatusCommand extends RemoteCommand {
         return status + (isStopped ? " (stopped)" : "");
     }
 
+    private static void printState(ApiJobState state, ReportText text) {
+        for (ApiJobState.Wait wait : state.waits()) {
+            String who = wait.taskGroup().isEmpty() ? "" : " (" + wait.allocations() + " of " + wait.taskGroup() + ")";
+            text.line("waiting for " + wait.description() + who
+                    + (wait.until() == null ? "" : ", until " + wait.until()));
+        }
+    }
+
     private void printQueue(ApiQueue.WaitingJob queue, ReportText text) {
         text.line("");
         text.line(queue.position().text() + (queue.since() == null ? "" : ", since " + queue.since()));
@@ -65,12 +74,14 @@ final class JobStatusCommand extends RemoteCommand {
         JsonNode allocations = agent.read(path + "/allocations");
         JsonNode deployment = agent.read(path + "/deployment");
         JsonNode queue = agent.find(path + "/queue");
+        JsonNode state = agent.find(path + "/state");
         print(
                 root -> {
                     root.set("job", json);
                     root.set("deployment", deployment);
                     root.set("allocations", allocations);
                     root.set("queue", queue);
+                    root.set("state", state);
                 },
                 text -> {
                     text.line("job " + job + ", version " + row.state().version() + ": "
@@ -79,6 +90,9 @@ final class JobStatusCommand extends RemoteCommand {
                             + row.priority()
                             + ", namespace " + row.namespace() + ", region "
                             + row.state().region());
+                    if (state != null && state.isObject()) {
+                        printState(ApiJson.read(state, ApiJobState.class), text);
+                    }
                     if (queue != null && queue.isObject()) {
                         printQueue(ApiJson.read(queue, ApiQueue.WaitingJob.class), text);
                     }

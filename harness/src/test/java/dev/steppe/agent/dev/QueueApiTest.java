@@ -73,6 +73,14 @@ final class QueueApiTest {
         assertEquals(3, queue.at("/Demand/0/Allocations").asInt());
         assertEquals(memoryMb, queue.at("/Demand/0/MemoryMB").asLong());
         assertEquals(queue.at("/Jobs/1"), client.read("/v1/job/second/queue"));
+        assertEquals(
+                json("{'Reason':'capacity','Description':'capacity','TaskGroup':'g','Allocations':2,'Until':null}"),
+                client.await(
+                                "/v1/job/first/state",
+                                state -> state.path("Phase").asText().equals("waiting"))
+                        .at("/Waits/0")
+                        .toString());
+        assertEquals(404, client.get("/v1/job/unknown/state").status());
         assertEquals("null", client.get("/v1/job/running/queue").text().strip());
         assertTrue(client.read("/v1/job/second/evaluations")
                 .findValuesAsText("StatusDescription")

@@ -9,6 +9,7 @@ import dev.steppe.agent.api.RegionRows;
 import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
+import dev.steppe.agent.object.ApiJobState;
 import dev.steppe.agent.object.ApiPlacement;
 import dev.steppe.agent.object.ApiQueue;
 import dev.steppe.agent.routing.Call;
@@ -17,18 +18,24 @@ import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.api.DryRun;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.planner.JobInspection;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.Objects;
 
-/** Routes of the queue. The leader answers them, as only it knows which nodes are reserved. */
+/**
+ * Routes that tell what jobs wait for. The leader answers those of the queue, as only it knows which nodes are
+ * reserved.
+ */
 final class QueueRoutes {
 
     private static final long JOBS_DEFAULT = 1_000;
@@ -49,6 +56,12 @@ final class QueueRoutes {
                                 "shows the place of a job in the queue; null if it does not wait",
                                 ApiQueue.WaitingJob.class,
                                 QueueRoutes::ofJob)
+                        .needs(Capability.READ_JOB),
+                Route.report(
+                                "/v1/job/{job}/state",
+                                "tells whether a job is converged or being planned, or what it waits for",
+                                ApiJobState.class,
+                                QueueRoutes::state)
                         .needs(Capability.READ_JOB),
                 Route.report(
                                 "/v1/job/{job}/placement",
@@ -89,6 +102,15 @@ final class QueueRoutes {
         return job == null
                 ? JsonNodeFactory.instance.nullNode()
                 : ApiQueue.WaitingJob.of(job, call.region().ids());
+    }
+
+    private static ApiJobState state(Call call) {
+        StateView view = call.region().access().view();
+        JobState state = JobInspection.stateOf(call.job(), view, PluginChecks.installed());
+        if (state == null) {
+            throw new RequestRefused(NOT_FOUND, "job not found");
+        }
+        return ApiJobState.of(state, view.index());
     }
 
     /** Plans the job again, but only if it has found no node before. */

@@ -1,0 +1,104 @@
+package dev.steppe.leader;
+
+import dev.steppe.base.InvariantBroken;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.planner.Claims;
+import dev.steppe.planner.JobInspection;
+import dev.steppe.planner.Planner;
+import dev.steppe.queue.QueueReport;
+import dev.steppe.state.StateContent;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of the {@link JobSweep} that plans: dry runs of a slice of the jobs. Owned by a planner agent. It has a
+ * planner of its own for each pass, so that it neither trusts nor disturbs the caches of the agent's planner.
+ */
+final class JobExaminer {
+    /** A slice ends with the job that reaches this cost. */
+    static final int SLICE_ROWS = 1_000;
+
+    /** What a job costs besides its rows and nodes. */
+    private static final int JOB_ROWS = 16;
+    /** A planner keeps its last view on the heap; it is dropped if real work holds up the pass for so many entries. */
+    private static final long IDLE_ENTRIES_MAX = 1 << 14;
+
+    private @Nullable Planner planner;
+    private AppendedView.@Nullable Lineage lineage;
+    private long plannedIndex;
+
+    /** The jobs from {@code fromOrdinal} on, in {@code view} under its {@code claims}, at log time {@code nowMs}. */
+    record Slice(AppendedView view, Claims claims, int fromOrdinal, long nowMs) {}
+
+    /**
+     * The result of a slice.
+     *
+     * @param nextOrdinal where the next slice begins; {@link StateContent#NONE} at the end of the pass
+     * @param rowCount its cost: the rows and nodes that were read
+     */
+    record Report(Slice slice, List<Finding> findings, int nextOrdinal, long rowCount) {}
+
+    /** An evaluation of {@code job} would make this {@code change}. */
+    record Finding(JobKey job, String change) {}
+
+    /** Called in every duty cycle with the index of the newest view. */
+    void onIndex(long index) {
+        if (planner != null && Math.abs(index - plannedIndex) > IDLE_ENTRIES_MAX) {
+            planner = null;
+        }
+    }
+
+    /** Examines jobs with a planner like {@code model}, as long as the agent {@code isIdle}. */
+    Report examine(Slice slice, Planner model, BooleanSupplier isIdle) {
+        if (!slice.view().lineage().equals(lineage)) {
+            lineage = slice.view().lineage();
+            planner = null;
+        }
+        StateView view = slice.view().uncommitted();
+        plannedIndex = view.index();
+        StateContent content = view.content();
+        List<Finding> findings = new ArrayList<>();
+        long rowCount = 0;
+        int ordinal = content.jobFrom(slice.fromOrdinal());
+        while (ordinal != StateContent.NONE && rowCount < SLICE_ROWS && isIdle.getAsBoolean()) {
+            JobVersion job = view.job(content.jobKeyAt(ordinal));
+            rowCount += JOB_ROWS + (job == null ? 0 : examine(job, slice, model, findings));
+            ordinal = content.jobFrom(ordinal + 1);
+        }
+        if (ordinal == StateContent.NONE) {
+            planner = null;
+        }
+        return new Report(slice, findings, ordinal, rowCount);
+    }
+
+    /** Returns the cost. */
+    private long examine(JobVersion job, Slice slice, Planner model, List<Finding> findings) {
+        StateView view = slice.view().uncommitted();
+        JobInspection inspection = new JobInspection(view, job, slice.nowMs());
+        if (!inspection.isAtRest()) {
+            return inspection.rowCount();
+        }
+        Planner own = planner == null ? model.renewed() : planner;
+        planner = own;
+        long nodesBefore = own.visitedNodeCount() + own.copiedNodeCount();
+        try {
+            String change = inspection.change(own, slice.claims(), QueueReport.positionOf(job.spec(), view));
+            if (change != null) {
+                findings.add(new Finding(job.key(), change));
+            }
+        } catch (InvariantBroken e) {
+            throw e;
+        } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
+            PlannerFault.emit(0, e); // An evaluation would throw too, and repair nothing.
+            planner = null;
+        }
+        long scannedCount = inspection.readsEveryNode()
+                ? (long) view.nodeCount() * job.spec().groups().size()
+                : 0;
+        return inspection.rowCount() + scannedCount + own.visitedNodeCount() + own.copiedNodeCount() - nodesBefore;
+    }
+}

@@ -1,0 +1,194 @@
+package dev.steppe.planner;
+
+import dev.steppe.base.InvariantBroken;
+import dev.steppe.feasible.PluginChecks;
+import dev.steppe.keyvalue.Tables;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Blockage;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.model.placement.JobState;
+import dev.steppe.model.placement.JobState.Reason;
+import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Waiting;
+import dev.steppe.reconcile.ReconcileResult;
+import dev.steppe.state.StateView;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the planner what one more evaluation of a job would do, and changes nothing; see
+ * {@code engine/docs/jobs/convergence.md}. The results depend only on the view. Used by one thread.
+ */
+public final class JobInspection {
+    private final StateView view;
+    private final JobVersion job;
+    private final long nowMs;
+    private final List<Evaluation> evaluations;
+    private boolean hasDueEvaluation;
+    private @Nullable Evaluation blocked;
+    /** Repeats an evaluation that has failed. */
+    private @Nullable Evaluation retry;
+
+    /** The current version {@code job} of {@code view}, at log time {@code nowMs}. Reads the job's evaluations. */
+    public JobInspection(StateView view, JobVersion job, long nowMs) {
+        this.view = view;
+        this.job = job;
+        this.nowMs = Math.max(nowMs, view.logTimeMs());
+        evaluations = view.evaluationsOfJob(job.key());
+        for (Evaluation row : evaluations) {
+            if (row.isDueAt(this.nowMs)) {
+                hasDueEvaluation = true;
+            } else if (row.status() == Evaluation.Status.BLOCKED) {
+                blocked = row;
+                retry = isRetry(row) ? row : retry;
+            } else if (row.status() == Evaluation.Status.PENDING && row.trigger() == Trigger.FAILED_FOLLOW_UP) {
+                retry = row;
+            }
+        }
+    }
+
+    /**
+     * The state of a job; null if it does not exist. Reads the rows of the job, and every node if the job runs on every
+     * node or has allocations to update.
+     *
+     * @param checks those of the region's planners
+     */
+    public static @Nullable JobState stateOf(JobKey key, StateView view, PluginChecks checks) {
+        JobVersion job = view.job(key);
+        return job == null ? null : new JobInspection(view, job, view.logTimeMs()).state(checks);
+    }
+
+    private JobState state(PluginChecks checks) {
+        JobWaits waits = new JobWaits(view, job);
+        if (hasDueEvaluation) {
+            return view.config().pausesPlanning() ? waits.only(Reason.PLANNING_PAUSED, 0) : JobState.PLANNING;
+        }
+        if (retry != null) {
+            return waits.only(Reason.PLANNING_RETRY, retry.waitUntilMs());
+        }
+        if (isNeverEvaluated()) {
+            return waits.state(List.of(), null);
+        }
+        ReconcileResult wanted;
+        try {
+            wanted = new Planner(PlannerConfig.DEFAULT, List.of(), checks).wanted(evaluation(), view);
+        } catch (InvariantBroken e) {
+            throw e;
+        } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
+            return waits.only(Reason.PLANNING_RETRY, 0); // A check of the embedder threw, as it does in a planner.
+        }
+        if (blocked != null || wanted.isEmpty()) {
+            return waits.state(wanted.placements(), blocked);
+        }
+        if (!isSwept() && view.activeDeployment(job) == null) {
+            return waits.only(Reason.EVALUATION, 0);
+        }
+        return view.config().pausesPlanning() ? waits.only(Reason.PLANNING_PAUSED, 0) : JobState.PLANNING;
+    }
+
+    /** An evaluation that lost its races keeps its trigger if it finds no node later, and then waits in the queue. */
+    private static boolean isRetry(Evaluation blocked) {
+        return blocked.trigger() == Trigger.MAX_PLAN_ATTEMPTS
+                && blocked.blockage().withSince(Blockage.Since.UNKNOWN).equals(Blockage.NONE);
+    }
+
+    /** Whether the sweep has to plan the job: no evaluation is due or will be repeated, and one may be created. */
+    public boolean isAtRest() {
+        return !hasDueEvaluation && retry == null && !isNeverEvaluated() && isSwept();
+    }
+
+    /** How many rows of the job a planner reads. */
+    public long rowCount() {
+        return (long) evaluations.size() + view.allocationCountOf(job.key());
+    }
+
+    /** Whether a planner looks at every node for the job. */
+    public boolean readsEveryNode() {
+        return blocked != null || job.spec().type().isOnEveryNode();
+    }
+
+    /** What an evaluation would do now, such as {@code place 2 allocations}; null if nothing. */
+    public @Nullable String change(Planner planner, Claims claims, QueuePosition position) {
+        PlanAttempt attempt = planner.attempt(evaluation(), view, claims, position, nowMs);
+        Plan plan = attempt.plan();
+        String change = plan == null ? null : changeBy(plan);
+        boolean waits = !attempt.waiting().equals(Waiting.NONE);
+        if (change != null || waits == (blocked != null)) {
+            return change;
+        }
+        return waits ? "put it into the queue" : "take it out of the queue";
+    }
+
+    private static @Nullable String changeBy(Plan plan) {
+        // Every attempt that finds no node for a replacement notes that again.
+        long markCount = plan.marks().stream()
+                .filter(mark -> mark.kind() != Plan.MarkKind.FOUND_NO_NODE)
+                .count();
+        if (!plan.places().isEmpty()) {
+            return allocations("place", plan.places().size());
+        } else if (!plan.stops().isEmpty()) {
+            return allocations("stop", plan.stops().size());
+        } else if (!plan.updates().isEmpty()) {
+            return allocations("update", plan.updates().size());
+        } else if (!plan.followUps().isEmpty()) {
+            return "schedule a follow-up";
+        } else if (markCount > 0) {
+            return allocations("mark", markCount);
+        }
+        return plan.deployment().isNone() ? null : "change its deployment";
+    }
+
+    private static String allocations(String verb, long count) {
+        return verb + " " + count + (count == 1 ? " allocation" : " allocations");
+    }
+
+    /** A parent has no allocations, and only an operator takes a finished sysbatch run to the nodes that it missed. */
+    private boolean isNeverEvaluated() {
+        return (job.spec().lineage().isParent() && !job.stopped()) || view.isRunOver(job);
+    }
+
+    /**
+     * False for a job that an earlier release left at rest, until something happens to it that causes an evaluation.
+     * This build may want other allocations than that release did, and an upgrade starts and stops nothing.
+     */
+    private boolean isSwept() {
+        if (!view.follows(ApplyRule.LEADERS_SWEEP_JOBS)) {
+            return false;
+        }
+        KeyValue upgrade = Tables.SWEPT_SINCE.stored(view, "");
+        long index = upgrade == null ? 0 : upgrade.modifyIndex();
+        return Math.max(job.indexes().jobModifyIndex(), job.indexes().placementIndex()) > index
+                || evaluations.stream().anyMatch(row -> row.modifyIndex() > index)
+                || view.countOfJob(
+                                job.key(),
+                                row -> row.modifyIndex() > index
+                                        && !row.isServerTerminal()
+                                        && row.status().client() == ClientStatus.FAILED)
+                        > 0;
+    }
+
+    /** The evaluation that the sweep would create in the next entry. */
+    private Evaluation evaluation() {
+        long index = view.index() + 1;
+        return new Evaluation(
+                Evaluation.idAt(index, 0),
+                job.key(),
+                job.spec().priority(),
+                Trigger.SWEEP,
+                Evaluation.Status.PENDING,
+                0,
+                0,
+                0,
+                List.of(),
+                index,
+                index,
+                job.spec().type(),
+                "",
+                Blockage.NONE);
+    }
+}

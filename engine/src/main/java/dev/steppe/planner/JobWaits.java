@@ -1,0 +1,197 @@
+package dev.steppe.planner;
+
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.JobState;
+import dev.steppe.model.placement.JobState.Reason;
+import dev.steppe.model.placement.JobState.Wait;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.reconcile.ReconcileResult.Placement;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names the waits of a job for which a planner can do nothing now. It decides nothing: it describes what the reconciler
+ * wants and cannot have, and the rows that the reconciler leaves as they are. Used once.
+ */
+final class JobWaits {
+    private final StateView view;
+    private final JobVersion job;
+    private final SortedMap<Key, Wait> waits =
+            new TreeMap<>(Comparator.comparing(Key::reason).thenComparing(Key::group));
+    /** The latest deployment of the current version. */
+    private @Nullable Deployment current;
+
+    private record Key(Reason reason, String group) {}
+
+    /** {@code nodeId} is empty unless the job runs on every node. */
+    private record Name(String group, int ordinal, String nodeId) {}
+
+    JobWaits(StateView view, JobVersion job) {
+        this.view = view;
+        this.job = job;
+    }
+
+    /** The whole job waits for this alone, until log time {@code untilMs}; 0 = no time. */
+    JobState only(Reason reason, long untilMs) {
+        add(reason, "", 0, untilMs);
+        return JobState.waitingFor(List.copyOf(waits.values()));
+    }
+
+    /** The state of a job whose {@code blocked} evaluation, if any, waits for the {@code wanted} placements. */
+    JobState state(List<Placement> wanted, @Nullable Evaluation blocked) {
+        view.deploymentsOfJob(job.key()).forEach(this::addDeployment);
+        if (current != null && current.status() == DeploymentStatus.FAILED) {
+            add(Reason.DEPLOYMENT_FAILED, "", 0, 0);
+        }
+        Map<Name, Allocation> vacant = addAllocations();
+        for (Placement placement : wanted) {
+            boolean lacksQuota = blocked != null
+                    && blocked.failures().stream()
+                            .anyMatch(failure ->
+                                    failure.group().equals(placement.group()) && failure.quotaShortage() != null);
+            add(lacksQuota ? Reason.QUOTA : Reason.CAPACITY, placement.group(), placement.count(), 0);
+            vacant.remove(new Name(placement.group(), placement.ordinal(), placement.onlyNodeId()));
+            AllocationId previousId = vacant.isEmpty() ? null : placement.previous();
+            AllocationCursor previous = previousId == null ? null : view.cursorAt(previousId);
+            if (previous != null) {
+                vacant.remove(nameOf(previous));
+            }
+        }
+        vacant.values().forEach(this::addVacancy);
+        return JobState.waitingFor(List.copyOf(waits.values()));
+    }
+
+    private void addDeployment(Deployment deployment) {
+        if (deployment.version().equals(new Deployment.Version(job.indexes().createIndex(), job.version()))) {
+            current = deployment;
+        }
+        RolloutMembership membership = deployment.membership();
+        if (deployment.status().isTerminal()) {
+            return;
+        }
+        if (deployment.status() == DeploymentStatus.PAUSED || deployment.isHeld()) {
+            add(Reason.RESUMPTION, "", 0, 0);
+        } else if (deployment.status() != DeploymentStatus.RUNNING) {
+            add(Reason.OTHER_REGIONS, "", 0, 0);
+        } else if (membership != null && deployment.isBaking()) {
+            boolean isUnapproved = membership.stallByMs() == RolloutMembership.UNAPPROVED_MS;
+            add(isUnapproved ? Reason.PROMOTION : Reason.HEALTH, "", 0, isUnapproved ? 0 : membership.stallByMs());
+        } else {
+            deployment.groups().forEach(this::addProgress);
+        }
+    }
+
+    private void addProgress(Deployment.GroupState group) {
+        Deployment.Canaries canaries = group.canaries();
+        int lackingCount = group.desiredTotal() - group.healthyCount();
+        if (canaries.isWaiting()) {
+            lackingCount = canaries.desiredCount()
+                    - (int) canaries.placed().stream().filter(this::isHealthy).count();
+        }
+        if (lackingCount > 0) {
+            add(Reason.HEALTH, group.group(), lackingCount, group.requireProgressByMs());
+        } else if (canaries.isWaiting()) {
+            add(Reason.PROMOTION, group.group(), canaries.desiredCount(), 0);
+        }
+    }
+
+    private boolean isHealthy(AllocationId id) {
+        AllocationCursor row = view.cursorAt(id);
+        return row != null && !row.isTerminal() && row.status().health() == Allocation.Health.HEALTHY;
+    }
+
+    /** Adds the allocations that wait for their clients; returns the names whose last holders have left work undone. */
+    private Map<Name, Allocation> addAllocations() {
+        Map<Name, Allocation> vacant = new LinkedHashMap<>();
+        for (AllocationCursor row = view.cursorOfJob(job.key()); row.next(); ) {
+            ClientStatus client = row.status().client();
+            if (row.isShuttingDown()) {
+                add(Reason.CLIENT_STOP, row.group(), 1, 0);
+            } else if (client == ClientStatus.UNKNOWN && !row.isServerTerminal()) {
+                Evaluation followUp = followUpOf(row.record());
+                add(Reason.RECONNECTION, row.group(), 1, followUp == null ? 0 : followUp.waitUntilMs());
+            }
+            boolean hasEndedBadly = row.isServerTerminal() || (row.isTerminal() && client != ClientStatus.COMPLETE);
+            if (hasEndedBadly && !job.stopped() && row.history().next() == null) {
+                vacant.put(nameOf(row), row.record());
+            } else if (!vacant.isEmpty()) {
+                vacant.remove(nameOf(row));
+            }
+        }
+        return vacant;
+    }
+
+    private void addVacancy(Allocation last) {
+        TaskGroup group = job.spec().group(last.slot().group()).orElse(null);
+        if (group == null || (last.isServerTerminal() && last.slot().ordinal() >= group.count())) {
+            return;
+        }
+        Evaluation followUp = followUpOf(last);
+        if (followUp != null && followUp.trigger() == Evaluation.Trigger.ALLOC_FAILURE && last.isServerTerminal()) {
+            add(Reason.CLIENT_STOP, group.name(), 1, followUp.waitUntilMs());
+        } else if (isDrained(last)) {
+            add(Reason.DRAINED, group.name(), 1, 0);
+        } else if (last.isServerTerminal() || !isWantedOn(last.nodeId())) {
+            return;
+        } else if (followUp != null && followUp.trigger() != Evaluation.Trigger.MAX_DISCONNECT_TIMEOUT) {
+            add(Reason.RESCHEDULE_DELAY, group.name(), 1, followUp.waitUntilMs());
+        } else if (!isLeftToDeployment(last)) {
+            add(Reason.ATTEMPTS_USED_UP, group.name(), 1, 0);
+        }
+    }
+
+    private boolean isDrained(Allocation last) {
+        return job.spec().type().runsToCompletion()
+                && last.history().transition().migrateDisablePlacement()
+                && !last.history().tasks().hasSucceeded();
+    }
+
+    private boolean isWantedOn(String nodeId) {
+        NodeRow node = view.node(nodeId);
+        return !job.spec().type().isOnEveryNode() || (node != null && node.isReady());
+    }
+
+    private boolean isLeftToDeployment(Allocation last) {
+        return current != null
+                && current.status() != DeploymentStatus.SUCCESSFUL
+                && last.origin().deploymentId() == current.id();
+    }
+
+    /** Null unless one is still to come. */
+    private @Nullable Evaluation followUpOf(Allocation allocation) {
+        long id = allocation.history().followUpEvalId();
+        Evaluation followUp = id == 0 ? null : view.evaluation(id);
+        return followUp == null || followUp.status().isTerminal() ? null : followUp;
+    }
+
+    private Name nameOf(AllocationCursor row) {
+        return new Name(row.group(), row.ordinal(), job.spec().type().isOnEveryNode() ? row.nodeId() : "");
+    }
+
+    /** {@code untilMs} is log time; 0 = none. */
+    private void add(Reason reason, String group, int count, long untilMs) {
+        long wallMs = untilMs == 0 ? 0 : view.timeline().wallMs(untilMs, view.index());
+        waits.merge(
+                new Key(reason, group), Wait.of(reason).withGroup(group, count).withUntilMs(wallMs), JobWaits::sum);
+    }
+
+    private static Wait sum(Wait left, Wait right) {
+        boolean isLeftFirst = right.untilMs() == 0 || (left.untilMs() != 0 && left.untilMs() < right.untilMs());
+        return (isLeftFirst ? left : right).withGroup(left.group(), left.allocationCount() + right.allocationCount());
+    }
+}

@@ -1,0 +1,216 @@
+package dev.steppe.leader;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.base.OperatingFault;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.retention.Retention;
+import dev.steppe.server.ServerFixture;
+import dev.steppe.server.SteppedRegion;
+import dev.steppe.server.planning.ServerWatch;
+import dev.steppe.state.TableIndexes.Table;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The sweep of a whole server. Evaluations get lost as by an operator who deletes them. */
+final class JobSweepTest {
+    private static final JobKey WEB = JobKey.of("web");
+
+    private final List<String> repairs = new ArrayList<>();
+    private SteppedRegion region;
+
+    @BeforeEach
+    void open() throws OperatingFault {
+        ServerWatch watch = new ServerWatch() {
+            @Override
+            public void repaired(JobKey job, String change) {
+                repairs.add(job.id() + ": " + change);
+            }
+        };
+        region = SteppedRegion.builder()
+                .watch(watch)
+                .retention(Retention.forever())
+                .open();
+        register("n1");
+    }
+
+    @AfterEach
+    void close() {
+        region.close();
+    }
+
+    @Test
+    void placesAJobWhoseEvaluationWasLost() {
+        withoutEvaluations(submission(job("web", 2, 500)));
+        pass(4_000);
+        assertEquals(0, liveCount(WEB), "an evaluation might still be on its way");
+        pass(6_000);
+        assertEquals(2, liveCount(WEB));
+        assertEquals(
+                Evaluation.Trigger.SWEEP,
+                region.view().evaluationsOfJob(WEB).get(1).trigger());
+        pass(60_000);
+        assertEquals(List.of("web: place 2 allocations"), repairs);
+        assertEquals(1, region.server().meter().repairCount());
+    }
+
+    @Test
+    void stopsAJobWhoseEvaluationWasLost() {
+        run(job("web", 2, 500));
+        withoutEvaluations(new Command.StopJob(WEB));
+        pass(10_000);
+        assertEquals(List.of("web: stop 2 allocations"), repairs);
+        assertEquals(0, liveCount(WEB));
+    }
+
+    @Test
+    void takesASystemJobToANodeThatItMissed() {
+        run(job("web", 1, 500).withType(JobType.SYSTEM));
+        withoutEvaluations(new Command.RegisterNodes(List.of(ServerFixture.node("n2"))));
+        pass(10_000);
+        assertEquals(2, liveCount(WEB));
+    }
+
+    @Test
+    void returnsAJobToTheQueue() {
+        run(job("web", 1, 9_000));
+        withoutEvaluations(new Command.EvaluateJob(WEB, false));
+        pass(10_000);
+        assertEquals(List.of("web: put it into the queue"), repairs);
+        assertTrue(region.server().waiting(WEB).isPresent());
+    }
+
+    @Test
+    void leavesAJobToAnEvaluationThatComesInTime() {
+        withoutEvaluations(submission(job("web", 2, 500)));
+        pass(4_000);
+        region.write(new Command.EvaluateJob(WEB, false));
+        pass(20_000);
+        assertEquals(List.of(), repairs);
+    }
+
+    @Test
+    void writesNothingForJobsThatAreConvergedOrWait() {
+        run(job("web", 2, 500));
+        run(job("huge", 1, 9_000));
+        run(job("once", 1, 100).withType(JobType.SYSBATCH));
+        Allocation once = region.view().allocationsOfJob(JobKey.of("once")).get(0);
+        Report done = new Report(once.id(), Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN);
+        region.write(new Command.ReportAllocations("n1", List.of(done)));
+        register("n2");
+        long index = region.settle().tableIndexes().of(Table.EVALUATIONS);
+        pass(30_000);
+        assertTrue(sweptRowCount() > 0);
+        assertEquals(index, region.view().tableIndexes().of(Table.EVALUATIONS));
+    }
+
+    @Test
+    void readsAnUnchangedStateOnlyEveryFewMinutes() {
+        run(job("web", 2, 500));
+        pass(5_000);
+        long rowsOfPass = sweptRowCount();
+        pass(200_000);
+        assertEquals(rowsOfPass, sweptRowCount());
+        pass(200_000);
+        assertEquals(2 * rowsOfPass, sweptRowCount());
+    }
+
+    @Test
+    void paysForALargeJobWithAPause() {
+        register(IntStream.range(0, 2_000).mapToObj(i -> "node-" + i).toArray(String[]::new));
+        IntStream.range(0, 3).forEach(i -> run(job("system-" + i, 1, 10).withType(JobType.SYSTEM)));
+        region.advance(2_000);
+        long firstCount = sweptRowCount();
+        assertTrue(firstCount >= 4_000, "allocations and nodes: " + firstCount);
+        region.advance(firstCount / JobSweep.ROWS_PER_MS - 1);
+        assertEquals(firstCount, sweptRowCount());
+        region.advance(2);
+        assertTrue(sweptRowCount() > firstCount);
+    }
+
+    @Test
+    void reachesTheLastOfManyJobsInSlices() {
+        IntStream.range(0, 200).forEach(i -> run(job("small-" + i, 1, 1)));
+        withoutEvaluations(submission(job("web", 1, 500)));
+        region.advance(2_000);
+        assertTrue(sweptRowCount() < 2 * JobExaminer.SLICE_ROWS, "one slice: " + sweptRowCount());
+        pass(12_000);
+        assertEquals(List.of("web: place 1 allocation"), repairs);
+    }
+
+    @Test
+    void restsWhilePlanningIsPaused() {
+        withoutEvaluations(submission(job("web", 2, 500)));
+        pause(true);
+        pass(20_000);
+        assertEquals(0, sweptRowCount());
+    }
+
+    private static Job job(String id, int count, int cpuMhz) {
+        return Job.of(
+                id, TaskGroup.of("g", count, Task.of("t", "docker", cpuMhz, 10)).withUpdate(Update.NONE));
+    }
+
+    private static Command submission(Job job) {
+        return new Command.SubmitJob(job, Command.ANY_INDEX, 0);
+    }
+
+    private void run(Job job) {
+        region.write(submission(job));
+        region.settle();
+    }
+
+    private void register(String... nodeIds) {
+        region.write(new Command.RegisterNodes(
+                List.of(nodeIds).stream().map(ServerFixture::node).toList()));
+    }
+
+    private void withoutEvaluations(Command command) {
+        pause(true);
+        region.write(command);
+        List<Conclusion> cancelled = new ArrayList<>();
+        region.view()
+                .forEachOpenEvaluation(
+                        row -> cancelled.add(new Conclusion(row.id(), Evaluation.Status.CANCELED, 0, List.of())));
+        region.write(new Command.ConcludeEvaluations(region.term(), cancelled));
+        region.settle();
+        pause(false);
+    }
+
+    private void pause(boolean isPaused) {
+        SchedulerConfig config = SchedulerConfig.DEFAULT;
+        region.write(new Command.SetSchedulerConfig(
+                new SchedulerConfig(config.algorithm(), config.preemption(), false, false, isPaused)));
+        region.settle();
+    }
+
+    private void pass(long durationMs) {
+        for (long passedMs = 0; passedMs < durationMs; passedMs += 250) {
+            region.advance(250);
+        }
+    }
+
+    private int liveCount(JobKey job) {
+        return region.view().countOfJob(job, row -> !row.isTerminal());
+    }
+
+    private long sweptRowCount() {
+        return region.server().meter().sweptRowCount();
+    }
+}
