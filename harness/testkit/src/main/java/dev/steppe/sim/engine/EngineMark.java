@@ -60,11 +60,5 @@ enum EngineMark {
 
     static final List<EngineMark> ONLY_BASIC = List.of(CORE_ASSIGNED, LEVEL_RAISED);
     static final List<EngineMark> ONLY_MIXED = List.of(
-            QUOTA_REACHED,
-            NODE_RESERVED,
-            DEVICE_SHARED,
-            VOLUME_CLAIMED,
-            SYSBATCH_PLACED,
-            PERIODIC_LAUNCHED,
-            TASK_STATES_STORED);
+            QUOTA_REACHED, DEVICE_SHARED, VOLUME_CLAIMED, SYSBATCH_PLACED, PERIODIC_LAUNCHED, TASK_STATES_STORED);
 }

@@ -86,7 +86,9 @@ final class EngineRun {
             if (mixed != null) {
                 // Without reservations, no job may wait beside a node that has capacity for it.
                 mixed.reserve(ReservationConfig.OFF);
-                world.run(RESERVATIONS_END_MS, () -> rest.reservations().equals(ReservationConfig.OFF));
+                world.run(
+                        RESERVATIONS_END_MS,
+                        () -> QueueChecker.reservations(world.view()).equals(ReservationConfig.OFF));
                 rest.awaitRest();
             }
         } catch (InvariantViolated violation) {

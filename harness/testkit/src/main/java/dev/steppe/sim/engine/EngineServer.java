@@ -151,6 +151,11 @@ final class EngineServer implements ServerProgram.ServerProcess {
         return wiring.published().get();
     }
 
+    /** The log time of its next entry. That of a view stands still while nothing is written. */
+    long nowMs() {
+        return node.entryTimeMs();
+    }
+
     QueueStatus queue() {
         return QueueReport.of(view(), leader.queueView());
     }

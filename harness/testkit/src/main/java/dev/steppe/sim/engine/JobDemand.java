@@ -4,6 +4,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -140,9 +142,12 @@ final class JobDemand {
         return hasSucceeded || (row.history().next() == null && ((isBatch && isDone) || hasFailedForGood));
     }
 
-    /** A node that is not {@code reserved} and on which a missing allocation would fit; null if there is none. */
+    /**
+     * A node that is not {@code reserved}, and on which an allocation would fit that is due at log time {@code nowMs};
+     * null if there is none.
+     */
     @Nullable
-    String unusedNode(Set<String> reserved) {
+    String unusedNode(Set<String> reserved, long nowMs) {
         if (job == null || job.stopped() || job.spec().lineage().isParent()) {
             return null;
         }
@@ -150,7 +155,8 @@ final class JobDemand {
             return null;
         }
         for (TaskGroup group : job.spec().groups()) {
-            if (isPlacing(job, group) && QuotaUsage.hasRoom(view, job.key().namespace(), List.of(group))) {
+            if (isPlacing(job, group, nowMs)
+                    && QuotaUsage.hasRoom(view, job.key().namespace(), List.of(group))) {
                 for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
                     if (fittingCount(job, group, ordinal, reserved) > 0) {
                         return view.nodeAt(ordinal).node().id();
@@ -163,7 +169,7 @@ final class JobDemand {
 
     private long fittingCount(JobVersion current, TaskGroup group, int ordinal, Set<String> reserved) {
         String nodeId = view.nodeAt(ordinal).node().id();
-        return reserved.contains(nodeId) || isDoneOn(current, nodeId)
+        return reserved.contains(nodeId) || isDoneOn(current, group, nodeId)
                 ? 0
                 : NodeUsage.fittingCount(view, ordinal, current.spec(), group);
     }
@@ -194,43 +200,74 @@ final class JobDemand {
     }
 
     /** Whether a planner would place an allocation of the group's current version, if it found a node. */
-    private boolean isPlacing(JobVersion current, TaskGroup group) {
+    private boolean isPlacing(JobVersion current, TaskGroup group, long nowMs) {
         if (current.spec().type().isOnEveryNode()) {
             // A sysbatch run that has ended does not reach the nodes that it has missed.
             boolean isOver = current.spec().type().runsToCompletion() && open.isEmpty();
             return group.count() > 0 && !isOver && !hasUnfinishedDeployment(view, current);
         }
-        boolean awaitsDelay = allocations.stream()
-                .anyMatch(row -> row.status().client() == ClientStatus.FAILED
-                        && row.history().next() == null);
         Deployment active = view.activeDeployment(current);
-        boolean isRolling = active != null
-                && active.status() == DeploymentStatus.RUNNING
-                && active.groups().stream().noneMatch(state -> state.canaries().isWaiting());
-        return missingCount(group) > awaitedCount(group)
-                && !awaitsDelay
-                && (isRolling || !hasUnfinishedDeployment(view, current));
+        boolean isRunning = active != null && active.status() == DeploymentStatus.RUNNING;
+        if (active != null
+                && isRunning
+                && active.groups().stream().anyMatch(state -> state.canaries().isWaiting())) {
+            return lacksCanaries(current, active, group);
+        }
+        return missingCount(group) > awaitedCount(group, nowMs)
+                && (isRunning || !hasUnfinishedDeployment(view, current));
     }
 
-    /** How many lost allocations may not be replaced yet, because of {@code stop_on_client_after}. */
-    private long awaitedCount(TaskGroup group) {
+    /** Canaries are placed only for outdated allocations. */
+    private boolean lacksCanaries(JobVersion current, Deployment active, TaskGroup group) {
+        return NodeUsage.ofGroup(live, current.key(), group.name()).stream().anyMatch(row -> isOutdated(row, group))
+                && active.groups().stream()
+                        .filter(state -> state.group().equals(group.name()))
+                        .map(Deployment.GroupState::canaries)
+                        .anyMatch(canaries ->
+                                canaries.isWaiting() && canaries.placed().size() < canaries.desiredCount());
+    }
+
+    private boolean isOutdated(Allocation row, TaskGroup current) {
+        TaskGroup own = groupOf(row);
+        return own != null && !own.tasks().equals(current.tasks());
+    }
+
+    /** In the allocation's own version; null after a purge. */
+    private @Nullable TaskGroup groupOf(Allocation row) {
+        JobVersion version = versionOf(row, view);
+        return version == null ? null : version.spec().group(row.slot().group()).orElseThrow();
+    }
+
+    /** How many of the missing allocations may not be replaced yet. */
+    private long awaitedCount(TaskGroup group, long nowMs) {
         return allocations.stream()
-                .filter(row -> row.slot().group().equals(group.name())
-                        && row.status().client() == ClientStatus.LOST
-                        && row.history().next() == null)
-                .filter(this::mayStillRun)
+                .filter(row ->
+                        row.slot().group().equals(group.name()) && row.history().next() == null)
+                .filter(row -> switch (row.status().client()) {
+                    case LOST -> mayStillRun(row, nowMs);
+                    case FAILED -> !row.isServerTerminal() && !keepsItsName(row, group) && isDelayed(row, group, nowMs);
+                    default -> false;
+                })
                 .count();
     }
 
-    /** By the allocation's own version. After a purge, only the follow-up evaluation still has the time. */
-    private boolean mayStillRun(Allocation lost) {
-        JobVersion version = versionOf(lost, view);
-        if (version == null) {
+    /** The workloads have only constant delays, with unlimited attempts or none. */
+    private boolean isDelayed(Allocation failed, TaskGroup current, long nowMs) {
+        Reschedule policy =
+                Objects.requireNonNullElse(groupOf(failed), current).policies().reschedule();
+        long finishedAtMs = failed.history().tasks().finishedAtMs();
+        long failedAtMs = finishedAtMs == 0 ? failed.history().modifyTimeMs() : finishedAtMs;
+        return !policy.unlimited() || nowMs < failedAtMs + policy.delayMs();
+    }
+
+    /** By its {@code stop_on_client_after}. After a purge, only the follow-up evaluation still has the time. */
+    private boolean mayStillRun(Allocation lost, long nowMs) {
+        TaskGroup group = groupOf(lost);
+        if (group == null) {
             return open.stream()
                     .filter(followUp -> followUp.id() == lost.history().followUpEvalId())
                     .anyMatch(followUp -> followUp.trigger() == Evaluation.Trigger.ALLOC_FAILURE);
         }
-        TaskGroup group = version.spec().group(lost.slot().group()).orElseThrow();
         long stopAfterMs = group.policies().disconnect().stopOnClientAfterMs();
         long killMs = group.tasks().stream()
                 .mapToLong(task -> task.life().killTimeoutMs())
@@ -238,15 +275,26 @@ final class JobDemand {
         return stopAfterMs > 0
                 && lost.history().states().stream()
                         .filter(state -> state.client() == ClientStatus.LOST)
-                        .anyMatch(state -> view.logTimeMs() < state.atMs() + stopAfterMs + killMs);
+                        .anyMatch(state -> nowMs < state.atMs() + stopAfterMs + killMs);
     }
 
-    /** A system job does not return to a node on which it has failed, nor a sysbatch job to one on which it has run. */
-    private boolean isDoneOn(JobVersion current, String nodeId) {
+    /**
+     * A sysbatch job does not run the same tasks on a node again. A system job returns to a node on which it has failed
+     * when it is submitted or evaluated by hand.
+     */
+    private boolean isDoneOn(JobVersion current, TaskGroup group, String nodeId) {
         JobType type = current.spec().type();
         return type.isOnEveryNode()
                 && allocations.stream()
-                        .anyMatch(row -> row.nodeId().equals(nodeId)
-                                && (type.runsToCompletion() || row.status().client() == ClientStatus.FAILED));
+                        .filter(row -> row.nodeId().equals(nodeId))
+                        .anyMatch(row -> type.runsToCompletion()
+                                ? !isOutdated(row, group)
+                                : row.status().client() == ClientStatus.FAILED && !isRequestedAgain(row));
+    }
+
+    private boolean isRequestedAgain(Allocation row) {
+        return view.evaluationsOfJob(row.slot().job()).stream()
+                .anyMatch(evaluation -> evaluation.trigger() == Evaluation.Trigger.JOB_REGISTER
+                        && evaluation.createIndex() > row.modifyIndex());
     }
 }

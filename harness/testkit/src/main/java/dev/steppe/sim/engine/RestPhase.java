@@ -1,9 +1,6 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.check.InvariantViolated;
-import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.model.config.ReservationConfig;
-import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
@@ -15,11 +12,7 @@ import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,18 +31,12 @@ final class RestPhase {
     private static final long REST_MAX_MS = 900_000;
     /** On a fleet that services have filled, a batch job of hundreds may run one allocation at a time. */
     private static final long FILLING_MAX_MS = 200_000;
-    /** How long capacity may stay unused while a job waits for it. */
-    private static final long IDLE_MAX_MS = 3_000;
 
     private final EngineWorld world;
     private final SimFleet fleet;
     private final JobOperator operator;
-    /** Since when each waiting job has had a node. */
-    private SortedMap<JobKey, Idle> idle = new TreeMap<>();
-
+    private final QueueChecker queue;
     private boolean isWatchingQueue;
-
-    private record Idle(String nodeId, long sinceMs) {}
 
     /**
      * Why the region is not at rest.
@@ -66,6 +53,7 @@ final class RestPhase {
         this.world = world;
         this.fleet = fleet;
         this.operator = operator;
+        queue = new QueueChecker(world.findings());
     }
 
     void run() {
@@ -110,60 +98,11 @@ final class RestPhase {
     }
 
     private void checkQueue() {
-        StateView view = world.view();
-        SortedMap<JobKey, Idle> stillIdle = new TreeMap<>();
-        List<Evaluation> open = openEvaluations(view);
-        int highestPriority = open.stream().mapToInt(Evaluation::priority).max().orElse(0);
-        for (Evaluation blocked : open) {
-            // An evaluation that lost its races waits a minute. The basic workload does not ask the leader which nodes
-            // it has reserved for more important jobs.
-            boolean isDue = blocked.status() == Evaluation.Status.BLOCKED
-                    && (world.mixed() != null || blocked.priority() == highestPriority)
-                    && blocked.trigger() != Evaluation.Trigger.MAX_PLAN_ATTEMPTS;
-            String nodeId = isDue ? unusedNode(blocked.job()) : null;
-            if (nodeId != null) {
-                Idle known = idle.get(blocked.job());
-                Idle since = known != null && known.nodeId().equals(nodeId) ? known : new Idle(nodeId, world.nowMs());
-                stillIdle.put(blocked.job(), since);
-                boolean isInTime = world.nowMs() - since.sinceMs() <= IDLE_MAX_MS;
-                world.findings().check(isInTime, "PL13", nodeId + " has capacity for", blocked);
-            }
-        }
-        idle = stillIdle;
-        world.after(world.setup().scheduling().heartbeatMs(), this::checkQueue);
-    }
-
-    ReservationConfig reservations() {
-        return QueueSettings.OF_REGION.valueOr(world.view(), "", ReservationConfig.OFF);
-    }
-
-    /**
-     * A node is excused while the leader holds it for a job of higher priority, or of the same if reservations are
-     * timed.
-     */
-    private @Nullable String unusedNode(JobKey key) {
-        JobVersion job = world.view().job(key);
-        // CI plays fresh seeds of the basic workload, too few of which have been tried with this rule.
-        if (job == null || (world.mixed() == null && job.spec().allAtOnce())) {
-            return null;
-        }
-        JobDemand demand = new JobDemand(world.view(), key);
-        String nodeId = demand.unusedNode(Set.of());
         EngineServer leader = world.leader();
-        if (nodeId == null
-                || leader == null
-                || world.mixed() == null
-                || reservations().equals(ReservationConfig.OFF)) {
-            return nodeId;
+        if (leader != null) {
+            queue.check(world.view(), leader.nowMs(), leader::queue);
         }
-        int priority = job.spec().priority();
-        int priorityMin = reservations().afterMs() == ReservationConfig.NEVER ? priority + 1 : priority;
-        Set<String> reserved = leader.queue().jobs().stream()
-                .filter(holder -> !holder.job().equals(key) && holder.priority() >= priorityMin)
-                .flatMap(holder -> holder.reserved().nodeIds().stream())
-                .collect(Collectors.toSet()); // look-up only
-        world.findings().metIf(reserved.contains(nodeId), EngineMark.NODE_RESERVED);
-        return demand.unusedNode(reserved);
+        world.after(world.setup().scheduling().heartbeatMs(), this::checkQueue);
     }
 
     private static List<Evaluation> openEvaluations(StateView view) {
@@ -214,6 +153,10 @@ final class RestPhase {
     }
 
     private @Nullable Unrest unrestOfJobs(StateView view) {
+        EngineServer leader = world.leader();
+        if (leader == null) {
+            return new Unrest("LIVENESS", "no server leads");
+        }
         List<JobVersion> jobs = new ArrayList<>();
         view.forEachJob(jobs::add);
         for (JobVersion job : jobs) {
@@ -232,7 +175,7 @@ final class RestPhase {
             if (demand.blocked().size() > 1) {
                 return new Unrest("PL14", "several are blocked: " + demand.blocked());
             }
-            String nodeId = unusedNode(job.key());
+            String nodeId = queue.unusedNode(view, job.key(), leader.nowMs(), leader::queue);
             if (nodeId != null) {
                 return new Unrest("PL13", nodeId + " has capacity for " + job.key());
             }

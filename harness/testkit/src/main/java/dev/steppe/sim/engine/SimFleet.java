@@ -50,7 +50,10 @@ final class SimFleet {
     /** Starts the client of a new node. */
     SimClient add() {
         MixedWork mixed = world.mixed();
-        Node node = mixed == null ? basicNode() : mixed.node(clients.size());
+        return add(mixed == null ? basicNode() : mixed.node(clients.size()));
+    }
+
+    SimClient add(Node node) {
         SimClient client = new SimClient(world, node, random.split());
         clients.add(client);
         byNodeId.put(node.id(), client);

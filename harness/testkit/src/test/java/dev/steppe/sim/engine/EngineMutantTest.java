@@ -9,8 +9,6 @@ import dev.steppe.fault.Swarm;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
-import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.placement.Allocation;
@@ -36,13 +34,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EngineMutantTest {
     private static final long FAULTS_NS = TimeUnit.SECONDS.toNanos(40);
     private static final int SEEDS_MAX = 1_000;
-    private static final Setup CALM = new Setup(
-            1,
-            Setup.swarm(List.of(), Nature.healthy(200_000), new Swarm.Pace(150, 20_000, 500_000, 0), 0),
-            new Setup.Scheduling(1, 100, 1_000, Retention.DEFAULT),
-            new Setup.Rates(0, 0, 0, 0),
-            3,
-            ApplyRule.NEWEST_LEVEL);
+
+    /** A world without faults and random events. */
+    static Setup calm(int nodeCount) {
+        return new Setup(
+                1,
+                Setup.swarm(List.of(), Nature.healthy(200_000), new Swarm.Pace(150, 20_000, 500_000, 0), 0),
+                new Setup.Scheduling(1, 100, 1_000, Retention.DEFAULT),
+                new Setup.Rates(0, 0, 0, 0),
+                nodeCount,
+                ApplyRule.NEWEST_LEVEL);
+    }
 
     private static List<String> mutants() throws Exception {
         return Mutants.killedBy("sim.engine.EngineMutantTest.findsKnownMistakes");
@@ -61,7 +63,7 @@ class EngineMutantTest {
 
     /** A checker that excuses a case must still find the mistake that is most like it. */
     @ParameterizedTest
-    @CsvSource({"EM12, PL10, update", "EM13, PL10, drain", "EM26, PL10, drain", "EM17, PL9, crash", "EM27, PL13, loss"})
+    @CsvSource({"EM12, PL10, update", "EM13, PL10, drain", "EM26, PL10, drain", "EM17, PL9, crash"})
     @Tag("campaign")
     void findsTheMistakeBesideEachExemption(String mutant, String rule, String scene) throws Exception {
         assertEquals(rule, Mutants.violatedRule(mutant, EngineMutantTest.class, scene));
@@ -70,14 +72,14 @@ class EngineMutantTest {
 
     /** Scenes, since every change of the generator gives a seed another history. */
     static String violatedRule(String scene) {
-        EngineRun run = new EngineRun(CALM, Course.of(new TreeMap<>()), null);
+        EngineRun run = new EngineRun(calm(3), Course.of(new TreeMap<>()), null);
         Failure failure = run.play(() -> play(run, scene)).failure();
         return failure == null ? "" : failure.invariant();
     }
 
     private static void play(EngineRun run, String scene) {
         EngineWorld world = run.world();
-        Job job = scene.equals("loss") ? partlyBlocked() : service(100);
+        Job job = service(100);
         run.jobs().submit(job);
         world.run(12_000); // Longer than a change of the job excuses a drain.
         Allocation first = world.view().allocationsOfJob(job.key()).get(0);
@@ -86,18 +88,11 @@ class EngineMutantTest {
             case "drain" ->
                 world.propose(
                         new Command.DrainNodes(List.of(first.nodeId()), DrainSpec.within(Duration.ofSeconds(30))));
-            case "crash" -> {
+            default -> {
                 run.jobs().submit(service(101));
                 world.run(10_000, () -> healthyUpdate(world, job).isPresent());
                 Allocation healthy = healthyUpdate(world, job).orElseThrow();
                 run.fleet().client(healthy.nodeId()).crash(healthy.id());
-            }
-            default -> {
-                run.fleet().client(first.nodeId()).fallSilent(SimClient.FOR_EVER, true);
-                for (int second = 0; second < 40; second++) {
-                    world.propose(new Command.EvaluateJob(job.key(), false)); // Moves the time of the log.
-                    world.run(1_000);
-                }
             }
         }
         world.run(5_000);
@@ -113,18 +108,5 @@ class EngineMutantTest {
         Job job = new RandomJobs(new SeededRandom(1))
                 .plain(RandomJobs.key(JobType.SERVICE, 0), JobType.SERVICE, 4, cpuMhz, 0);
         return job.withGroups(List.of(job.groups().get(0).withUpdate(new Update(2, 500, 5_000, 60_000, false))));
-    }
-
-    /** One group has {@code stop_on_client_after}, and the other fits nowhere. */
-    private static Job partlyBlocked() {
-        Job job = service(100);
-        TaskGroup web = job.groups().get(0).withUpdate(Update.NONE).withCount(1);
-        Disconnect disconnect = new Disconnect(0, 2_000, true, Disconnect.Keep.BEST_SCORE);
-        TaskGroup huge = service(100_000).groups().get(0).toBuilder()
-                .name("huge")
-                .update(Update.NONE)
-                .build();
-        return job.withGroups(
-                List.of(web.with(web.preferences(), web.policies().withDisconnect(disconnect), web.needs()), huge));
     }
 }

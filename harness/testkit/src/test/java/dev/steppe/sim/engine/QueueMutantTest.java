@@ -1,0 +1,232 @@
+package dev.steppe.sim.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.fault.SeededRandom;
+import dev.steppe.keyvalue.Namespace;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.GroupNeeds;
+import dev.steppe.model.job.need.NetworkAsk;
+import dev.steppe.model.job.need.VolumeAsk;
+import dev.steppe.model.job.policy.Disconnect;
+import dev.steppe.model.job.policy.Reschedule;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.Equipment;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.model.volume.Volume;
+import dev.steppe.sim.Course;
+import dev.steppe.sim.Mutants;
+import dev.steppe.sim.SeedOutcome.Failure;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Scenes in which a job must not wait, although it nearly has an excuse. Each is clean without its mutant. */
+class QueueMutantTest {
+    @ParameterizedTest
+    @CsvSource({
+        "QM5, PL13, quota",
+        "QM6, PL13, volume",
+        "QM7, PL13, reservation all-at-once deployment canary system sysbatch failure",
+        "QM8, PL13, delay",
+        "EM27, PL13, loss"
+    })
+    @Tag("campaign")
+    void findsTheMistakeBesideEachExemption(String mutant, String rule, String scenes) throws Exception {
+        assertEquals(each(scenes, scene -> "clean"), violatedRule(scenes));
+        assertEquals(each(scenes, scene -> rule), Mutants.violatedRule(mutant, QueueMutantTest.class, scenes));
+    }
+
+    /** Also runs in the program of a mutant. */
+    static String violatedRule(String scenes) {
+        return each(scenes, name -> {
+            Scene scene = new Scene();
+            Failure failure = scene.run.play(() -> scene.play(name)).failure();
+            return failure == null ? "clean" : failure.invariant();
+        });
+    }
+
+    private static String each(String scenes, UnaryOperator<String> result) {
+        return Stream.of(scenes.split(" "))
+                .map(scene -> scene + ": " + result.apply(scene))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static final class Scene {
+        private static final int NODE_MHZ = 4_000;
+        private static final long LONG_MS = 600_000;
+        private static final Update ROLLING = new Update(1, 500, 5_000, 60_000, false);
+
+        private final EngineRun run = new EngineRun(EngineMutantTest.calm(0), Course.of(new TreeMap<>()), null);
+        private final EngineWorld world = run.world();
+
+        /** Ends with no jobs, so that only the scene itself can violate a rule. */
+        void play(String name) {
+            node("a", NODE_MHZ);
+            switch (name) {
+                case "quota" -> {
+                    limit(1_000);
+                    submit(service("web", 2, 500));
+                }
+                case "volume" -> shareVolume();
+                case "delay" -> {
+                    submit(partlyBlocked(Disconnect.DEFAULT));
+                    crash("web");
+                    world.run(5_000);
+                }
+                case "loss" -> {
+                    submit(partlyBlocked(new Disconnect(0, 2_000, true, Disconnect.Keep.BEST_SCORE)));
+                    node("b", NODE_MHZ);
+                    run.fleet().client("a").fallSilent(SimClient.FOR_EVER, true);
+                    world.run(35_000);
+                }
+                default -> waitBehindAnotherJob(name);
+            }
+            world.run(5_000);
+            world.view().forEachJob(job -> world.propose(new Command.StopJob(job.key())));
+            world.run(100);
+        }
+
+        /** The job "web" waits for the node "a", which then becomes free. */
+        private void waitBehindAnotherJob(String name) {
+            submit(service("filler", 1, NODE_MHZ));
+            node("b", 2 * NODE_MHZ);
+            int aheadMhz = 100 * NODE_MHZ;
+            switch (name) {
+                case "reservation" -> {
+                    reserve(ReservationConfig.BY_PRIORITY);
+                    submit(job("work", JobType.BATCH, 1, 2 * NODE_MHZ, LONG_MS));
+                    submit(service("web", 1, 1_000));
+                    aheadMhz = 2 * NODE_MHZ;
+                }
+                case "all-at-once" ->
+                    submit(service("web", 3, NODE_MHZ).toBuilder()
+                            .allAtOnce(true)
+                            .build());
+                case "deployment" -> submit(changed(service("web", 3, NODE_MHZ), group -> group.withUpdate(ROLLING)));
+                case "canary" -> {
+                    UnaryOperator<TaskGroup> withCanary = group -> group.withUpdate(ROLLING.withCanary(1, true));
+                    submit(changed(service("web", 2, NODE_MHZ), withCanary));
+                    world.run(2_000);
+                    submit(changed(service("web", 2, NODE_MHZ - 1), withCanary));
+                }
+                case "failure" -> {
+                    Reschedule late = new Reschedule(0, 0, LONG_MS, Reschedule.Growth.CONSTANT, 0, true);
+                    submit(changed(service("web", 3, NODE_MHZ), group -> group.withReschedule(late)));
+                    submit(service("next", 1, NODE_MHZ).withPriority(90));
+                    crash("web");
+                }
+                default -> {
+                    JobType type = name.equals("system") ? JobType.SYSTEM : JobType.SYSBATCH;
+                    submit(changed(job("web", type, 1, 100, LONG_MS), group -> group.withReschedule(Reschedule.NEVER)));
+                    crash("web");
+                }
+            }
+            submit(service("ahead", 1, aheadMhz).withPriority(70));
+            world.propose(new Command.StopJob(JobKey.of("filler")));
+        }
+
+        private void shareVolume() {
+            Volume.Mode mode = new Volume.Mode("multi-node-multi-writer", "file-system");
+            world.propose(new Command.PutVolume(new Volume(
+                    Namespace.DEFAULT,
+                    "data",
+                    Volume.Kind.CSI,
+                    "data",
+                    "csi",
+                    true,
+                    true,
+                    true,
+                    List.of(mode),
+                    List.of(),
+                    List.of())));
+            VolumeAsk request = new VolumeAsk(
+                    "data", VolumeAsk.Kind.CSI, "data", false, mode.access(), mode.attachment(), false, false);
+            GroupNeeds needs = new GroupNeeds(NetworkAsk.NONE, List.of(request), false, false);
+            for (String id : List.of("first", "second")) {
+                submit(changed(
+                        service(id, 1, 100),
+                        group -> group.toBuilder().needs(needs).build()));
+            }
+        }
+
+        /** One group fits nowhere, so the job always has a blocked evaluation. */
+        private static Job partlyBlocked(Disconnect disconnect) {
+            TaskGroup web = service("web", 1, 100).groups().get(0);
+            TaskGroup huge = service("web", 1, 100 * NODE_MHZ).groups().get(0).toBuilder()
+                    .name("huge")
+                    .build();
+            return service("web", 1, 100)
+                    .withGroups(List.of(
+                            web.with(web.preferences(), web.policies().withDisconnect(disconnect), web.needs()), huge));
+        }
+
+        private static Job service(String id, int count, int cpuMhz) {
+            return job(id, JobType.SERVICE, count, cpuMhz, 0);
+        }
+
+        private static Job job(String id, JobType type, int count, int cpuMhz, long runMs) {
+            return new RandomJobs(new SeededRandom(1))
+                    .plain(JobKey.of(id), type, count, cpuMhz, runMs)
+                    .withPriority(50);
+        }
+
+        private static Job changed(Job job, UnaryOperator<TaskGroup> change) {
+            return job.withGroups(job.groups().stream().map(change).toList());
+        }
+
+        private void node(String id, int cpuMhz) {
+            Equipment equipment = Equipment.PLAIN.toBuilder()
+                    .plugins(new TreeMap<>(Map.of("csi", new Equipment.Plugin(true, 0, new TreeMap<>()))))
+                    .build();
+            run.fleet()
+                    .add(Node.of(id, "dc1", new Resources(cpuMhz, cpuMhz, cpuMhz)).toBuilder()
+                            .equipment(equipment)
+                            .build());
+            world.run(100);
+        }
+
+        private void submit(Job job) {
+            run.jobs().submit(job);
+            world.run(500);
+        }
+
+        private void crash(String jobId) {
+            Allocation row =
+                    new JobDemand(world.view(), JobKey.of(jobId)).live().get(0);
+            run.fleet().client(row.nodeId()).crash(row.id());
+            world.run(300);
+        }
+
+        private void limit(int cpuMhz) {
+            write(Quota.TABLE.put("all", Quota.of(QuotaLimit.of(cpuMhz, QuotaLimit.UNLIMITED)), Command.ANY_INDEX));
+            write(Quota.ASSIGNMENTS.put(Namespace.DEFAULT, "all", Command.ANY_INDEX));
+        }
+
+        private void reserve(ReservationConfig config) {
+            write(QueueSettings.OF_REGION.put("", config, Command.ANY_INDEX));
+        }
+
+        private void write(Write row) {
+            world.propose(new Command.WriteKeyValues(List.of(row)));
+            world.run(100);
+        }
+    }
+}
