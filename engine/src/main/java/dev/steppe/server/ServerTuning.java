@@ -4,6 +4,9 @@ import dev.steppe.api.EngineEnvironment;
 import dev.steppe.base.Internal;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.leader.HeartbeatConfig;
+import dev.steppe.planner.PlannerConfig;
+import dev.steppe.raft.storage.memory.MemoryDisk;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param expiredTokenMs the retention of a token after its expiry
  * @param stateMaxBytes the heap that this server gives to the state
  * @param environment where the log is, and the checks and scorers that an embedder adds; its clock is not read
+ * @param memoryDisk keeps a log in memory from one server to the next; null = each has a new disk
+ * @param planning changes the configuration of each planner
  */
 @Internal
 public record ServerTuning(
@@ -21,7 +26,9 @@ public record ServerTuning(
         long archiveMaxBytes,
         long expiredTokenMs,
         long stateMaxBytes,
-        EngineEnvironment environment) {
+        EngineEnvironment environment,
+        @Nullable MemoryDisk memoryDisk,
+        UnaryOperator<PlannerConfig> planning) {
     /** Changes nothing. */
     public static final ServerTuning NONE = new ServerTuning(null, 0, AclTables.EXPIRED_TOKEN_AGE_MS);
 
@@ -42,16 +49,24 @@ public record ServerTuning(
                 archiveMaxBytes,
                 expiredTokenMs,
                 Runtime.getRuntime().maxMemory() / 3,
-                EngineEnvironment.DEFAULT);
+                EngineEnvironment.DEFAULT,
+                null,
+                UnaryOperator.identity());
     }
 
     /** The same with another budget. */
     public ServerTuning withStateMaxBytes(long bytes) {
-        return new ServerTuning(heartbeats, archiveMaxBytes, expiredTokenMs, bytes, environment);
+        return new ServerTuning(heartbeats, archiveMaxBytes, expiredTokenMs, bytes, environment, memoryDisk, planning);
     }
 
     ServerTuning with(EngineEnvironment newEnvironment) {
-        return new ServerTuning(heartbeats, archiveMaxBytes, expiredTokenMs, stateMaxBytes, newEnvironment);
+        return new ServerTuning(
+                heartbeats, archiveMaxBytes, expiredTokenMs, stateMaxBytes, newEnvironment, memoryDisk, planning);
+    }
+
+    ServerTuning with(MemoryDisk newDisk, UnaryOperator<PlannerConfig> newPlanning) {
+        return new ServerTuning(
+                heartbeats, archiveMaxBytes, expiredTokenMs, stateMaxBytes, environment, newDisk, newPlanning);
     }
 
     /** Null if nodes never time out. */

@@ -40,6 +40,7 @@ import dev.steppe.transport.Transport;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -128,7 +129,13 @@ final class ServerWiring {
             throws OperatingFault {
         try {
             return tuning.environment().isInMemory()
-                    ? RaftNode.open(config.raft(), new MemoryDisk().hold(), nodeWorld(), fsm, agentWiring)
+                    ? RaftNode.open(
+                            config.raft(),
+                            Objects.requireNonNullElseGet(tuning.memoryDisk(), MemoryDisk::new)
+                                    .hold(),
+                            nodeWorld(),
+                            fsm,
+                            agentWiring)
                     : RaftNode.open(config.raft(), config.directory(), nodeWorld(), fsm, agentWiring);
         } catch (OperatingFault | RuntimeException | Error fault) {
             if (archive != null) {
@@ -259,7 +266,7 @@ final class ServerWiring {
         PluginChecks checks = checks(tuning.environment());
         List<Planner> planners = new ArrayList<>();
         for (int i = 0; i < config.plannerCount(); i++) {
-            planners.add(new Planner(planning.at(i, work.planners()), scorers, checks));
+            planners.add(new Planner(tuning.planning().apply(planning.at(i, work.planners())), scorers, checks));
         }
         return new AgentWiring.Scheduling(
                 planners, work.closing(), entryMaxBytes, tuning.heartbeatConfig(work), work.retention());

@@ -19,8 +19,10 @@ import dev.steppe.model.placement.Plan;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.planner.Planner;
+import dev.steppe.planner.PlannerConfig;
 import dev.steppe.raft.api.ProposalListener;
 import dev.steppe.raft.api.ProposeVerdict;
+import dev.steppe.raft.storage.memory.MemoryDisk;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.IdleChoice;
 import dev.steppe.runtime.ManualClock;
@@ -37,14 +39,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.Agent;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A region of one production server for tools, benchmarks and tests. It works only when its owner steps it, and its
- * clock moves only in {@link #advance}, so equal calls with an equal seed give an equal state. A fault of the server is
- * an {@code IllegalStateException} of the call that meets it. Owned by the thread that opened it.
+ * clock moves only when its owner moves it, so equal calls with an equal seed give an equal state. A fault of the
+ * server is an {@code IllegalStateException} of the call that meets it. Owned by the thread that opened it.
  */
 @Internal
 public final class SteppedRegion implements AutoCloseable {
@@ -58,8 +61,11 @@ public final class SteppedRegion implements AutoCloseable {
     private final ManualClock clock = new ManualClock(TimeUnit.MILLISECONDS.toNanos(START_MS));
     private final CommandCodec codec = new CommandCodec();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-    private final RegionServer server;
+    private final ServerConfig config;
+    private final ServerTuning tuning;
+    private final ServerWorld world;
     private final long strideMs;
+    private RegionServer server;
     private @Nullable PlanCommitter committer;
     private @Nullable Throwable faultCause;
 
@@ -68,6 +74,7 @@ public final class SteppedRegion implements AutoCloseable {
         private final EngineConfig.Builder config =
                 EngineConfig.builder().inMemory().threads(EngineThreads.INVOKED);
         private int plannerCount = 1;
+        private UnaryOperator<PlannerConfig> planning = UnaryOperator.identity();
         private long seed;
         private ServerWatch watch = ServerWatch.NONE;
         private ServerWorld.ViewListener views = view -> {};
@@ -84,6 +91,12 @@ public final class SteppedRegion implements AutoCloseable {
         /** 0..64; without planners the caller plans, and calls {@link #commit}. */
         public Builder planners(int count) {
             plannerCount = count;
+            return this;
+        }
+
+        /** Changes the configuration of each planner, such as its shard or the length of its plans. */
+        public Builder planning(UnaryOperator<PlannerConfig> change) {
+            planning = change;
             return this;
         }
 
@@ -128,7 +141,7 @@ public final class SteppedRegion implements AutoCloseable {
         /** A region whose server leads, at the newest level. */
         public SteppedRegion open() throws OperatingFault {
             SteppedRegion region = new SteppedRegion(this);
-            region.stepUntil(() -> region.server.hasLed() && region.view().level() == ApplyRule.NEWEST_LEVEL);
+            region.awaitLeadership();
             region.settle();
             return region;
         }
@@ -144,13 +157,15 @@ public final class SteppedRegion implements AutoCloseable {
             faultCause = cause;
             builder.haltSwitch.halt(exitCode, message, cause);
         };
-        ServerWorld world = new ServerWorld(
+        world = new ServerWorld(
                         clock, clock, ServerWorld.real().entropy(), haltSwitch, null, builder.views, builder.watch)
                 .seeded(builder.seed);
-        server = RegionServer.open(
-                new ServerConfig(embedded.raft(), embedded.directory(), embedded.lanes(), work, new TreeMap<>()),
-                ServerTuning.NONE.with(engine.environment()).withStateMaxBytes(STATE_MAX_BYTES),
-                world);
+        config = new ServerConfig(embedded.raft(), embedded.directory(), embedded.lanes(), work, new TreeMap<>());
+        tuning = ServerTuning.NONE
+                .with(engine.environment())
+                .with(new MemoryDisk(), builder.planning)
+                .withStateMaxBytes(STATE_MAX_BYTES);
+        server = RegionServer.open(config, tuning, world);
         strideMs = engine.heartbeatMs() == 0
                 ? Long.MAX_VALUE
                 : Math.max(1, HeartbeatConfig.every(engine.heartbeatMs()).pauseMs());
@@ -158,6 +173,21 @@ public final class SteppedRegion implements AutoCloseable {
 
     public static Builder builder() {
         return new Builder();
+    }
+
+    private void awaitLeadership() {
+        stepUntil(() -> server.hasLed() && view().level() == ApplyRule.NEWEST_LEVEL);
+    }
+
+    /**
+     * Replaces the server by one that recovers the log and leads the next term. Commands that are not written yet are
+     * lost, and log time continues from the last entry.
+     */
+    public void restart() throws OperatingFault {
+        server.close();
+        committer = null;
+        server = RegionServer.open(config, tuning, world);
+        awaitLeadership();
     }
 
     public RegionServer server() {
@@ -212,12 +242,19 @@ public final class SteppedRegion implements AutoCloseable {
     /** Appends any commands to the log, past the leader's checks of requests, and steps until they are applied. */
     public List<CommandOutcome> write(List<? extends Command> commands) {
         Outcomes outcomes = new Outcomes();
-        for (Command command : commands) {
-            int lengthBytes = codec.encode(command, buffer, 0);
-            stepUntil(() -> isAppended(lengthBytes, outcomes));
-        }
+        commands.forEach(command -> append(command, outcomes));
         stepUntil(() -> outcomes.applied.size() == commands.size());
         return outcomes.applied;
+    }
+
+    /** Like {@link #write(Command)}, but steps only while the log is full; later steps apply the command. */
+    public void append(Command command) {
+        append(command, new Outcomes());
+    }
+
+    private void append(Command command, Outcomes outcomes) {
+        int lengthBytes = codec.encode(command, buffer, 0);
+        stepUntil(() -> isAppended(lengthBytes, outcomes));
     }
 
     private boolean isAppended(int lengthBytes, Outcomes outcomes) {
@@ -298,9 +335,14 @@ public final class SteppedRegion implements AutoCloseable {
     public void advance(long durationMs) {
         settle();
         for (long leftMs = durationMs; leftMs != 0; leftMs -= Math.min(leftMs, strideMs)) {
-            clock.advanceNs(TimeUnit.MILLISECONDS.toNanos(Math.min(leftMs, strideMs)));
+            moveClock(Math.min(leftMs, strideMs));
             settle();
         }
+    }
+
+    /** Moves the clock without a step, as if every agent hung. */
+    public void moveClock(long durationMs) {
+        clock.advanceNs(TimeUnit.MILLISECONDS.toNanos(durationMs));
     }
 
     @Override

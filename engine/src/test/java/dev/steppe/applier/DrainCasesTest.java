@@ -4,7 +4,6 @@ import dev.steppe.cases.CaseFile;
 import dev.steppe.cases.CaseLine;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
-import dev.steppe.leader.NodeDrainer;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.NodeRow;
@@ -16,6 +15,7 @@ import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.History;
+import dev.steppe.server.SteppedRegion;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -32,20 +32,14 @@ final class DrainCasesTest {
     @TestFactory
     Stream<DynamicTest> cases() throws IOException {
         return CaseFile.tests("drains.txt", lines -> {
-            Play play = new Play();
-            lines.forEach(line -> line.check(play.say(line)));
+            try (CheckedRegion region = new CheckedRegion(SteppedRegion.builder())) {
+                Play play = new Play(region);
+                lines.forEach(line -> line.check(play.say(line)));
+            }
         });
     }
 
-    private static final class Play {
-        private final LoadRegion region = new LoadRegion(ApplierConfig.DEFAULT);
-        private final CaseStorm planners = new CaseStorm(region, 1);
-        private final NodeDrainer drainer = new NodeDrainer();
-
-        private Play() {
-            drainer.start(region.view(), 0, region::write);
-        }
-
+    private record Play(CheckedRegion region) {
         private String say(CaseLine line) {
             String response = switch (line.word(0)) {
                 case "marked" ->
@@ -58,21 +52,18 @@ final class DrainCasesTest {
             };
             if (!line.isExpectation()) {
                 act(line);
-                rest();
+                region.settleWithoutPlanners();
             }
             return response;
         }
 
         private void act(CaseLine line) {
             switch (line.word(0)) {
-                case "nodes" -> region.write(new Command.RegisterNodes(CaseRows.nodes(line)));
+                case "nodes" -> region.append(new Command.RegisterNodes(CaseRows.nodes(line)));
                 case "job" ->
-                    region.write(new Command.SubmitJob(CaseRows.job(line, line.word(1)), Command.ANY_INDEX, 0));
-                case "settle" -> planners.settle();
-                case "leader" -> {
-                    region.changeTerm(false);
-                    drainer.start(region.view(), region.nowMs(), region::write);
-                }
+                    region.append(new Command.SubmitJob(CaseRows.job(line, line.word(1)), Command.ANY_INDEX, 0));
+                case "settle" -> region.settle();
+                case "leader" -> region.changeLeader();
                 case "pass" -> region.pass(1_000 * Long.parseLong(line.word(1)));
                 case "healthy" -> report(line, row -> !row.isTerminal(), ClientStatus.RUNNING);
                 case "ended" -> report(line, Allocation::isServerTerminal, ClientStatus.COMPLETE);
@@ -81,14 +72,14 @@ final class DrainCasesTest {
                             .limit(Integer.parseInt(line.word(2)))
                             .forEach(row -> report(row, ClientStatus.COMPLETE));
                 case "moves" ->
-                    region.write(new Command.MarkAllocations(
+                    region.append(new Command.MarkAllocations(
                             firstOf(line), new History.Transition(true, false, false, false), Trigger.ALLOC_STOP));
                 default -> change(line, CaseRows.nodeIds(line.word(1)));
             }
         }
 
         private void change(CaseLine line, List<String> nodeIds) {
-            region.write(
+            region.append(
                     switch (line.word(0)) {
                         case "drain" -> new Command.DrainNodes(nodeIds, spec(line));
                         case "close" -> new Command.SetEligibility(nodeIds, Eligibility.INELIGIBLE);
@@ -104,15 +95,6 @@ final class DrainCasesTest {
             return new DrainSpec(deadlineMs, line.has("ignore-system"), Collections.emptySortedMap());
         }
 
-        /** Applies the log until the drainer has nothing more to propose. */
-        private void rest() {
-            do {
-                region.applyUpToPlans();
-                drainer.published(region.view(), region.nowMs(), region::write);
-                drainer.onTime(region.nowMs(), region::write);
-            } while (!region.isLogEmpty());
-        }
-
         private void report(CaseLine line, Predicate<Allocation> isMeant, ClientStatus client) {
             List<String> nodeIds = line.word(1).isEmpty() ? List.of() : CaseRows.nodeIds(line.word(1));
             region.view()
@@ -123,7 +105,7 @@ final class DrainCasesTest {
         }
 
         private void report(Allocation row, ClientStatus client) {
-            region.write(
+            region.append(
                     new Command.ReportAllocations(row.nodeId(), List.of(new Report(row.id(), client, Health.HEALTHY))));
         }
 

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.cases.CaseLine;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
-import dev.steppe.leader.DeploymentWatcher;
-import dev.steppe.leader.NodeDrainer;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.DrainSpec;
@@ -17,12 +15,12 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
-import dev.steppe.model.placement.AllocationId;
+import dev.steppe.server.SteppedRegion;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.Random;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,37 +32,33 @@ final class DrainStormTest {
 
     private static final int ROUNDS_MAX = 300;
 
-    private final LoadRegion region = new LoadRegion(ApplierConfig.DEFAULT);
-    private final CaseStorm planners = new CaseStorm(region, 2);
-    private final NodeDrainer drainer = new NodeDrainer();
-    private final DeploymentWatcher deployments = new DeploymentWatcher(true);
+    @AutoClose
+    private final CheckedRegion region =
+            new CheckedRegion(SteppedRegion.builder().planners(2));
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
     void emptiesAllNodesAndSparesEveryGroup(long seed) {
         Random random = new Random(seed);
-        lead();
-        region.write(new Command.RegisterNodes(CaseRows.nodes(CaseLine.of("nodes 0..11 cpu=3000"))));
+        region.checkEntries(DrainStormTest::checkMarks);
+        region.apply(new Command.RegisterNodes(CaseRows.nodes(CaseLine.of("nodes 0..11 cpu=3000"))));
         for (int i = 0; i < JOBS; i++) {
             submit(i, "a");
         }
         turn(true);
         turn(true);
-        region.write(new Command.DrainNodes(
+        region.apply(new Command.DrainNodes(
                 IntStream.range(0, DRAINED).mapToObj(i -> "n" + i).toList(), DrainSpec.withoutDeadline()));
         for (int i = 0; i < 30; i++) {
             switch (random.nextInt(8)) {
                 case 0 -> submit(random.nextInt(JOBS), "r" + random.nextInt(3));
-                case 1 -> region.write(new Command.SetNodeStatus(List.of("n" + i % 8), NodeStatus.DOWN));
-                case 2 -> region.write(new Command.SetNodeStatus(List.of("n" + i % 8), NodeStatus.READY));
-                case 3 -> {
-                    region.changeTerm(random.nextBoolean());
-                    lead();
-                }
+                case 1 -> region.apply(new Command.SetNodeStatus(List.of("n" + i % 8), NodeStatus.DOWN));
+                case 2 -> region.apply(new Command.SetNodeStatus(List.of("n" + i % 8), NodeStatus.READY));
+                case 3 -> region.restart();
                 default -> turn(random.nextBoolean());
             }
         }
-        region.write(new Command.SetNodeStatus(List.of("n7"), NodeStatus.READY));
+        region.apply(new Command.SetNodeStatus(List.of("n7"), NodeStatus.READY));
         int rounds = 0;
         do {
             turn(true);
@@ -79,71 +73,56 @@ final class DrainStormTest {
         }
     }
 
-    private void lead() {
-        drainer.start(region.view(), region.nowMs(), this::propose);
-        deployments.start(region.view(), region.nowMs(), region::write);
-    }
-
     private void submit(int number, String release) {
         CaseLine line = CaseLine.of("job j count=6 mp=2 release=" + release + " migrate=" + (1 + number % 3));
-        region.write(new Command.SubmitJob(CaseRows.job(line, "j" + number), Command.ANY_INDEX, 0));
+        region.apply(new Command.SubmitJob(CaseRows.job(line, "j" + number), Command.ANY_INDEX, 0));
     }
 
     /** Planners work until nothing is open, clients may report, and two seconds pass. */
     private void turn(boolean doClientsReport) {
-        rest();
-        planners.settle();
+        region.settle();
         if (doClientsReport) {
             region.view()
                     .forEachJob(job -> region.view().allocationsOfJob(job.key()).forEach(this::report));
         }
         region.pass(2_000);
-        rest();
+        region.settleWithoutPlanners();
     }
 
     private void report(Allocation row) {
         NodeRow node = region.view().node(row.nodeId());
         if (!row.status().client().isTerminal() && node != null && node.status() == NodeStatus.READY) {
             ClientStatus client = row.isServerTerminal() ? ClientStatus.COMPLETE : ClientStatus.RUNNING;
-            region.write(
+            region.append(
                     new Command.ReportAllocations(row.nodeId(), List.of(new Report(row.id(), client, Health.HEALTHY))));
         }
     }
 
-    private void rest() {
-        do {
-            region.applyUpToPlans();
-            deployments.published(region.view(), region.nowMs(), region::write);
-            deployments.onTime(region.nowMs(), region::write);
-            drainer.published(region.view(), region.nowMs(), this::propose);
-            drainer.onTime(region.nowMs(), this::propose);
-        } while (!region.isLogEmpty());
-    }
-
     /** Whoever is marked can be spared: without them, enough allocations of the group serve. */
-    private void propose(Command command) {
-        if (command instanceof Command.MarkAllocations marks) {
-            StateView view = region.view();
-            TreeMap<JobKey, Integer> markedCounts = new TreeMap<>();
-            for (AllocationId id : marks.ids()) {
-                markedCounts.merge(view.allocation(id).slot().job(), 1, Integer::sum);
-            }
-            markedCounts.forEach((key, markedCount) -> {
-                TaskGroup group = view.job(key).spec().groups().get(0);
-                long servingCount = live(key).stream().filter(this::isServing).count();
+    private static void checkMarks(StateView before, StateView after) {
+        for (Allocation row : after.journal().allocationRows()) {
+            Allocation old = before.allocation(row.id());
+            if (old != null && isMarked(row) && !isMarked(old)) {
+                JobKey key = row.slot().job();
+                TaskGroup group = after.job(key).spec().groups().get(0);
+                long servingCount = after.allocationsOfJob(key).stream()
+                        .filter(other -> isServing(other, after))
+                        .count();
                 int keptCount = group.count() - group.policies().migrate().maxParallel();
-                assertTrue(
-                        servingCount - markedCount >= keptCount,
-                        () -> key + ": " + markedCount + " of " + servingCount + " leave, " + keptCount + " must stay");
-            });
+                assertTrue(servingCount >= keptCount, () -> key + ": " + servingCount + " serve of " + keptCount);
+            }
         }
-        region.write(command);
     }
 
-    private boolean isServing(Allocation row) {
-        return row.status().health() == Health.HEALTHY
-                && !row.history().transition().migrate()
-                && region.view().node(row.nodeId()).status() == NodeStatus.READY;
+    private static boolean isMarked(Allocation row) {
+        return row.history().transition().migrate();
+    }
+
+    private static boolean isServing(Allocation row, StateView view) {
+        return !row.isTerminal()
+                && row.status().health() == Health.HEALTHY
+                && !isMarked(row)
+                && view.node(row.nodeId()).status() == NodeStatus.READY;
     }
 
     private List<Allocation> live(JobKey key) {

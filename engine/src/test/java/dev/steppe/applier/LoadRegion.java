@@ -2,7 +2,6 @@ package dev.steppe.applier;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.steppe.capacity.Occupancy;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.command.CommandOutcome;
@@ -12,9 +11,7 @@ import dev.steppe.leader.BrokerOutput;
 import dev.steppe.leader.EvalBroker;
 import dev.steppe.leader.Lease;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.planner.Claims;
@@ -204,7 +201,7 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
         broker.onView(after, nowMs);
         broker.dispatch(nowMs);
         for (int ordinal : after.journal().nodeOrdinals()) {
-            checkCapacity(after, ordinal);
+            CheckedRegion.checkCapacity(after, ordinal);
         }
         return true;
     }
@@ -222,33 +219,6 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
         outcomes.clear();
         broker.lead(published, nowMs);
         broker.dispatch(nowMs);
-    }
-
-    static void checkCapacity(StateView view, int ordinal) {
-        NodeRow node = view.nodeAt(ordinal);
-        Resources used = Resources.NONE;
-        for (Allocation allocation : view.liveAllocationsOn(ordinal)) {
-            used = used.plus(allocation.resources());
-        }
-        Resources capacity = node.node().capacity();
-        boolean fits = used.cpuMhz() <= capacity.cpuMhz()
-                && used.memoryMb() <= capacity.memoryMb()
-                && used.diskMb() <= capacity.diskMb();
-        assertTrue(fits, () -> "over capacity at " + view.index() + ": " + node);
-        checkHeld(view, node);
-    }
-
-    /** No port, core or device has two owners. */
-    private static void checkHeld(StateView view, NodeRow node) {
-        Occupancy occupancy = null;
-        for (Allocation allocation : view.liveAllocationsOn(node.ordinal())) {
-            if (!allocation.held().isNone()) {
-                occupancy = occupancy == null ? new Occupancy(node.node()) : occupancy;
-                String conflict = occupancy.conflict(allocation.held());
-                assertTrue(conflict == null, () -> "two have " + conflict + " at " + view.index() + ": " + node);
-                occupancy.take(allocation.held());
-            }
-        }
     }
 
     @Override

@@ -3,11 +3,8 @@ package dev.steppe.applier;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.steppe.codec.CommandCodec;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
-import dev.steppe.fsm.EngineFsm;
-import dev.steppe.leader.DeploymentWatcher;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -27,12 +24,10 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.planner.EngineWorld;
-import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
-import dev.steppe.raft.api.machine.EntryPosition;
-import dev.steppe.rank.Shard;
 import dev.steppe.rank.reference.ReferenceScan;
 import dev.steppe.reconcile.JobFixture;
+import dev.steppe.server.SteppedRegion;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,19 +36,19 @@ import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
-import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Random events in one region over some hundred steps: jobs are submitted, changed and stopped, nodes fail and return,
- * releases are faulty, leaders change, planners are late. Checked after every entry: capacity (PL1), one active
- * deployment with correct counters (PL9), max_parallel (PL10). Checked once nothing changes any more: every job has
- * what it should, or is halted, or gives a correct reason (PL4, PL5, PL13); and the log, written and read again, yields
- * the same state (H2).
+ * Random events in one region whose agents work in a random order: jobs are submitted, changed and stopped, nodes fail
+ * and return, releases are faulty, leaders change, planners are late. Checked after every entry: capacity (PL1), one
+ * active deployment with correct counters (PL9), max_parallel (PL10). Checked once nothing changes any more: every job
+ * has what it should, or is halted, or gives a correct reason (PL4, PL5, PL13); and the log, written and read again,
+ * yields the same state (H2).
  */
 final class LongRunTest {
     private static final int JOBS = 5;
     private static final int NODES = 8;
-    private static final int STEPS = 600;
+    private static final int STEPS = 2_000;
+    private static final int DISTURBED_ONE_IN = 20;
     private static final long QUIET_MS = 30_000;
     /** Longer than any deadline, and than the delay of any follow-up. */
     private static final int QUIET_ROUNDS = 40;
@@ -61,46 +56,37 @@ final class LongRunTest {
     @Property(tries = 200, seed = "20261218", shrinking = ShrinkingMode.OFF)
     void endsWithWhatIsWantedOrSaysWhyNot(@ForAll long seed) {
         Life life = new Life(seed);
-        for (int i = 0; i < STEPS; i++) {
-            if (life.random.nextInt(6) == 0) {
-                life.disturb();
+        try (CheckedRegion region = life.region) {
+            for (int i = 0; i < STEPS; i++) {
+                if (life.random.nextInt(DISTURBED_ONE_IN) == 0) {
+                    life.disturb();
+                }
+                region.step(life.random);
             }
-            life.step();
+            life.comeToRest();
+            for (int i = 0; i < JOBS; i++) {
+                checkAtRest(region.view(), JobKey.of("job" + i));
+            }
+            region.restart();
+            region.settle();
         }
-        life.comeToRest();
-        StateView view = life.region.view();
-        for (int i = 0; i < JOBS; i++) {
-            checkAtRest(view, JobKey.of("job" + i));
-        }
-        checkReplay(life.region);
     }
 
-    /** A region, its planners and its clients. */
+    /** A region and its clients. */
     private static final class Life {
         private final SplittableRandom random;
-        private final LoadRegion region = new LoadRegion(new ApplierConfig(4, 30, 2));
-        private final List<RandomPlanner> planners = new ArrayList<>();
-        private final DeploymentWatcher deployments = new DeploymentWatcher(true);
+        private final CheckedRegion region;
 
         Life(long seed) {
             random = new SplittableRandom(seed);
-            for (int i = 0; i < 3; i++) {
-                planners.add(new RandomPlanner(new Planner(new PlannerConfig(new Shard(i, 3), 5 + 20 * i, 16))));
-            }
-            deployments.start(region.view(), 0, region::write);
+            region = new CheckedRegion(SteppedRegion.builder()
+                    .seed(seed)
+                    .planners(3)
+                    .planning(config -> new PlannerConfig(
+                            config.shard(), 5 + 20 * config.shard().position(), 16)));
+            region.checkEntries(LongRunTest::checkEntry);
             for (int i = 0; i < NODES / 2; i++) {
                 register(i);
-            }
-        }
-
-        void step() {
-            RandomPlanner planner = planners.get(random.nextInt(planners.size()));
-            switch (random.nextInt(6)) {
-                case 0 -> planner.look(region);
-                case 1, 2 -> planner.step(region);
-                case 3 -> region.listen();
-                case 4 -> region.flush();
-                default -> applyNext();
             }
         }
 
@@ -108,15 +94,19 @@ final class LongRunTest {
             JobKey key = JobKey.of("job" + random.nextInt(JOBS));
             int node = random.nextInt(NODES);
             switch (random.nextInt(12)) {
-                case 0, 1, 2 -> region.write(new Command.SubmitJob(job(key), Command.ANY_INDEX, 0));
-                case 3 -> region.write(new Command.StopJob(key));
+                case 0, 1, 2 -> region.append(new Command.SubmitJob(job(key), Command.ANY_INDEX, 0));
+                case 3 -> region.append(new Command.StopJob(key));
                 case 4 -> register(node);
-                case 5 -> region.write(new Command.SetNodeStatus(List.of("n" + node), NodeStatus.DOWN));
-                case 6 -> region.write(new Command.SetNodeStatus(List.of("n" + node), NodeStatus.READY));
+                case 5 -> region.append(new Command.SetNodeStatus(List.of("n" + node), NodeStatus.DOWN));
+                case 6 -> region.append(new Command.SetNodeStatus(List.of("n" + node), NodeStatus.READY));
                 case 7, 8 -> report("n" + node);
-                case 9 -> pass(random.nextInt(90_000));
+                case 9 -> region.pass(random.nextInt(90_000));
                 case 10 -> fail(key);
-                default -> changeLeader();
+                default -> {
+                    if (random.nextInt(4) == 0) {
+                        region.restart();
+                    }
+                }
             }
         }
 
@@ -124,40 +114,19 @@ final class LongRunTest {
         void comeToRest() {
             for (int quiet = 0, rounds = 0; quiet < QUIET_ROUNDS; quiet++, rounds++) {
                 assertTrue(rounds < 1_000, "never comes to rest");
-                int entryCount = region.history().size();
+                long index = region.view().index();
                 for (int i = 0; i < NODES; i++) {
                     report("n" + i);
                 }
-                int turns = 0;
-                do {
-                    assertTrue(++turns < 10_000, "planners wait for one another");
-                    for (int i = 0; i < 60; i++) {
-                        step();
-                    }
-                } while (!region.isLogEmpty()
-                        || region.broker().readyCount() > 0
-                        || !planners.stream().allMatch(RandomPlanner::isIdle));
-                quiet = region.history().size() == entryCount ? quiet : -1;
-                pass(QUIET_MS);
-            }
-        }
-
-        private void applyNext() {
-            StateView before = region.view();
-            if (region.applyNext()) {
-                deployments.published(region.view(), region.nowMs(), region::write);
-                checkEntry(before, region.view());
+                region.settle();
+                quiet = region.view().index() == index ? quiet : -1;
+                region.pass(QUIET_MS);
             }
         }
 
         private void register(int node) {
             int amount = 1_000 + 500 * (node % 4);
-            region.write(new Command.RegisterNodes(List.of(EngineWorld.node("n" + node, amount))));
-        }
-
-        private void pass(long ms) {
-            region.pass(ms);
-            deployments.onTime(region.nowMs(), region::write);
+            region.append(new Command.RegisterNodes(List.of(EngineWorld.node("n" + node, amount))));
         }
 
         /** The health of a release follows from its version: odd ones never become healthy, some crash. */
@@ -180,22 +149,16 @@ final class LongRunTest {
                 }
             }
             if (!reports.isEmpty()) {
-                region.write(new Command.ReportAllocations(nodeId, reports));
+                region.append(new Command.ReportAllocations(nodeId, reports));
             }
         }
 
         private void fail(JobKey key) {
             for (Deployment deployment : region.view().deploymentsOfJob(key)) {
                 if (!deployment.status().isTerminal()) {
-                    region.write(new Command.FailDeployment(deployment.id(), StatusReason.OPERATOR, ""));
+                    region.append(new Command.FailDeployment(deployment.id(), StatusReason.OPERATOR, ""));
                 }
             }
-        }
-
-        private void changeLeader() {
-            region.changeTerm(random.nextBoolean());
-            planners.forEach(RandomPlanner::drop);
-            deployments.start(region.view(), region.nowMs(), region::write);
         }
 
         private Job job(JobKey key) {
@@ -334,20 +297,5 @@ final class LongRunTest {
             latest = deployment.version().jobVersion() == job.version() ? deployment : latest;
         }
         return latest;
-    }
-
-    private static void checkReplay(LoadRegion region) {
-        List<StateView> views = new ArrayList<>();
-        EngineFsm second = new EngineFsm(views::add);
-        CommandCodec codec = new CommandCodec();
-        ExpandableArrayBuffer bytes = new ExpandableArrayBuffer();
-        EntryPosition at = new EntryPosition();
-        for (LoadRegion.Applied applied : region.history()) {
-            int lengthBytes = codec.encode(applied.command(), bytes, 0);
-            second.apply(at.at(applied.index(), applied.term(), applied.logTimeMs()), bytes, 0, lengthBytes);
-        }
-        StateView end = region.view();
-        second.applied(end.index(), end.logTimeMs());
-        assertEquals(end.stateHash(), views.get(0).stateHash());
     }
 }

@@ -1,116 +1,196 @@
 package dev.steppe.applier;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
-import dev.steppe.leader.Lease;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.EngineWorld;
-import dev.steppe.planner.EvaluationRun;
-import dev.steppe.planner.EvaluationRun.Step;
-import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.rank.Shard;
 import dev.steppe.reconcile.JobFixture;
+import dev.steppe.server.SteppedRegion;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
+import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.YieldingIdleStrategy;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Planners, applier and apply take their steps in an order drawn from a seed; views and outcomes come late. */
+/** The agents of a region work in an order that a seed or their threads decide, so views and outcomes come late. */
 final class PlacementInterleavingTest {
-    @Test
-    void placesAllOfTheLoadWhateverTheOrder() {
-        for (long seed = 1; seed <= 2; seed++) {
-            SplittableRandom random = new SplittableRandom(seed);
-            LoadRegion region = new LoadRegion(ApplierConfig.DEFAULT);
-            LoadFixture.fill(region);
-            List<Queue> plannerQueues = plannerQueues(seed == 1, 2);
-            for (int i = 0; region.broker().trackedCount() > 0 || !region.isLogEmpty(); i++) {
-                assertTrue(i < 2_000_000, () -> "never done: " + region.counters());
-                step(region, plannerQueues, random);
+    // The load takes about three fifths of its fleet.
+    private static final int NODE_COUNT = 2_000;
+    private static final int JOB_COUNT = 200;
+    private static final int COUNT_PER_JOB = 100;
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void placesAllOfTheLoadWhateverTheOrder(boolean isSharded) {
+        SplittableRandom random = new SplittableRandom(1);
+        try (CheckedRegion region = open(2, isSharded, 4_096)) {
+            placeLoad(region, () -> region.step(random));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void placesAllOfTheLoadWithAThreadForEachPlanner(boolean isSharded) {
+        try (CheckedRegion region = open(2, isSharded, 4_096)) {
+            AtomicReference<Throwable> failure = new AtomicReference<>();
+            List<AgentRunner> runners = region.planners().stream()
+                    .map(planner -> new AgentRunner(new YieldingIdleStrategy(), failure::set, null, planner))
+                    .toList();
+            runners.forEach(AgentRunner::startOnThread);
+            try {
+                placeLoad(region, () -> {
+                    assertNull(failure.get());
+                    region.settleWithoutPlanners();
+                    Thread.yield();
+                });
+            } finally {
+                runners.forEach(AgentRunner::close);
             }
-            LoadFixture.check(region);
-            System.out.println("load, seed " + seed + ": " + region.counters());
         }
     }
 
     @Property(tries = 60, seed = "20261218")
     void leavesNoJobWithoutAnAnswer(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        LoadRegion region = new LoadRegion(new ApplierConfig(3, 20, 1 + random.nextInt(3)));
-        List<Queue> plannerQueues = plannerQueues(random.nextBoolean(), 3);
-        for (int i = 0; i < 400; i++) {
-            if (random.nextInt(8) == 0) {
-                disturb(region, plannerQueues, random);
+        try (CheckedRegion region = open(3, random.nextBoolean(), random.nextBoolean() ? 4_096 : 7)) {
+            for (int i = 0; i < 1_200; i++) {
+                if (random.nextInt(24) == 0) {
+                    disturb(region, random);
+                }
+                region.step(random);
             }
-            step(region, plannerQueues, random);
-        }
-        finish(region, plannerQueues, random);
-        for (int i = 0; i < 6; i++) {
-            checkAnswered(region.view(), JobKey.of("job" + i));
-        }
-    }
-
-    private static List<Queue> plannerQueues(boolean sharded, int count) {
-        List<Queue> plannerQueues = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            Shard shard = sharded ? new Shard(i, count) : Shard.WHOLE;
-            plannerQueues.add(new Queue(new Planner(new PlannerConfig(shard, sharded ? 4_096 : 7, 16))));
-        }
-        return plannerQueues;
-    }
-
-    private static void step(LoadRegion region, List<Queue> plannerQueues, SplittableRandom random) {
-        Queue queue = plannerQueues.get(random.nextInt(plannerQueues.size()));
-        switch (random.nextInt(6)) {
-            case 0 -> queue.view = region.view();
-            case 1, 2 -> queue.step(region);
-            case 3 -> region.listen();
-            case 4 -> region.flush();
-            default -> region.applyNext();
+            // Longer than the follow-up of a failed evaluation takes.
+            for (int i = 0; i < 50; i++) {
+                heal(region);
+                region.pass(10_000);
+                region.settle();
+            }
+            for (int i = 0; i < 6; i++) {
+                checkAnswered(region.view(), JobKey.of("job" + i));
+            }
         }
     }
 
-    private static void disturb(LoadRegion region, List<Queue> plannerQueues, SplittableRandom random) {
+    private static CheckedRegion open(int plannerCount, boolean isSharded, int rowsMax) {
+        return new CheckedRegion(SteppedRegion.builder()
+                .planners(plannerCount)
+                .planning(config -> new PlannerConfig(isSharded ? config.shard() : Shard.WHOLE, rowsMax, 16)));
+    }
+
+    private static void placeLoad(CheckedRegion region, Runnable step) {
+        List<Node> nodes = new ArrayList<>();
+        for (int i = 0; i < NODE_COUNT; i++) {
+            int unit = 1 + i % 3;
+            nodes.add(EngineWorld.node("n" + i, "dc" + i % 2, new Resources(4_000 * unit, 4_096 * unit, 50_000)));
+        }
+        region.apply(new Command.RegisterNodes(nodes));
+        for (int i = 0; i < JOB_COUNT; i++) {
+            region.append(new Command.SubmitJob(loadJob(i), 0, 0));
+        }
+        region.settleWithoutPlanners();
+        List<Evaluation> open = new ArrayList<>();
+        do {
+            step.run();
+            open.clear();
+            region.view().forEachOpenEvaluation(open::add);
+            // An evaluation that has lost five races in a row is leased again a minute later.
+            if (open.stream().allMatch(row -> row.status() == Evaluation.Status.BLOCKED)) {
+                region.pass(100);
+            }
+        } while (!open.isEmpty());
+        checkLoad(region.view());
+    }
+
+    private static Job loadJob(int number) {
+        TaskGroup group = JobFixture.group("web", COUNT_PER_JOB, JobFixture.rolling(1), "a");
+        Task task = group.tasks().get(0);
+        Task sized = new Task(
+                task.name(),
+                task.driver(),
+                300 + 100 * (number % 5),
+                256 + 128 * (number % 5),
+                List.of(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                task.opaque());
+        return JobFixture.job("job" + number, group.withTasks(List.of(sized)));
+    }
+
+    /** Every allocation runs once. */
+    private static void checkLoad(StateView view) {
+        int liveCount = 0;
+        for (int ordinal = 0; ordinal < NODE_COUNT; ordinal++) {
+            liveCount += view.liveAllocationsOn(ordinal).size();
+        }
+        assertEquals(JOB_COUNT * COUNT_PER_JOB, liveCount);
+        for (int i = 0; i < JOB_COUNT; i++) {
+            Job job = loadJob(i);
+            List<Allocation> rows = view.allocationsOfJob(job.key());
+            assertEquals(COUNT_PER_JOB, rows.size());
+            assertEquals(
+                    COUNT_PER_JOB,
+                    rows.stream().map(Allocation::slot).distinct().count());
+            List<Evaluation> evaluations = view.evaluationsOfJob(job.key());
+            for (Evaluation evaluation : evaluations) {
+                assertTrue(evaluation.status().isTerminal(), evaluation::toString);
+            }
+            // An evaluation that lost five races in a row has failed; another one then did the work.
+            assertEquals(
+                    Evaluation.Status.COMPLETE,
+                    evaluations.get(evaluations.size() - 1).status());
+        }
+    }
+
+    private static void disturb(CheckedRegion region, SplittableRandom random) {
         JobKey key = JobKey.of("job" + random.nextInt(6));
         int number = random.nextInt(12);
         String node = "n" + number;
         switch (random.nextInt(9)) {
-            case 0, 1 -> region.write(new Command.SubmitJob(randomJob(random, key), Command.ANY_INDEX, 0));
-            case 2 -> region.write(new Command.StopJob(key));
+            case 0, 1 -> region.append(new Command.SubmitJob(randomJob(random, key), Command.ANY_INDEX, 0));
+            case 2 -> region.append(new Command.StopJob(key));
             case 3, 4 ->
-                region.write(new Command.RegisterNodes(List.of(EngineWorld.node(node, 1_000 + 500 * (number % 4)))));
-            case 5 -> region.write(new Command.SetNodeStatus(List.of(node), NodeStatus.DOWN));
+                region.append(new Command.RegisterNodes(List.of(EngineWorld.node(node, 1_000 + 500 * (number % 4)))));
+            case 5 -> region.append(new Command.SetNodeStatus(List.of(node), NodeStatus.DOWN));
             case 6 -> region.pass(random.nextInt(90_000));
             case 7 -> heal(region);
             default -> {
                 if (random.nextInt(4) == 0) {
-                    region.changeTerm(random.nextBoolean());
-                    plannerQueues.forEach(Queue::drop);
+                    region.restart();
                 }
             }
         }
     }
 
-    private static void heal(LoadRegion region) {
+    private static void heal(CheckedRegion region) {
         for (int i = 0; i < 6; i++) {
             for (Allocation allocation : region.view().allocationsOfJob(JobKey.of("job" + i))) {
-                region.write(new Command.ReportAllocations(
-                        allocation.nodeId(),
-                        List.of(new Command.ReportAllocations.Report(
-                                allocation.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY))));
+                if (!allocation.isTerminal() && allocation.status().health() != Allocation.Health.HEALTHY) {
+                    region.append(new Command.ReportAllocations(
+                            allocation.nodeId(),
+                            List.of(new Command.ReportAllocations.Report(
+                                    allocation.id(), Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY))));
+                }
             }
         }
     }
@@ -119,27 +199,6 @@ final class PlacementInterleavingTest {
         TaskGroup group = JobFixture.group(
                 "web", random.nextInt(7), JobFixture.rolling(random.nextInt(3)), "r" + random.nextInt(2));
         return JobFixture.job(key.id(), group);
-    }
-
-    /** Without further disturbances, and as time passes, no evaluation stays pending. */
-    private static void finish(LoadRegion region, List<Queue> plannerQueues, SplittableRandom random) {
-        int quietCount = 0;
-        for (int round = 0; quietCount < 50; round++) {
-            assertTrue(round < 2_000, () -> "somebody asks for ever: " + region.counters());
-            for (int i = 0; i < 200; i++) {
-                step(region, plannerQueues, random);
-            }
-            quietCount = isQuiet(region, plannerQueues) ? quietCount + 1 : 0;
-            region.pass(10_000);
-        }
-    }
-
-    private static boolean isQuiet(LoadRegion region, List<Queue> plannerQueues) {
-        boolean isIdle = plannerQueues.stream().allMatch(queue -> queue.lease == null);
-        return isIdle
-                && region.isLogEmpty()
-                && region.broker().readyCount() == 0
-                && region.broker().nextDeadlineMs() == Long.MAX_VALUE;
     }
 
     /** PL4: all allocations run, or a blocked evaluation gives the reason, or an update waits for health. */
@@ -163,63 +222,5 @@ final class PlacementInterleavingTest {
         int wanted = job.stopped() ? 0 : job.spec().totalCount();
         assertTrue(live <= wanted, "more run than are wanted");
         assertTrue(live == wanted || !open.isEmpty(), () -> live + " of " + wanted + " and nobody asks: " + key);
-    }
-
-    /** One planner, stepped by the test. */
-    private static final class Queue {
-        private final Planner planner;
-        private @Nullable StateView view;
-        private @Nullable Lease lease;
-        private @Nullable EvaluationRun run;
-        private @Nullable Step step;
-
-        Queue(Planner planner) {
-            this.planner = planner;
-        }
-
-        /** Its leader is gone: the lease belongs to another planner now. */
-        void drop() {
-            lease = null;
-            run = null;
-            step = null;
-        }
-
-        void step(LoadRegion region) {
-            if (view == null) {
-                view = region.view();
-            }
-            if (lease == null) {
-                take(region);
-            } else if (step instanceof Step.Await) {
-                step = run.plan(view);
-            } else if (step instanceof Step.Conclude end) {
-                region.conclude(lease.evaluation(), end);
-                drop();
-            } else if (step instanceof Step.Submit submit && region.hasCapacity()) {
-                step = null;
-                Lease mine = lease;
-                region.offer(submit.plan(), response -> answered(region, mine, response));
-            }
-        }
-
-        private void take(LoadRegion region) {
-            Lease taken = region.lease();
-            if (taken != null) {
-                lease = taken;
-                run = new EvaluationRun(planner, taken.evaluation(), taken.waitIndex());
-                step = new Step.Await(taken.waitIndex());
-            }
-        }
-
-        private void answered(LoadRegion region, Lease requested, PlanAnswer response) {
-            if (lease == null || lease.token() != requested.token()) {
-                return;
-            }
-            step = LoadRegion.step(run, response);
-            if (step == null) {
-                region.broker().nack(requested.evaluation().id(), requested.token(), region.nowMs());
-                drop();
-            }
-        }
     }
 }

@@ -4,9 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.applier.CheckedRegion;
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
-import dev.steppe.leader.DeploymentWatcher;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -22,16 +21,12 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
-import dev.steppe.model.placement.Waiting;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
-import dev.steppe.planner.EvaluationRun.PlanOutcome;
-import dev.steppe.planner.EvaluationRun.Step;
 import dev.steppe.reconcile.JobFixture;
-import java.util.ArrayDeque;
+import dev.steppe.server.SteppedRegion;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
@@ -48,36 +43,38 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ServiceConvergenceTest {
     @Property(tries = 100, seed = "20261227", shrinking = ShrinkingMode.OFF)
     void endsItsDeploymentsAndRunsEachNameOnce(@ForAll long seed) {
-        new Service(seed).play();
+        play(seed);
     }
 
     /** Two names ran twice, a deployment could not reach its goal, a plan was refused for ever, a surplus stayed. */
     @ParameterizedTest
     @ValueSource(longs = {10_016, 10_824, 11_043, 10_142, 104_404})
     void convergesForSeedsOfPastFailures(long seed) {
-        new Service(seed).play();
+        play(seed);
     }
 
-    static final class Service {
+    private static void play(long seed) {
+        try (CheckedRegion region = new CheckedRegion(SteppedRegion.builder())) {
+            new Service(region, seed).play();
+        }
+    }
+
+    private static final class Service {
         private static final JobKey KEY = JobKey.of("web");
         private static final int NODE_COUNT = 5;
         private static final int EVENT_COUNT = 60;
-        private static final int ATTEMPTS_MAX = 20;
         private static final int REST_ROUND_COUNT = 40;
 
-        private final EngineWorld world = new EngineWorld();
-        private final Planner planner = new Planner(PlannerConfig.DEFAULT);
-        private final DeploymentWatcher watcher = new DeploymentWatcher(true);
-        private final Queue<Command> proposals = new ArrayDeque<>();
+        private final CheckedRegion world;
         private final List<Object> trace = new ArrayList<>();
         private final SplittableRandom random;
 
-        Service(long seed) {
+        Service(CheckedRegion world, long seed) {
+            this.world = world;
             random = new SplittableRandom(seed);
         }
 
         void play() {
-            watcher.start(world.view(), world.nowMs(), proposals::add);
             for (int number = 0; number < NODE_COUNT; number++) {
                 register("n" + number);
             }
@@ -131,7 +128,7 @@ final class ServiceConvergenceTest {
 
         private void reconnect(String nodeId) {
             apply(new Command.SetNodeStatus(List.of(nodeId), NodeStatus.READY));
-            for (Allocation allocation : world.live(KEY)) {
+            for (Allocation allocation : live()) {
                 if (allocation.nodeId().equals(nodeId) && allocation.status().client() == ClientStatus.UNKNOWN) {
                     report(allocation, random.nextInt(5) == 0 ? ClientStatus.FAILED : ClientStatus.RUNNING);
                 }
@@ -197,7 +194,7 @@ final class ServiceConvergenceTest {
         }
 
         private List<Allocation> connected() {
-            return world.live(KEY).stream()
+            return live().stream()
                     .filter(allocation -> world.view().node(allocation.nodeId()).status() == NodeStatus.READY)
                     .toList();
         }
@@ -233,14 +230,12 @@ final class ServiceConvergenceTest {
         private void apply(Command command) {
             trace.add(command);
             world.apply(command);
-            watch();
         }
 
-        private void watch() {
-            watcher.published(world.view(), world.nowMs(), proposals::add);
-            while (!proposals.isEmpty()) {
-                apply(proposals.remove());
-            }
+        private List<Allocation> live() {
+            return world.view().allocationsOfJob(KEY).stream()
+                    .filter(allocation -> !allocation.isTerminal())
+                    .toList();
         }
 
         private List<Evaluation> open() {
@@ -249,55 +244,13 @@ final class ServiceConvergenceTest {
             return open;
         }
 
-        /** Plans the evaluations that are due, and those that they cause. */
-        private void evaluate(boolean unblocks) {
-            if (unblocks) {
-                open().stream().filter(Service::isBlocked).findFirst().ifPresent(this::plan);
+        private void evaluate(boolean isRequested) {
+            if (isRequested && open().stream().anyMatch(row -> row.status() == Evaluation.Status.BLOCKED)) {
+                apply(new Command.EvaluateJob(KEY, false));
             }
-            for (Evaluation due = nextDue(); due != null; due = nextDue()) {
-                plan(due);
-            }
+            trace.add("planners work");
+            world.settle();
             checkGroups();
-        }
-
-        private static boolean isBlocked(Evaluation evaluation) {
-            return evaluation.status() == Evaluation.Status.BLOCKED;
-        }
-
-        private Evaluation nextDue() {
-            return open().stream()
-                    .filter(evaluation -> !isBlocked(evaluation) && evaluation.waitUntilMs() <= world.nowMs())
-                    .findFirst()
-                    .orElse(null);
-        }
-
-        /** As in the broker, the evaluation covers an earlier one that is blocked. */
-        private void plan(Evaluation evaluation) {
-            EvaluationRun run = new EvaluationRun(planner, evaluation, 0);
-            Step step = run.plan(world.view());
-            for (int attempt = 0; !(step instanceof Step.Conclude); attempt++) {
-                assertTrue(attempt < ATTEMPTS_MAX, () -> account("the evaluation does not end"));
-                if (step instanceof Step.Submit submit) {
-                    trace.add(submit.plan());
-                    boolean isFull = world.commit(submit.plan()).refusal().isEmpty();
-                    step = run.answered(
-                            isFull ? PlanOutcome.FULL : PlanOutcome.PARTIAL,
-                            world.view().index());
-                    watch();
-                } else {
-                    step = run.plan(world.view());
-                }
-            }
-            Step.Conclude end = (Step.Conclude) step;
-            List<Conclusion> conclusions = new ArrayList<>();
-            for (Evaluation other : open()) {
-                if (isBlocked(other) && other.id() != evaluation.id()) {
-                    conclusions.add(new Conclusion(other.id(), Evaluation.Status.CANCELED, 0, List.of(), Waiting.NONE));
-                }
-            }
-            conclusions.add(
-                    new Conclusion(evaluation.id(), end.status(), end.snapshotIndex(), end.failures(), end.waiting()));
-            apply(new Command.ConcludeEvaluations(EngineWorld.TERM, conclusions));
         }
 
         private void checkGroups() {
