@@ -88,7 +88,7 @@ final class EngineRun {
                 mixed.reserve(ReservationConfig.OFF);
                 world.run(
                         RESERVATIONS_END_MS,
-                        () -> QueueChecker.reservations(world.view()).equals(ReservationConfig.OFF));
+                        () -> Reservations.configOf(world.view()).equals(ReservationConfig.OFF));
                 rest.awaitRest();
             }
         } catch (InvariantViolated violation) {

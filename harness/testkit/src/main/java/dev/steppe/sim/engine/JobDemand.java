@@ -142,23 +142,20 @@ final class JobDemand {
         return hasSucceeded || (row.history().next() == null && ((isBatch && isDone) || hasFailedForGood));
     }
 
-    /**
-     * A node that is not {@code reserved}, and on which an allocation would fit that is due at log time {@code nowMs};
-     * null if there is none.
-     */
+    /** A node on which an allocation would fit that is due at log time {@code nowMs}; null if there is none. */
     @Nullable
-    String unusedNode(Set<String> reserved, long nowMs) {
+    String unusedNode(Outlook outlook, long nowMs) {
         if (job == null || job.stopped() || job.spec().lineage().isParent()) {
             return null;
         }
-        if (job.spec().allAtOnce() && !fitsAtOnce(job, reserved)) {
+        if (job.spec().allAtOnce() && !fitsAtOnce(job, outlook)) {
             return null;
         }
         for (TaskGroup group : job.spec().groups()) {
             if (isPlacing(job, group, nowMs)
-                    && QuotaUsage.hasRoom(view, job.key().namespace(), List.of(group))) {
+                    && QuotaUsage.hasRoom(outlook, job.key().namespace(), List.of(group))) {
                 for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
-                    if (fittingCount(job, group, ordinal, reserved) > 0) {
+                    if (fittingCount(job, group, ordinal, outlook) > 0) {
                         return view.nodeAt(ordinal).node().id();
                     }
                 }
@@ -167,18 +164,16 @@ final class JobDemand {
         return null;
     }
 
-    private long fittingCount(JobVersion current, TaskGroup group, int ordinal, Set<String> reserved) {
+    private long fittingCount(JobVersion current, TaskGroup group, int ordinal, Outlook outlook) {
         String nodeId = view.nodeAt(ordinal).node().id();
-        return reserved.contains(nodeId) || isDoneOn(current, group, nodeId)
-                ? 0
-                : NodeUsage.fittingCount(view, ordinal, current.spec(), group);
+        return isDoneOn(current, group, nodeId) ? 0 : NodeUsage.fittingCount(outlook, ordinal, current.spec(), group);
     }
 
     /**
      * Whether the plan has only to add the missing allocations, and all of them fit. Groups are placed without
      * backtracking, so each earlier allocation may spoil the best node of a later group.
      */
-    private boolean fitsAtOnce(JobVersion current, Set<String> reserved) {
+    private boolean fitsAtOnce(JobVersion current, Outlook outlook) {
         boolean isSettled = live.stream()
                 .allMatch(row -> current.equals(versionOf(row, view))
                         && row.status().client() != ClientStatus.UNKNOWN
@@ -187,7 +182,7 @@ final class JobDemand {
         for (TaskGroup group : current.spec().groups()) {
             int missingCount = Math.max(0, missingCount(group));
             long room = IntStream.range(0, view.nodeCount())
-                    .mapToLong(ordinal -> fittingCount(current, group, ordinal, reserved))
+                    .mapToLong(ordinal -> fittingCount(current, group, ordinal, outlook))
                     .sorted()
                     .limit(Math.max(0, view.nodeCount() - missing.size()))
                     .sum();
@@ -196,7 +191,7 @@ final class JobDemand {
             }
             missing.addAll(Collections.nCopies(missingCount, group));
         }
-        return isSettled && QuotaUsage.hasRoom(view, current.key().namespace(), missing);
+        return isSettled && QuotaUsage.hasRoom(outlook, current.key().namespace(), missing);
     }
 
     /** Whether a planner would place an allocation of the group's current version, if it found a node. */

@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -39,24 +40,36 @@ final class NodeUsage {
     private long cpuMhz;
     private long memoryMb;
     private long diskMb;
+    // Parts that are held without being chosen.
+    private long heldPortCount;
+    private long heldCoreCount;
+    private long heldDeviceCount;
 
     NodeUsage(Node node) {
         this.node = node;
     }
 
-    /** How many more allocations of the group the node could take now, without preemption. */
-    static long fittingCount(StateView view, int ordinal, Job job, TaskGroup group) {
+    /** How many more allocations of the group the node could take, without preemption. */
+    static long fittingCount(Outlook outlook, int ordinal, Job job, TaskGroup group) {
+        StateView view = outlook.view();
         NodeRow row = view.nodeAt(ordinal);
-        if (!acceptsWork(row) || !admits(row.node(), job, group) || !reachesVolumes(view, row.node(), job, group)) {
+        if (!acceptsWork(row)
+                || outlook.closedNodeIds().contains(row.node().id())
+                || !admits(row.node(), job, group)
+                || !reachesVolumes(view, row.node(), job, group)) {
             return 0;
         }
         NodeUsage usage = new NodeUsage(row.node());
-        List<Allocation> live = view.liveAllocationsOn(ordinal);
+        Predicate<Allocation> stay = outlook.nodes().stay();
+        List<Allocation> live =
+                view.liveAllocationsOn(ordinal).stream().filter(stay).toList();
         live.forEach(allocation -> usage.addAmounts(allocation.resources()));
-        Stream.concat(live.stream(), view.shuttingDownOn(ordinal).stream()).forEach(allocation -> {
-            usage.addPorts(allocation.held());
-            usage.addCoresAndDevices(allocation.held());
-        });
+        Stream.concat(live.stream(), view.shuttingDownOn(ordinal).stream().filter(stay))
+                .forEach(allocation -> {
+                    usage.addPorts(allocation.held());
+                    usage.addCoresAndDevices(allocation.held());
+                });
+        outlook.nodes().holds().forEach(hold -> usage.hold(hold.group(), hold.countOn(ordinal)));
         if (wantsDistinctHosts(group) || job.type().isOnEveryNode()) {
             return ofGroup(live, job.key(), group.name()).isEmpty() ? Math.min(1, usage.fittingCount(group)) : 0;
         }
@@ -185,6 +198,22 @@ final class NodeUsage {
         diskMb += amounts.diskMb();
     }
 
+    /** Sets aside the most that so many allocations may take: each share of a device may get a device of its own. */
+    private void hold(TaskGroup group, long count) {
+        for (long i = 0; i < count; i++) {
+            addAmounts(amounts(group, node));
+            heldCoreCount += task(group).needs().coreCount();
+            heldDeviceCount += (gpuThousandths(group) + WHOLE_DEVICE - 1) / WHOLE_DEVICE;
+            for (NetworkAsk.Port port : group.needs().network().ports()) {
+                if (port.isStatic()) {
+                    ports.add(port.staticPort());
+                } else {
+                    heldPortCount++;
+                }
+            }
+        }
+    }
+
     /** Returns whether all were free. */
     boolean addPorts(Held held) {
         boolean areFree = true;
@@ -230,6 +259,7 @@ final class NodeUsage {
         long freePortCount = equipment.ports().dynamicMax()
                 - equipment.ports().dynamicMin()
                 + 1L
+                - heldPortCount
                 - ports.stream().filter(port -> isDynamic(node, port)).count();
         LongStream byStaticPorts = requested.stream()
                 .filter(NetworkAsk.Port::isStatic)
@@ -242,15 +272,18 @@ final class NodeUsage {
                         freePortCount,
                         requested.stream().filter(port -> !port.isStatic()).count()),
                 times(
-                        equipment.cores().ids().size() - cores.size(),
+                        equipment.cores().ids().size() - cores.size() - heldCoreCount,
                         task(group).needs().coreCount()),
                 fittingDeviceCount(gpuThousandths(group)));
         return LongStream.concat(byStaticPorts, byAmounts).min().orElseThrow();
     }
 
     private long fittingDeviceCount(int thousandths) {
+        long wholeCount = deviceIds().size() - deviceThousandths.size() - heldDeviceCount;
         if (thousandths % WHOLE_DEVICE == 0) {
-            return times(deviceIds().size() - deviceThousandths.size(), thousandths / WHOLE_DEVICE);
+            return times(wholeCount, thousandths / WHOLE_DEVICE);
+        } else if (heldDeviceCount > 0) {
+            return times(wholeCount, 1);
         }
         return deviceIds().stream()
                 .mapToLong(id -> times(WHOLE_DEVICE - deviceThousandths.getOrDefault(id, 0), thousandths))

@@ -6,6 +6,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.sim.engine.Outlook.Load;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.Set;
@@ -33,10 +34,6 @@ final class QueueChecker {
         this.findings = findings;
     }
 
-    static ReservationConfig reservations(StateView view) {
-        return QueueSettings.OF_REGION.valueOr(view, "", ReservationConfig.OFF);
-    }
-
     /** Call it about once a second, with the leader's log time and its queue. */
     void check(StateView view, long nowMs, Supplier<QueueStatus> queue) {
         SortedMap<JobKey, Idle> stillIdle = new TreeMap<>();
@@ -57,25 +54,29 @@ final class QueueChecker {
     }
 
     /**
-     * A node that the job could use; null if there is none. A node is excused while the leader holds it for a job of
-     * higher priority, or of the same if reservations are timed.
+     * A node that the job could use; null if there is none. The nodes that the leader holds for a job that may be ahead
+     * are excused, and the quota that such a job needs.
      */
     @Nullable
     String unusedNode(StateView view, JobKey key, long nowMs, Supplier<QueueStatus> queue) {
         JobVersion job = view.job(key);
         JobDemand demand = new JobDemand(view, key);
-        String nodeId = demand.unusedNode(Set.of(), nowMs);
-        boolean isTimed = reservations(view).afterMs() != ReservationConfig.NEVER;
-        if (job == null || nodeId == null || !(isTimed || (reservations(view).byPriority() && runsBatchWork(view)))) {
+        String nodeId = demand.unusedNode(Outlook.present(view), nowMs);
+        boolean isTimed = Reservations.configOf(view).afterMs() != ReservationConfig.NEVER;
+        if (job == null
+                || nodeId == null
+                || !(isTimed || (Reservations.configOf(view).byPriority() && runsBatchWork(view)))) {
             return nodeId;
         }
-        int priorityMin = job.spec().priority() + (isTimed ? 0 : 1);
+        int priorityMin = job.spec().priority()
+                + (isTimed || !QueueSettings.WEIGHTS.keys(view).isEmpty() ? 0 : 1);
         Set<String> reserved = queue.get().jobs().stream()
                 .filter(holder -> !holder.job().equals(key) && holder.priority() >= priorityMin)
                 .flatMap(holder -> holder.reserved().nodeIds().stream())
                 .collect(Collectors.toSet()); // look-up only
         findings.metIf(reserved.contains(nodeId), EngineMark.NODE_RESERVED);
-        return demand.unusedNode(reserved, nowMs);
+        Load held = new Load(row -> true, new Reservations(view).possibleAgainst(job, nowMs));
+        return demand.unusedNode(new Outlook(view, Load.PRESENT, held, reserved), nowMs);
     }
 
     private static boolean runsBatchWork(StateView view) {

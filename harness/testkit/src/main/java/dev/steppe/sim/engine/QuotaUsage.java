@@ -6,27 +6,41 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.state.StateView;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** What the live allocations under a quota use, summed from their rows. All devices of the simulation are GPUs. */
 record QuotaUsage(long cpuMhz, long memoryMb, long gpuThousandths) {
     private static final QuotaUsage NONE = new QuotaUsage(0, 0, 0);
 
-    /** Of the namespaces that have the quota in {@code assignments}, in {@code view}. */
-    private static QuotaUsage of(String quota, StateView assignments, StateView view) {
-        List<String> namespaces = Quota.ASSIGNMENTS.keys(assignments).stream()
-                .filter(namespace ->
-                        Quota.ASSIGNMENTS.valueOr(assignments, namespace, "").equals(quota))
-                .toList();
+    static QuotaUsage sum(Stream<Allocation> rows) {
         QuotaUsage sum = NONE;
-        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
-            for (Allocation row : view.liveAllocationsOn(ordinal)) {
-                if (namespaces.contains(row.slot().job().namespace())) {
-                    sum = sum.plus(row.resources().cpuMhz(), row.resources().memoryMb(), thousandths(row.held()));
-                }
-            }
+        for (Allocation row : rows.toList()) {
+            sum = sum.plus(row.resources().cpuMhz(), row.resources().memoryMb(), thousandths(row.held()));
         }
         return sum;
+    }
+
+    /** Empty if it has none. */
+    static String quotaOf(StateView view, String namespace) {
+        return Quota.ASSIGNMENTS.valueOr(view, namespace, "");
+    }
+
+    /** The live allocations in {@code view} of the namespaces that have the quota in {@code assignments}. */
+    private static Stream<Allocation> rowsUnder(String quota, StateView assignments, StateView view) {
+        List<String> namespaces = Quota.ASSIGNMENTS.keys(assignments).stream()
+                .filter(namespace -> quotaOf(assignments, namespace).equals(quota))
+                .toList();
+        return IntStream.range(0, view.nodeCount())
+                .mapToObj(view::liveAllocationsOn)
+                .flatMap(List::stream)
+                .filter(row -> namespaces.contains(row.slot().job().namespace()));
+    }
+
+    private static QuotaUsage of(String quota, StateView assignments, StateView view) {
+        return sum(rowsUnder(quota, assignments, view));
     }
 
     static long thousandths(Held held) {
@@ -49,17 +63,40 @@ record QuotaUsage(long cpuMhz, long memoryMb, long gpuThousandths) {
     }
 
     /** Whether the quota of the namespace, if it has one, allows one more allocation for each item of the list. */
-    static boolean hasRoom(StateView view, String namespace, List<TaskGroup> allocations) {
-        String quota = Quota.ASSIGNMENTS.valueOr(view, namespace, "");
+    static boolean hasRoom(Outlook outlook, String namespace, List<TaskGroup> allocations) {
+        StateView view = outlook.view();
+        String quota = quotaOf(view, namespace);
         if (quota.isEmpty()) {
             return true;
         }
-        QuotaUsage before = of(quota, view, view);
-        QuotaUsage after = before;
-        for (TaskGroup group : allocations) {
-            after = after.plus(NodeUsage.cpuMhz(group), NodeUsage.memoryMb(group), NodeUsage.gpuThousandths(group));
+        QuotaUsage before =
+                sum(rowsUnder(quota, view, view).filter(outlook.quotas().stay()));
+        for (Outlook.Hold hold : outlook.quotas().holds()) {
+            if (quotaOf(view, hold.job().key().namespace()).equals(quota)) {
+                before = before.plus(Collections.nCopies(hold.count(), hold.group()));
+            }
         }
-        return after.isWithin(limit(view, quota), before);
+        return before.plus(allocations).isWithin(limit(view, quota), before);
+    }
+
+    /** Whether each amount is 0 or smaller than that of {@code other}, which is not 0 altogether. */
+    boolean isBelow(QuotaUsage other) {
+        return !other.equals(NONE)
+                && (cpuMhz == 0 || cpuMhz < other.cpuMhz)
+                && (memoryMb == 0 || memoryMb < other.memoryMb)
+                && (gpuThousandths == 0 || gpuThousandths < other.gpuThousandths);
+    }
+
+    QuotaUsage times(int factor) {
+        return new QuotaUsage(factor * cpuMhz, factor * memoryMb, factor * gpuThousandths);
+    }
+
+    private QuotaUsage plus(List<TaskGroup> allocations) {
+        QuotaUsage sum = this;
+        for (TaskGroup group : allocations) {
+            sum = sum.plus(NodeUsage.cpuMhz(group), NodeUsage.memoryMb(group), NodeUsage.gpuThousandths(group));
+        }
+        return sum;
     }
 
     private static QuotaLimit limit(StateView view, String quota) {
