@@ -69,14 +69,15 @@ public final class Course {
         if (isCalm || choiceCount < 2) {
             return 0;
         }
-        String name = stream + " " + ++counts.computeIfAbsent(stream, unused -> new int[1])[0];
+        int number = ++counts.computeIfAbsent(stream, unused -> new int[1])[0];
         if (random == null) {
+            String name = stream + " " + number;
             reached.add(new Point(name, choiceCount));
             return Math.min(choiceCount - 1, deviations.getOrDefault(name, 0));
         }
         int choice = random.hits(permille) ? 1 + random.below(choiceCount - 1) : 0;
         if (choice > 0) {
-            deviations.put(name, choice);
+            deviations.put(stream + " " + number, choice);
         }
         return choice;
     }

@@ -53,13 +53,31 @@ record QuotaUsage(long cpuMhz, long memoryMb, long gpuThousandths) {
     static void check(AppliedEntry entry, Findings findings) {
         StateView view = entry.after();
         for (String quota : Quota.TABLE.keys(view)) {
+            if (isUntouched(entry, quota)) {
+                continue;
+            }
             QuotaUsage used = of(quota, view, view);
-            boolean isWithin = used.isWithin(limit(view, quota), of(quota, view, entry.before()));
+            QuotaLimit limit = limit(view, quota);
+            boolean isWithin = used.isWithin(limit, NONE) || used.isWithin(limit, of(quota, view, entry.before()));
             findings.check(isWithin, "PL16", "the quota " + quota + " is exceeded by", used);
             boolean isCounted = view.quotaUsage(quota).cpuMhz() == used.cpuMhz
                     && view.quotaUsage(quota).memoryMb() == used.memoryMb;
             findings.check(isCounted, "H5", "the state has another usage of the quota " + quota + " than", used);
         }
+    }
+
+    /** Whether the result is that of the entry before. {@link ReadsChecker} holds the journal to be complete. */
+    private static boolean isUntouched(AppliedEntry entry, String quota) {
+        StateView view = entry.after();
+        for (Allocation row : view.journal().allocationRows()) {
+            Allocation old = entry.before().allocation(row.id());
+            if ((old == null || old.isTerminal() != row.isTerminal())
+                    && quotaOf(view, row.slot().job().namespace()).equals(quota)) {
+                return false;
+            }
+        }
+        return view.journal().keys().stream().noneMatch(Quota::isStoredUnder)
+                && view.quotaUsage(quota).equals(entry.before().quotaUsage(quota));
     }
 
     /** Whether the quota of the namespace, if it has one, allows one more allocation for each item of the list. */

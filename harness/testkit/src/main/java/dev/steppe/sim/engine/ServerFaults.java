@@ -3,6 +3,7 @@ package dev.steppe.sim.engine;
 import dev.steppe.fault.Nemesis;
 import dev.steppe.fault.SeededRandom;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Injects the faults of servers: at random times, and into the leader right after a {@link Step}. */
 final class ServerFaults {
@@ -14,6 +15,9 @@ final class ServerFaults {
     private static final long HANG_MS = 70_000;
 
     private static final long STALL_MAX_MS = 1_500;
+    private static final List<String> POINTS = Stream.of(Step.values())
+            .map(step -> "leader after " + Findings.label(step))
+            .toList();
 
     /** How a leader fails; the first is the choice of a calm run. */
     enum LeaderFault {
@@ -67,7 +71,7 @@ final class ServerFaults {
 
     /** The leader has taken a step; a fault strikes when the current duty cycle is over. */
     void reached(Step step, EngineServer leader) {
-        String point = "leader after " + Findings.label(step);
+        String point = POINTS.get(step.ordinal());
         int choice = world.course().choose(point, world.setup().rates().step(), LeaderFault.ALL.size());
         if (choice > 0) {
             LeaderFault fault = LeaderFault.ALL.get(choice);
