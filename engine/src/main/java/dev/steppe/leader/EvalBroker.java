@@ -8,12 +8,14 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Status;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.planner.Claims;
+import dev.steppe.planner.Shortfall;
 import dev.steppe.queue.JobQueue;
 import dev.steppe.queue.QueueView;
 import dev.steppe.state.StateView;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
@@ -41,6 +43,9 @@ public final class EvalBroker {
     private final Map<JobKey, JobEvaluations> jobs = new HashMap<>(); // look-up only, never iterated
     private final TreeSet<TrackedEvaluation> ready = new TreeSet<>(TrackedEvaluation.READY_ORDER);
     private final TreeSet<TrackedEvaluation> timers = new TreeSet<>(TrackedEvaluation.TIMER_ORDER);
+    /** Of the evaluations that the current view concludes, for the blocked evaluations that follow in it. */
+    private final Map<JobKey, Shortfall> shortfalls = new TreeMap<>();
+
     private final JobQueue queue;
     private long resetIndex;
     private long lastToken;
@@ -84,6 +89,7 @@ public final class EvalBroker {
                 observe(row, nowMs);
             }
         }
+        shortfalls.clear();
     }
 
     /**
@@ -132,13 +138,15 @@ public final class EvalBroker {
      *
      * @param failedUnder the claims of the planner's last attempt; null if it submitted placements
      */
-    public boolean response(Conclusion conclusion, long token, @Nullable Claims failedUnder, long nowMs) {
+    public boolean response(
+            Conclusion conclusion, long token, Shortfall shortfall, @Nullable Claims failedUnder, long nowMs) {
         TrackedEvaluation leased = leased(conclusion.evalId(), token);
         if (leased == null || endIfCancelled(leased, nowMs)) {
             return false;
         }
         leased.hasResponse = true;
         leased.failedUnder = failedUnder;
+        leased.shortfall = shortfall;
         if (failedUnder != null && leased.isRepeatedBy(conclusion)) {
             blockAgain(leased, leased.job, nowMs);
             return false;
@@ -327,8 +335,11 @@ public final class EvalBroker {
         tracked.phase = Phase.BLOCKED;
         job.blocked = tracked;
         job.isWakePending = false;
-        queue.add(tracked.row(), tracked.failedUnder, nowMs);
+        Shortfall shortfall =
+                tracked.shortfall == null ? shortfalls.get(tracked.row().job()) : tracked.shortfall;
+        queue.add(tracked.row(), shortfall, tracked.failedUnder, nowMs);
         tracked.failedUnder = null;
+        tracked.shortfall = null;
         if (tracked.row().trigger() == Trigger.MAX_PLAN_ATTEMPTS) {
             // Its plans were rejected by races: it is retried without new capacity.
             arm(tracked, nowMs + config.retryMs());
@@ -355,6 +366,8 @@ public final class EvalBroker {
         // An evaluation with placement failures leaves them to the blocked evaluation that it created.
         if (row.status() == Status.COMPLETE && row.failures().isEmpty()) {
             cancelBlocked(job, row, nowMs);
+        } else if (row.status() == Status.COMPLETE && known.shortfall != null) {
+            shortfalls.put(row.job(), known.shortfall);
         }
         enqueueNext(job, nowMs);
         if (job.trackedCount == 0) {

@@ -7,6 +7,7 @@ import dev.steppe.metrics.ServerMeter;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Claims;
+import dev.steppe.planner.Shortfall;
 import dev.steppe.queue.QueueView;
 import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
@@ -306,7 +307,7 @@ final class EvaluationDispatcher {
         if (conclusion == null) {
             broker.postpone(end.lease().evaluation().id(), end.lease().token(), nowMs);
         } else {
-            conclude(end.lease(), conclusion, end.failedUnder());
+            conclude(end.lease(), conclusion, end.shortfall(), end.failedUnder());
         }
     }
 
@@ -320,7 +321,7 @@ final class EvaluationDispatcher {
         if (conclusion == null || failedOnce.add(lease.evaluation().id())) {
             broker.nack(lease.evaluation().id(), lease.token(), nowMs);
         } else {
-            conclude(lease, conclusion, failure.failedUnder());
+            conclude(lease, conclusion, Shortfall.NONE, failure.failedUnder());
         }
     }
 
@@ -334,8 +335,8 @@ final class EvaluationDispatcher {
         return true;
     }
 
-    private void conclude(Lease lease, Conclusion conclusion, @Nullable Claims failedUnder) {
-        if (broker.response(conclusion, lease.token(), failedUnder, nowMs)) {
+    private void conclude(Lease lease, Conclusion conclusion, Shortfall shortfall, @Nullable Claims failedUnder) {
+        if (broker.response(conclusion, lease.token(), shortfall, failedUnder, nowMs)) {
             conclusions.add(conclusion);
         }
     }

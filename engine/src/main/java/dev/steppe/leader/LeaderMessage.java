@@ -7,6 +7,7 @@ import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.LinkEvent;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.planner.Claims;
+import dev.steppe.planner.Shortfall;
 import dev.steppe.region.RegionMessage;
 import dev.steppe.region.spi.RolloutIntent;
 import dev.steppe.state.StateView;
@@ -106,7 +107,9 @@ public sealed interface LeaderMessage {
             Lease lease,
             long term,
             @Nullable Conclusion conclusion,
-            @Nullable Claims failedUnder) implements Internal {
+            Shortfall shortfall,
+            @Nullable Claims failedUnder)
+            implements Internal {
         @Override
         public void deliver(LeaderAgent leader) {
             leader.dispatcher().onFinished(this);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param token identifies this delivery; a token of an earlier one is refused
  * @param waitIndex the planner needs a view at or above this, which contains the effects of the job's last plan
  * @param expiresAtMs log time at which another planner may get the evaluation, unless extended
- * @param waitingAs the position of the job in the queue; null if it does not wait
+ * @param waitingAs the position of the job in the queue; null if no job waits
  * @param readyNs when the evaluation became ready for a planner; only for measurements
  */
 public record Lease(
@@ -23,6 +23,6 @@ public record Lease(
         long readyNs) {
     /** The position from which the job competes for claimed nodes. */
     public QueuePosition position() {
-        return waitingAs == null ? QueuePosition.of(evaluation) : waitingAs;
+        return waitingAs == null ? new QueuePosition(evaluation.priority(), evaluation.id()) : waitingAs;
     }
 }

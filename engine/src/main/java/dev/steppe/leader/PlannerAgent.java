@@ -12,6 +12,7 @@ import dev.steppe.planner.EvaluationRun;
 import dev.steppe.planner.EvaluationRun.PlanOutcome;
 import dev.steppe.planner.EvaluationRun.Step;
 import dev.steppe.planner.Planner;
+import dev.steppe.planner.Shortfall;
 import dev.steppe.runtime.Mailbox;
 import dev.steppe.runtime.Published;
 import dev.steppe.runtime.WakeableAgent;
@@ -393,9 +394,10 @@ final class PlannerAgent implements WakeableAgent {
                 ? new Conclusion(
                         work.lease.evaluation().id(), end.status(), end.snapshotIndex(), end.failures(), end.waiting())
                 : null;
+        Shortfall shortfall = work.step instanceof Step.Conclude end ? end.shortfall() : Shortfall.NONE;
         Claims failedUnder = work.hasPlaced ? null : work.claims;
         return work.hasFailed
                 ? new LeaderMessage.LeaseFailed(this, work.lease, term, conclusion, failedUnder)
-                : new LeaderMessage.LeaseFinished(this, work.lease, term, conclusion, failedUnder);
+                : new LeaderMessage.LeaseFinished(this, work.lease, term, conclusion, shortfall, failedUnder);
     }
 }

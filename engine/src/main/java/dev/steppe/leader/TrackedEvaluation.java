@@ -5,6 +5,7 @@ import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.planner.Claims;
+import dev.steppe.planner.Shortfall;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +77,10 @@ final class TrackedEvaluation {
     /** The claims under which its last planner placed nothing, until the log has that response. */
     @Nullable
     Claims failedUnder;
+
+    /** What that planner could not place, equally long. */
+    @Nullable
+    Shortfall shortfall;
 
     TrackedEvaluation(Evaluation row, JobEvaluations job) {
         this.job = job;

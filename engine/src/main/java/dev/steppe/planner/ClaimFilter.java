@@ -3,12 +3,16 @@ package dev.steppe.planner;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.rank.PlacementSearch;
+import dev.steppe.state.proposal.ProposedState;
+import java.util.function.Predicate;
 import org.agrona.collections.Int2IntHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the allocations of one attempt from nodes that jobs ahead in the queue claim. Used for one attempt. */
+/** Keeps the allocations of one attempt from the amounts that jobs ahead in the queue claim. Used for one attempt. */
 final class ClaimFilter {
     static final String GRANTED = "granted to a job ahead in the queue";
     static final String RESERVED = "reserved for a job ahead in the queue";
@@ -16,6 +20,9 @@ final class ClaimFilter {
     private final Claims claims;
     private final JobKey job;
     private final QueuePosition position;
+    private final PlacementSearch search;
+    private final ProposedState proposal;
+    private final Predicate<Precedence> binds;
     private final Int2IntHashMap placedCounts = new Int2IntHashMap(0); // by ordinal, on claimed nodes
     /** How many more allocations may go to nodes that are granted at the job's own priority. */
     private int shareLeft;
@@ -24,21 +31,32 @@ final class ClaimFilter {
 
     private boolean sparesLaterJobs = true;
     private boolean hasSpared;
+    private @Nullable TaskGroup lastGroup;
+    private NodeAmounts lastNeed = NodeAmounts.NONE;
 
-    private ClaimFilter(Claims claims, Job job, QueuePosition position) {
+    private ClaimFilter(
+            Claims claims, Job job, QueuePosition position, PlacementSearch search, ProposedState proposal) {
         this.claims = claims;
         this.job = job.key();
         this.position = position;
+        this.search = search;
+        this.proposal = proposal;
+        binds = precedence -> precedence.binds(job.key(), position);
         shareLeft = claims.hasShares() && !job.allAtOnce() ? claims.grantedTo(job.key()) : Integer.MAX_VALUE;
     }
 
     /**
      * Null if no claim concerns the job. Jobs that run on every node have no other node to go to, and ignore claims.
      */
-    static @Nullable ClaimFilter of(Claims claims, @Nullable JobVersion job, QueuePosition position) {
+    static @Nullable ClaimFilter of(
+            Claims claims,
+            @Nullable JobVersion job,
+            QueuePosition position,
+            PlacementSearch search,
+            ProposedState proposal) {
         return claims.isEmpty() || job == null || job.spec().type().isOnEveryNode()
                 ? null
-                : new ClaimFilter(claims, job.spec(), position);
+                : new ClaimFilter(claims, job.spec(), position, search, proposal);
     }
 
     /** The next allocation replaces one on this node that is no smaller; null = it does not. */
@@ -47,8 +65,8 @@ final class ClaimFilter {
     }
 
     /**
-     * From now on admits the nodes that are granted to jobs behind this one, which lose their turn if it goes there.
-     * Returns whether a search has passed over such a node.
+     * From now on admits what is granted to jobs behind this one, which lose their turn if it goes there. Returns
+     * whether a search has passed over such a node.
      */
     boolean widen() {
         boolean wasNarrower = sparesLaterJobs && hasSpared;
@@ -59,31 +77,32 @@ final class ClaimFilter {
     /** Why the next allocation, of {@code group}, must not use the node; null if it may. */
     @Nullable
     String refusal(int ordinal, TaskGroup group) {
+        FutureView future = claims.future();
+        if (future != null) {
+            return leaves(future.claimedOn(ordinal), ordinal, group) ? null : RESERVED;
+        }
         NodeClaim claim = claims.on(ordinal);
-        if (claim == null || ordinal == replacedOn) {
+        if (claim == null
+                || ordinal == replacedOn
+                || (shareLeft > 0 && placedCounts.get(ordinal) < claim.grantedTo(job))) {
             return null;
         }
-        if (shareLeft <= 0 && claim.isGrantedAt(position.priority())) {
+        NodeAmounts ahead = granted(claim, false);
+        if (!leaves(ahead, ordinal, group)) {
             return GRANTED;
         }
-        if (placedCounts.get(ordinal) < claim.grantedTo(job)) {
-            return null;
-        }
-        if (claim.isGrantedBefore(position)) {
-            return GRANTED;
-        }
-        if (sparesLaterJobs && claim.isGrantedToOtherThan(job)) {
+        if (sparesLaterJobs && !leaves(granted(claim, true), ordinal, group)) {
             hasSpared = true;
             return GRANTED;
         }
-        NodeClaim.Reservation reservation = claim.reservation();
-        if (reservation == null
-                || reservation.job().equals(job)
-                || !reservation.lastAdmitted().isBefore(position)) {
+        if (claim.reservations().isEmpty()) {
             return null;
         }
         long runMs = group.policies().maxRunDurationMs();
-        return runMs != 0 && runMs <= reservation.backfillMs(claims.nowMs()) ? null : RESERVED;
+        long endMs = runMs == 0 ? Long.MAX_VALUE : claims.endMs(runMs);
+        NodeAmounts need = needOn(ordinal, group);
+        NodeAmounts free = freeFor(need, ordinal).minus(ahead);
+        return NodeClaim.spare(free, claim.reservations(), binds, endMs).covers(need) ? null : RESERVED;
     }
 
     /** An allocation was placed on the node. */
@@ -93,5 +112,48 @@ final class ClaimFilter {
             placedCounts.put(ordinal, placedCounts.get(ordinal) + 1);
             shareLeft -= claim.isGrantedAt(position.priority()) ? 1 : 0;
         }
+    }
+
+    /** The sum of the grants that come before the next allocation, and perhaps of those of later jobs. */
+    private NodeAmounts granted(NodeClaim claim, boolean includesLater) {
+        NodeAmounts sum = null;
+        for (int i = 0; i < claim.grants().size(); i++) {
+            NodeClaim.Grant grant = claim.grants().get(i);
+            boolean isOutOfTurn = shareLeft <= 0 && grant.position().priority() == position.priority();
+            if (isOutOfTurn
+                    || ((includesLater || grant.position().isBefore(position))
+                            && !grant.job().equals(job))) {
+                sum = sum == null ? grant.amounts() : sum.plus(grant.amounts());
+            }
+        }
+        return sum == null ? NodeAmounts.NONE : sum;
+    }
+
+    /** Whether the allocation fits beside {@code claimed}. Without a claim it may also fit by preemption. */
+    private boolean leaves(NodeAmounts claimed, int ordinal, TaskGroup group) {
+        if (claimed.equals(NodeAmounts.NONE)) {
+            return true;
+        }
+        NodeAmounts need = needOn(ordinal, group);
+        return freeFor(need, ordinal).minus(claimed).covers(need);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Comparing groups costs more than reading one.
+    private NodeAmounts needOn(int ordinal, TaskGroup group) {
+        if (group != lastGroup) {
+            lastGroup = group;
+            lastNeed = NodeAmounts.of(group);
+        }
+        return lastNeed.on(ordinal, proposal.view());
+    }
+
+    /** Cores and devices are counted only if {@code need} has any. */
+    private NodeAmounts freeFor(NodeAmounts need, int ordinal) {
+        Resources free = search.free(ordinal);
+        NodeAmounts amounts = NodeAmounts.of(free.cpuMhz(), free.memoryMb(), free.diskMb());
+        return need.hasParts()
+                ? amounts.plus(
+                        NodeAmounts.partsOf(proposal.view().nodeAt(ordinal).node(), proposal.heldOn(ordinal)))
+                : amounts;
     }
 }

@@ -1,24 +1,26 @@
 package dev.steppe.planner;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Usage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes of one view that waiting jobs claim, which planners keep other jobs from
+ * What waiting jobs claim of the nodes and quotas in one view, and what planners keep other jobs from
  * ({@code engine/docs/jobs/queue.md#claims}). Immutable; the leader publishes it with that view.
  */
 public final class Claims {
     /** No job waits. */
-    public static final Claims NONE = new Claims(0, 0, new NodeClaim[0], false);
+    public static final Claims NONE = none(0);
 
     private final long viewIndex;
     private final long nowMs;
     private final @Nullable NodeClaim[] byOrdinal;
     private final boolean hasShares;
-    private final List<QuotaGrant> quotaGrants;
+    private final List<QuotaClaim> quotaClaims;
+    private final @Nullable FutureView future;
 
     /**
      * Claims in the view at {@code viewIndex}, at log time {@code nowMs}.
@@ -26,22 +28,33 @@ public final class Claims {
      * @param byOrdinal may be shorter than the fleet; must not be written any more
      * @param hasShares whether namespaces have weights: a job then gets no more than its grants, however old it is
      */
-    public Claims(long viewIndex, long nowMs, @Nullable NodeClaim[] byOrdinal, boolean hasShares) {
-        this(viewIndex, nowMs, byOrdinal, hasShares, List.of());
-    }
-
-    /** The same with the parts of quotas that belong to the granted nodes. */
     public Claims(
             long viewIndex,
             long nowMs,
             @Nullable NodeClaim[] byOrdinal,
             boolean hasShares,
-            List<QuotaGrant> quotaGrants) {
-        this.quotaGrants = quotaGrants;
+            List<QuotaClaim> quotaClaims) {
         this.viewIndex = viewIndex;
         this.nowMs = nowMs;
         this.byOrdinal = byOrdinal;
         this.hasShares = hasShares;
+        this.quotaClaims = quotaClaims;
+        future = null;
+    }
+
+    /** The claims under which a job plans its reservation. */
+    public Claims(FutureView future) {
+        viewIndex = 0;
+        nowMs = 0;
+        byOrdinal = new NodeClaim[0];
+        hasShares = false;
+        quotaClaims = List.of();
+        this.future = future;
+    }
+
+    /** No claims in the view at {@code viewIndex}. */
+    public static Claims none(long viewIndex) {
+        return new Claims(viewIndex, 0, new NodeClaim[0], false, List.of());
     }
 
     /**
@@ -61,17 +74,9 @@ public final class Claims {
         return ordinal < byOrdinal.length ? byOrdinal[ordinal] : null;
     }
 
-    /** What the quota has granted to the jobs ahead of {@code job}, which is at {@code position}. */
-    public Usage grantedBefore(String quota, JobKey job, QueuePosition position) {
-        Usage sum = Usage.NONE;
-        for (QuotaGrant grant : quotaGrants) {
-            if (grant.quota().equals(quota)
-                    && grant.position().isBefore(position)
-                    && !grant.job().equals(job)) {
-                sum = sum.plus(grant.amounts());
-            }
-        }
-        return sum;
+    /** What the jobs ahead of {@code job}, which is at {@code position}, claim of the quota. */
+    public Usage onQuota(String quota, JobKey job, QueuePosition position) {
+        return future == null ? QuotaClaim.against(job, position, quota, quotaClaims) : future.quotaChange();
     }
 
     /** Whether shares keep the job off every granted node, because it has no grant of its own. */
@@ -80,11 +85,23 @@ public final class Claims {
     }
 
     boolean isEmpty() {
-        return byOrdinal.length == 0;
+        return byOrdinal.length == 0 && quotaClaims.isEmpty() && future == null;
     }
 
-    long nowMs() {
-        return nowMs;
+    /** Null unless a reservation is being planned. */
+    @Nullable
+    FutureView future() {
+        return future;
+    }
+
+    /** The allocations of the view that count as gone. */
+    List<Allocation> ended() {
+        return future == null ? List.of() : future.ended();
+    }
+
+    /** Log time by which an allocation with this time limit ends, if it is placed now. */
+    long endMs(long runMs) {
+        return nowMs + Math.min(runMs, Long.MAX_VALUE - nowMs);
     }
 
     boolean hasShares() {

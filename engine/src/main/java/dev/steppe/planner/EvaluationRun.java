@@ -64,8 +64,19 @@ public final class EvaluationRun {
          * @param snapshotIndex log index of the view on which the conclusion is based
          * @param waiting what the evaluation, or its successor, waits for from now on
          */
-        record Conclude(Evaluation.Status status, long snapshotIndex, List<GroupFailure> failures, Waiting waiting)
+        record Conclude(
+                Evaluation.Status status,
+                long snapshotIndex,
+                List<GroupFailure> failures,
+                Waiting waiting,
+                Shortfall shortfall)
                 implements Step {
+            /** A conclusion without an account of unplaced allocations. */
+            public Conclude(
+                    Evaluation.Status status, long snapshotIndex, List<GroupFailure> failures, Waiting waiting) {
+                this(status, snapshotIndex, failures, waiting, Shortfall.NONE);
+            }
+
             /** Takes an ordered copy. */
             public Conclude {
                 failures = List.copyOf(failures);

@@ -39,7 +39,7 @@ final class FaultReport {
         Step.Conclude end = of(evaluation, view, reason);
         return end == null
                 ? PlanAttempt.nothing(view.index())
-                : new PlanAttempt(view.index(), true, null, false, end.failures(), end.waiting(), end.status());
+                : new PlanAttempt(view.index(), true, end.failures(), end.waiting(), end.status());
     }
 
     private static Step.@Nullable Conclude of(Evaluation evaluation, StateView view, String said) {

@@ -2,58 +2,61 @@ package dev.steppe.planner;
 
 import dev.steppe.model.job.JobKey;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /**
- * The claims of waiting jobs on one node.
+ * The amounts of one node that waiting jobs claim.
  *
  * @param grants free capacity that is promised to woken jobs, until their planners have answered
- * @param reservation null if no job holds the node
+ * @param reservations in the order of their positions
  */
-public record NodeClaim(List<Grant> grants, @Nullable Reservation reservation) {
-    /** Takes an ordered copy. */
+public record NodeClaim(List<Grant> grants, List<Reservation> reservations) {
+    /** Takes ordered copies. */
     public NodeClaim {
         grants = List.copyOf(grants);
+        reservations = List.copyOf(reservations);
     }
 
-    /** The job at {@code position} may place {@code allocationCount} allocations on the node. */
-    public record Grant(JobKey job, QueuePosition position, int allocationCount) {}
+    /**
+     * The job at {@code position} may place {@code allocationCount} allocations on the node, which need these amounts.
+     */
+    public record Grant(JobKey job, QueuePosition position, int allocationCount, NodeAmounts amounts) {}
 
     /**
-     * The node is kept for {@code job} while its allocations end.
+     * A job holds {@code amounts} while allocations in its way end.
      *
-     * @param lastAdmitted other jobs up to this position may use the node nevertheless
+     * @param awaited what is sure to have come free when the job starts
      * @param startMs log time at which the job is expected to start; {@link #UNKNOWN} if it waits for an allocation
      *     without a time limit
      */
-    public record Reservation(JobKey job, QueuePosition lastAdmitted, long startMs) {
+    public record Reservation(Precedence precedence, NodeAmounts amounts, NodeAmounts awaited, long startMs) {
         /** No start is expected, so no allocation is sure to end before it. */
         public static final long UNKNOWN = 0;
-
-        /** How long an allocation that is placed at {@code nowMs} may run without delaying the job; 0 and up. */
-        public long backfillMs(long nowMs) {
-            return Math.max(0, startMs - nowMs);
-        }
     }
 
-    /** Whether a job before {@code position} has a grant. */
-    boolean isGrantedBefore(QueuePosition position) {
-        for (Grant grant : grants) {
-            if (grant.position().isBefore(position)) {
-                return true;
+    /**
+     * How much of {@code free} an allocation may take without delaying the reservations that hold against it;
+     * {@link NodeAmounts#ALL} if none does. Planners and the queue decide by this one rule.
+     *
+     * @param endMs log time by which the allocation ends
+     */
+    public static NodeAmounts spare(
+            NodeAmounts free, List<Reservation> reservations, Predicate<Precedence> binds, long endMs) {
+        NodeAmounts left = free;
+        NodeAmounts spare = NodeAmounts.ALL;
+        for (Reservation reservation : reservations) {
+            if (endMs > reservation.startMs && binds.test(reservation.precedence)) {
+                left = left.minus(reservation.amounts);
+                spare = spare.min(left.plus(reservation.awaited));
             }
         }
-        return false;
+        return spare;
     }
 
     /** Whether a job of this priority, or of a higher one, has a grant. */
     boolean isGrantedAt(int priority) {
-        return isGrantedBefore(QueuePosition.lastOf(priority));
-    }
-
-    boolean isGrantedToOtherThan(JobKey job) {
         for (Grant grant : grants) {
-            if (!grant.job().equals(job)) {
+            if (grant.position.priority() >= priority) {
                 return true;
             }
         }
@@ -64,7 +67,7 @@ public record NodeClaim(List<Grant> grants, @Nullable Reservation reservation) {
     public int grantedTo(JobKey job) {
         int count = 0;
         for (Grant grant : grants) {
-            count += grant.job().equals(job) ? grant.allocationCount() : 0;
+            count += grant.job.equals(job) ? grant.allocationCount : 0;
         }
         return count;
     }

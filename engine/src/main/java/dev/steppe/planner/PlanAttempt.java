@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param waiting what the job waits for afterwards; NONE without failures
  * @param conclusion the status of the evaluation once the plan is committed in full: COMPLETE; BLOCKED if it was
  *     blocked before and some group still waits; FAILED if the trigger is not supported for the job's type
+ * @param shortfall what the job waits with
  */
 public record PlanAttempt(
         long snapshotIndex,
@@ -28,7 +29,14 @@ public record PlanAttempt(
         boolean hasMore,
         List<GroupFailure> failures,
         Waiting waiting,
-        Evaluation.Status conclusion) {
+        Evaluation.Status conclusion,
+        Shortfall shortfall) {
+    /** An attempt without a plan. */
+    PlanAttempt(
+            long snapshotIndex, boolean isSure, List<GroupFailure> failures, Waiting waiting, Evaluation.Status end) {
+        this(snapshotIndex, isSure, null, !isSure, failures, waiting, end, Shortfall.NONE);
+    }
+
     /** Takes an ordered copy. */
     public PlanAttempt {
         failures = List.copyOf(failures);
@@ -57,22 +65,22 @@ public record PlanAttempt(
 
     /** The trigger is not supported for the job's type. */
     static PlanAttempt unknownTrigger(long snapshotIndex) {
-        return new PlanAttempt(snapshotIndex, true, null, false, List.of(), Waiting.NONE, Evaluation.Status.FAILED);
+        return new PlanAttempt(snapshotIndex, true, List.of(), Waiting.NONE, Evaluation.Status.FAILED);
     }
 
     /** The outcome of the plans in flight must be known first. */
     static PlanAttempt unsure(long snapshotIndex) {
-        return new PlanAttempt(snapshotIndex, false, null, true, List.of(), Waiting.NONE, Evaluation.Status.PENDING);
+        return new PlanAttempt(snapshotIndex, false, List.of(), Waiting.NONE, Evaluation.Status.PENDING);
     }
 
     /** No changes. */
     static PlanAttempt nothing(long snapshotIndex) {
-        return new PlanAttempt(snapshotIndex, true, null, false, List.of(), Waiting.NONE, Evaluation.Status.COMPLETE);
+        return new PlanAttempt(snapshotIndex, true, List.of(), Waiting.NONE, Evaluation.Status.COMPLETE);
     }
 
     /** How the evaluation ends once the plan is committed in full. */
     public EvaluationRun.Step.Conclude end() {
-        return new EvaluationRun.Step.Conclude(conclusion, snapshotIndex, failures, waitingForAny());
+        return new EvaluationRun.Step.Conclude(conclusion, snapshotIndex, failures, waitingForAny(), shortfall);
     }
 
     /** The attempt names the first full node; if others are full as well, free capacity on any of them helps. */

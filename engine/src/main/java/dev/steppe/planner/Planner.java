@@ -123,7 +123,7 @@ public final class Planner {
     }
 
     /** The same for a job at {@code position} of the queue, which keeps off the nodes that jobs ahead of it claim. */
-    PlanAttempt attempt(Evaluation evaluation, StateView view, Claims claims, QueuePosition position) {
+    public PlanAttempt attempt(Evaluation evaluation, StateView view, Claims claims, QueuePosition position) {
         return attempt(evaluation, view, claims, position, view.logTimeMs());
     }
 
@@ -277,9 +277,10 @@ public final class Planner {
 
         /** Leaves to the jobs ahead in the queue their nodes and their part of the quota. */
         private void yieldTo(Claims all, @Nullable JobVersion job, QueuePosition position) {
-            claims = ClaimFilter.of(all, job, position);
+            claims = ClaimFilter.of(all, job, position, search, proposal);
+            all.ended().forEach(search::stop);
             if (quota != null) {
-                quota = quota.after(all.grantedBefore(quota.quota(), evaluation.job(), position));
+                quota = quota.after(all.onQuota(quota.quota(), evaluation.job(), position));
             }
         }
 
@@ -410,7 +411,7 @@ public final class Planner {
                     draft.marksWith(marks),
                     draft.evictions(),
                     wanted.followUps());
-            return concluded(plan, draft, job, system);
+            return concluded(plan, wanted, draft, job, system);
         }
 
         private List<Plan.InPlace> pinned(List<Plan.InPlace> updates) {
@@ -421,7 +422,11 @@ public final class Planner {
 
         /** Adds to the plan how its evaluation ends. */
         private PlanAttempt concluded(
-                Plan plan, PlanDraft draft, @Nullable JobVersion job, @Nullable SystemReconcileResult system) {
+                Plan plan,
+                ReconcileResult wanted,
+                PlanDraft draft,
+                @Nullable JobVersion job,
+                @Nullable SystemReconcileResult system) {
             String fullNodeId =
                     system == null || system.blockedNodeId().isEmpty() ? draft.fullNodeId() : system.blockedNodeId();
             List<GroupFailure> failures = draft.failures();
@@ -436,7 +441,8 @@ public final class Planner {
                                     && (exceedsCounts(job, draft) || (failures.isEmpty() && mayComplete(job, plan)))),
                     failures,
                     waits ? waiting(draft, fullNodeId) : Waiting.NONE,
-                    staysBlocked ? Evaluation.Status.BLOCKED : Evaluation.Status.COMPLETE);
+                    staysBlocked ? Evaluation.Status.BLOCKED : Evaluation.Status.COMPLETE,
+                    waits ? Shortfall.of(job, wanted.placements(), draft.placements(), failures) : Shortfall.NONE);
         }
 
         /** What the job waits for. A blocked evaluation keeps waiting; otherwise a new one is created. */

@@ -55,14 +55,14 @@ final class CapacityMatcher {
         this.waiters = waiters;
         this.wake = wake;
         QueueSettings settings = QueueSettings.of(view);
-        shares = settings.weights().isEmpty() ? null : new Shares(settings.weights(), view);
+        boolean hasShares = !settings.weights().isEmpty();
         claims = new ClaimTable(view.index());
-        reader = new DemandReader(view, shares != null, checks);
-        quotas = new QuotaHeadroom(view);
-        reservations = new ReservationTracker(settings, claims, reader, quotas);
+        reader = new DemandReader(view, hasShares, checks);
+        shares = hasShares ? new Shares(settings.weights(), view) : null;
+        quotas = new QuotaHeadroom(view, hasShares);
+        reservations = new ReservationTracker(settings, new FuturePlan.Sources(claims, quotas, reader, shares), view);
         for (Waiter waiter : waiters.values()) {
             waiter.grants.clear();
-            waiter.reserved.clear();
             read(waiter);
             waiter.demands.forEach(index::add);
         }
@@ -81,16 +81,8 @@ final class CapacityMatcher {
         if (shares != null) {
             shares.onView(before, after);
         }
-        if (quotas.onView(before, after)) {
-            reservations.onQuotaUsage();
-        }
+        reservations.onView(before, after, quotas.onView(before, after));
         Set<Waiter> affected = new LinkedHashSet<>();
-        for (JobKey key : after.journal().jobs()) {
-            Waiter waiter = waiters.get(key);
-            if (waiter != null && hasOtherVersion(waiter)) {
-                affected.add(waiter);
-            }
-        }
         boolean areVolumesFreed = !mounting.isEmpty()
                 && !after.sharesSettingsWith(before)
                 && !after.volumes().equals(before.volumes());
@@ -148,19 +140,17 @@ final class CapacityMatcher {
     /** Settles reservations and offers; jobs down to {@code lowestArrival} in priority are being planned. */
     void match(int lowestArrival, long nowMs) {
         reservations.notePriority(lowestArrival);
-        if (nowMs >= reservations.nextDeadlineMs()) {
-            reservations.settle(view, nowMs);
-        }
+        reservations.settle(nowMs);
         if (quotas.takeGrowth()) {
             offerAll();
         }
         for (int ordinal = claims.nextOffered(); ordinal >= 0; ordinal = claims.nextOffered()) {
             if (view.nodeAt(ordinal).isReady()) {
-                offer(new NodeOffering(view, ordinal, claims, reader, quotas), nowMs);
+                offer(new NodeOffering(view, ordinal, claims, reader, quotas, nowMs));
             }
         }
         while (!turns.isEmpty()) {
-            offer(turns.poll().offering(), nowMs);
+            offer(turns.poll().offering());
         }
         for (Waiter waiter : updating) {
             // A missing allocation holds up replacements only while the quota has room for it.
@@ -171,19 +161,19 @@ final class CapacityMatcher {
     }
 
     boolean haveClaimsChanged() {
-        return claims.hasChanged();
+        return claims.hasChanged() || quotas.hasChanged();
     }
 
     Claims claims(long nowMs) {
-        return new Claims(view.index(), nowMs, claims.snapshot(), shares != null, quotas.snapshot());
+        return new Claims(view.index(), nowMs, claims.snapshot(view), shares != null, quotas.snapshot());
     }
 
     long visitedCount() {
         return index.visitedCount();
     }
 
-    private void offer(NodeOffering offering, long nowMs) {
-        for (Demand demand = first(offering, nowMs); demand != null; demand = first(offering, nowMs)) {
+    private void offer(NodeOffering offering) {
+        for (Demand demand = first(offering); demand != null; demand = first(offering)) {
             if (mayOvertake(demand)) {
                 turns.add(new Turn(demand.waiter.position, offering));
                 return;
@@ -227,48 +217,28 @@ final class CapacityMatcher {
     /** Counts a granted allocation towards the share and the quota of its namespace; -1 takes it back. */
     private void count(Demand demand, int ordinal, int sign) {
         if (shares != null) {
-            shares.grant(demand, sign);
+            shares.grant(demand, ordinal, sign);
         }
         quotas.grant(demand, view.nodeAt(ordinal).node(), sign);
     }
 
     /** The demand that is served next on the node; null if none can use it. */
-    private @Nullable Demand first(NodeOffering offering, long nowMs) {
-        ClaimTable.Hold hold = claims.holdOn(offering.ordinal());
+    private @Nullable Demand first(NodeOffering offering) {
         Demand best = null;
         for (String partition : index.partitions()) {
-            best = earlier(best, index.first(partition, offering, lastAdmitted(hold, partition), Size.UNLIMITED));
-            if (hold != null) {
-                long backfillMs = hold.reservation().backfillMs(nowMs);
-                best = earlier(best, index.first(partition, offering, QueuePosition.LAST, backfillMs));
-            }
+            Demand next = index.first(partition, offering);
+            best = best == null || (next != null && isBefore(next, best)) ? next : best;
         }
         return best;
     }
 
-    /** A reservation does not hold against the equally important jobs of a namespace whose turn comes first. */
-    private QueuePosition lastAdmitted(ClaimTable.@Nullable Hold hold, String partition) {
-        if (hold == null) {
-            return QueuePosition.LAST;
-        }
-        Waiter holder = hold.holder();
-        QueuePosition admitted = hold.reservation().lastAdmitted();
-        if (partition.equals(holder.job.namespace())) {
-            return admitted.isBefore(holder.position) ? holder.position : admitted;
-        }
-        return shares != null && shares.of(partition) < shares.of(holder.job.namespace())
-                ? QueuePosition.lastOf(holder.position.priority())
-                : admitted;
-    }
-
-    private @Nullable Demand earlier(@Nullable Demand left, @Nullable Demand right) {
-        if (left == null || right == null) {
-            return left == null ? right : left;
-        }
-        int order = shares == null
-                ? Waiter.ORDER.compare(left.waiter, right.waiter)
-                : shares.compare(left.waiter.job, left.waiter.position, right.waiter.job, right.waiter.position);
-        return order <= 0 ? left : right;
+    /** By priority, then by share of the nodes that both can use, then by age. */
+    private boolean isBefore(Demand left, Demand right) {
+        int order = shares == null || left.waiter.position.priority() != right.waiter.position.priority()
+                ? 0
+                : shares.common(shares.arenaOf(left, reader), shares.arenaOf(right, reader))
+                        .compare(left.waiter.job.namespace(), right.waiter.job.namespace());
+        return (order == 0 ? Waiter.ORDER.compare(left.waiter, right.waiter) : order) < 0;
     }
 
     /** Its planner may have worked on an older view, or was kept from nodes whose claims have ended since. */
@@ -288,7 +258,6 @@ final class CapacityMatcher {
     }
 
     private void read(Waiter waiter) {
-        waiter.version = view.job(waiter.job);
         waiter.demands = reader.demandsOf(waiter, view);
         for (Demand demand : waiter.demands) {
             demand.ungrantedCount = demand.count;
@@ -321,7 +290,8 @@ final class CapacityMatcher {
     /** Takes back its grants, and takes its demands out of the index. */
     private void withdraw(Waiter waiter) {
         if (shares != null) {
-            waiter.grants.forEach(grant -> Objects.requireNonNull(shares).grant(grant.demand, -grant.count));
+            waiter.grants.forEach(
+                    grant -> Objects.requireNonNull(shares).grant(grant.demand, grant.ordinal, -grant.count));
         }
         claims.revokeGrants(waiter);
         quotas.revokeGrants(waiter);
@@ -336,24 +306,13 @@ final class CapacityMatcher {
     }
 
     private boolean isUpdating(Waiter waiter) {
-        JobVersion version = waiter.version;
-        if (version == null || version.spec().type() != JobType.SERVICE) {
-            return false;
-        }
-        for (AllocationCursor row = view.cursorOfJob(waiter.job); row.next(); ) {
-            if (!row.isTerminal() && row.origin().jobVersion() != version.version()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private boolean hasOtherVersion(Waiter waiter) {
-        JobVersion known = waiter.version;
-        JobVersion now = view.job(waiter.job);
-        return known == null
-                || now == null
-                || known.indexes().jobModifyIndex() != now.indexes().jobModifyIndex();
+        JobVersion version = view.job(waiter.job);
+        return version != null
+                && version.spec().type() == JobType.SERVICE
+                && view.countOfJob(
+                                waiter.job,
+                                row -> !row.isTerminal() && row.origin().jobVersion() != version.version())
+                        > 0;
     }
 
     private boolean mayMountVolumes(AllocationCursor allocation) {

@@ -2,25 +2,28 @@ package dev.steppe.queue;
 
 import dev.steppe.model.job.JobKey;
 import dev.steppe.planner.Claims;
+import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.NodeClaim;
-import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.NodeClaim.Reservation;
+import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The grants and the reservation of each node, by ordinal, and the nodes that have to be offered to the queue. Whatever
- * gives a node back also offers it, so no wake-up is lost. Owned by {@link JobQueue}.
+ * The grants and the reservations of each node, by ordinal, and the nodes that have to be offered to the queue.
+ * Whatever gives capacity back also offers its node, so no wake-up is lost. Owned by {@link JobQueue}.
  */
 final class ClaimTable {
     private static final NodeClaim[] NO_CLAIMS = new NodeClaim[0];
 
     private final TreeMap<Integer, List<Grant>> grants = new TreeMap<>();
-    private final TreeMap<Integer, Hold> holds = new TreeMap<>();
+    private final TreeMap<Integer, List<Reservation>> reservations = new TreeMap<>();
     private final BitSet offered = new BitSet();
     private final BitSet changed = new BitSet(); // since the last snapshot
     private final long firstIndex;
@@ -37,10 +40,18 @@ final class ClaimTable {
             this.ordinal = ordinal;
             this.demand = demand;
         }
-    }
 
-    /** A reservation, and the waiter that has it. */
-    record Hold(Waiter holder, NodeClaim.Reservation reservation) {}
+        /** The whole node if it is not known what the job needs. */
+        NodeAmounts amounts(StateView view) {
+            Demand.Needs needs = demand.needs;
+            if (needs == null) {
+                return NodeAmounts.ALL;
+            }
+            return count == 0
+                    ? NodeAmounts.NONE
+                    : needs.amounts().on(ordinal, view).times(count);
+        }
+    }
 
     /** A table without claims; every node counts as freed in the view at {@code firstIndex}. */
     ClaimTable(long firstIndex) {
@@ -84,33 +95,22 @@ final class ClaimTable {
         if (then == null) {
             return false;
         }
-        NodeClaim.Reservation reservation = then.reservation();
-        Hold hold = holds.get(ordinal);
-        return hasGrantShrunkBefore(waiter.position, then, ordinal)
-                || (reservation != null
-                        && !reservation.job().equals(waiter.job)
-                        && reservation.lastAdmitted().isBefore(waiter.position)
-                        && (hold == null || !hold.reservation().equals(reservation)));
-    }
-
-    /** While the jobs ahead have all that they had, another attempt would fail as the last one did. */
-    private boolean hasGrantShrunkBefore(QueuePosition position, NodeClaim then, int ordinal) {
+        // While the jobs ahead have all that they had, another attempt would fail as the last one did.
         for (NodeClaim.Grant earlier : then.grants()) {
-            if (earlier.position().isBefore(position)
+            if (earlier.position().isBefore(waiter.position)
                     && grantedTo(earlier.job(), ordinal) < then.grantedTo(earlier.job())) {
                 return true;
             }
         }
-        return false;
+        return then.reservations().stream()
+                .anyMatch(earlier -> earlier.precedence().binds(waiter.job, waiter.position)
+                        && !reservationsOn(ordinal).contains(earlier));
     }
 
-    /** -1 if the job has no grant: one that is used up still keeps later jobs off the node. */
     private int grantedTo(JobKey job, int ordinal) {
-        int count = -1;
+        int count = 0;
         for (Grant grant : grantsOn(ordinal)) {
-            if (grant.demand.waiter.job.equals(job)) {
-                count = Math.max(0, count) + grant.count;
-            }
+            count += grant.demand.waiter.job.equals(job) ? grant.count : 0;
         }
         return count;
     }
@@ -160,31 +160,32 @@ final class ClaimTable {
         waiter.grants.clear();
     }
 
-    @Nullable
-    Hold holdOn(int ordinal) {
-        return holds.get(ordinal);
+    /** In the order of their positions; never written again. */
+    List<Reservation> reservationsOn(int ordinal) {
+        return reservations.getOrDefault(ordinal, List.of());
     }
 
-    /** Reserves the node, in place of any reservation that it has. */
-    void hold(int ordinal, Hold hold) {
-        Hold before = holds.put(ordinal, hold);
-        if (!hold.equals(before)) {
-            if (before != null) {
-                before.holder().reserved.remove(ordinal);
-            }
-            hold.holder().reserved.add(ordinal);
+    /** What the jobs ahead of the waiter have reserved of the node. */
+    NodeAmounts reservedBefore(Waiter waiter, int ordinal) {
+        return reservationsOn(ordinal).stream()
+                .filter(reservation -> reservation.precedence().isAheadOf(waiter.job, waiter.position))
+                .map(Reservation::amounts)
+                .reduce(NodeAmounts.NONE, NodeAmounts::plus);
+    }
+
+    /** Sets what {@code job} holds of the node; null = nothing. */
+    void reserve(int ordinal, JobKey job, @Nullable Reservation reservation) {
+        List<Reservation> after = Stream.concat(
+                        reservationsOn(ordinal).stream()
+                                .filter(other -> !other.precedence().job().equals(job)),
+                        Stream.ofNullable(reservation))
+                .sorted(Comparator.comparing(
+                                (Reservation each) -> each.precedence().position())
+                        .thenComparing(each -> each.precedence().job()))
+                .toList();
+        if (!after.equals(reservationsOn(ordinal))) {
+            reservations.compute(ordinal, (unused, before) -> after.isEmpty() ? null : after);
             touch(ordinal);
-        }
-    }
-
-    void release(int ordinal) {
-        Objects.requireNonNull(holds.remove(ordinal)).holder().reserved.remove(ordinal);
-        touch(ordinal);
-    }
-
-    void releaseAll(Waiter waiter) {
-        while (!waiter.reserved.isEmpty()) {
-            release(waiter.reserved.first());
         }
     }
 
@@ -195,26 +196,25 @@ final class ClaimTable {
 
     /** The claims by ordinal; never written again. */
     @Nullable
-    NodeClaim[] snapshot() {
-        if (grants.isEmpty() && holds.isEmpty()) {
+    NodeClaim[] snapshot(StateView view) {
+        if (grants.isEmpty() && reservations.isEmpty()) {
             snapshot = NO_CLAIMS;
         } else if (hasChanged()) {
             snapshot = Arrays.copyOf(snapshot, Math.max(snapshot.length, changed.length()));
-            changed.stream().forEach(ordinal -> snapshot[ordinal] = claimOn(ordinal));
+            changed.stream().forEach(ordinal -> snapshot[ordinal] = claimOn(ordinal, view));
         }
         changed.clear();
         return snapshot;
     }
 
-    private @Nullable NodeClaim claimOn(int ordinal) {
+    private @Nullable NodeClaim claimOn(int ordinal, StateView view) {
         List<NodeClaim.Grant> granted = new ArrayList<>();
         for (Grant grant : grantsOn(ordinal)) {
-            granted.add(new NodeClaim.Grant(grant.demand.waiter.job, grant.demand.waiter.position, grant.count));
+            Waiter waiter = grant.demand.waiter;
+            granted.add(new NodeClaim.Grant(waiter.job, waiter.position, grant.count, grant.amounts(view)));
         }
-        Hold hold = holds.get(ordinal);
-        return granted.isEmpty() && hold == null
-                ? null
-                : new NodeClaim(granted, hold == null ? null : hold.reservation());
+        List<Reservation> reserved = reservationsOn(ordinal);
+        return granted.isEmpty() && reserved.isEmpty() ? null : new NodeClaim(granted, reserved);
     }
 
     private void touch(int ordinal) {

@@ -1,10 +1,12 @@
 package dev.steppe.queue;
 
-import dev.steppe.capacity.GroupResources;
 import dev.steppe.capacity.GroupUsage;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.planner.NodeAmounts;
 import dev.steppe.rank.score.GroupRequest;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
@@ -31,18 +33,15 @@ final class Demand {
      *
      * @param parts its ports, cores and devices
      * @param usage what it takes from a quota
-     * @param isCurrent false for an older version, which failed allocations keep while canaries are not promoted
      */
-    record Needs(
-            Job job,
-            TaskGroup group,
-            GroupResources resources,
-            GroupRequest parts,
-            GroupUsage usage,
-            boolean isCurrent) {
+    record Needs(JobVersion version, TaskGroup group, NodeAmounts amounts, GroupRequest parts, GroupUsage usage) {
+        Job job() {
+            return version.spec();
+        }
+
         /** Whether a node can take at most one of the allocations, as far as the queue counts. */
         boolean isOnePerNode() {
-            return job.type().isOnEveryNode() || PlacementConstraints.isAboutSiblings(job, group);
+            return job().type().isOnEveryNode() || PlacementConstraints.isAboutSiblings(job(), group);
         }
 
         boolean mountsVolumes() {
@@ -63,6 +62,11 @@ final class Demand {
         this.lane = lane;
         this.shape = shape;
         this.count = count;
+    }
+
+    /** The least that all its allocations take from a quota. */
+    Usage usage() {
+        return needs == null ? Usage.NONE : needs.usage().least().times(count);
     }
 
     boolean isAllAtOnce() {

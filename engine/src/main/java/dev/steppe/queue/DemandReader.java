@@ -12,24 +12,26 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.Plan;
+import dev.steppe.planner.Claims;
 import dev.steppe.planner.FeasibleNodeReader;
+import dev.steppe.planner.FutureView;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.Planner;
+import dev.steppe.planner.PlannerConfig;
+import dev.steppe.planner.Shortfall;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.GroupRequestCache;
-import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the demands of a waiter from its blocked evaluation and its job, and answers which nodes are feasible for
- * them. Caches parsed constraints. Owned by {@link JobQueue}.
- *
- * <p>A response may be too generous, which costs a planner's attempt, but never too strict, which would lose a wake-up.
+ * Turns the shortfall of a waiter into demands for the index, and answers which nodes are feasible for them. Caches
+ * parsed constraints. Owned by {@link JobQueue}.
  */
 final class DemandReader {
     private static final int REQUIREMENT_SETS_MAX = 16_384;
@@ -37,38 +39,50 @@ final class DemandReader {
     private final FeasibilityMemo memo;
     private final GroupRequestCache requests;
     private final boolean hasShares;
+    private final PluginChecks checks;
+    private @Nullable Planner planner;
+
+    /** What is equal between two all-at-once jobs of which either both or none can be placed. */
+    private record GangMember(FeasibilityMemo.Requirements requirements, GroupResources resources, int count) {}
 
     /** A reader for views at the level of {@code view}. */
     DemandReader(StateView view, boolean hasShares, PluginChecks checks) {
         memo = new FeasibilityMemo(REQUIREMENT_SETS_MAX, checks);
         requests = new GroupRequestCache(new FeasibleNodeReader(ConditionParser.in(view::follows)));
         this.hasShares = hasShares;
+        this.checks = checks;
     }
 
-    /** At least one demand. */
+    /** At least one demand. Sets the waiter's shortfall if no planner has. */
     List<Demand> demandsOf(Waiter waiter, StateView view) {
-        List<Demand> demands = new ArrayList<>(1);
-        JobVersion job = view.job(waiter.job);
-        if (job != null && !job.stopped() && !hasFailedToPlan(waiter.row)) {
-            try {
-                new JobDemands(waiter, job, view).addTo(demands);
-                demands.forEach(demand -> feasibility(Objects.requireNonNull(demand.needs), view));
-            } catch (InvariantBroken broken) {
-                throw broken;
-            } catch (RuntimeException unreadable) {
-                demands.clear(); // Rows outlive the rules that accepted them; the planner reports what is wrong.
-            }
+        Shortfall shortfall = waiter.shortfall == null ? recover(waiter.row, view) : waiter.shortfall;
+        waiter.shortfall = shortfall;
+        String partition = hasShares || view.quotaOf(waiter.job.namespace()) != null ? waiter.job.namespace() : "";
+        List<Demand> demands = guarded(
+                List.of(),
+                () -> IntStream.range(0, shortfall.groups().size())
+                        .mapToObj(number -> demand(waiter, shortfall, number, partition, view))
+                        .toList());
+        if (!demands.isEmpty()) {
+            return demands;
         }
-        if (demands.isEmpty()) {
-            WaiterIndex.LaneKey lane = new WaiterIndex.LaneKey(partitionOf(waiter, view), null, 0, ReclaimRule.NONE);
-            WaiterIndex.ShapeKey shape = new WaiterIndex.ShapeKey(Size.of(Resources.NONE, Size.UNLIMITED), waiter.job);
-            demands.add(new Demand(waiter, 0, null, lane, shape, 1));
-        }
-        return demands;
+        WaiterIndex.LaneKey lane = new WaiterIndex.LaneKey(partition, null, 0, ReclaimRule.NONE);
+        WaiterIndex.ShapeKey shape = new WaiterIndex.ShapeKey(Size.of(Resources.NONE, Size.UNLIMITED), waiter.job);
+        return List.of(new Demand(waiter, 0, null, lane, shape, 1));
     }
 
     GroupFeasibility feasibility(Demand.Needs needs, StateView view) {
         return memo.of(needs.job(), needs.group(), view);
+    }
+
+    /** What a planner would place for the waiter in a later state of {@code view}. */
+    List<Plan.Place> placesIn(FutureView future, Waiter waiter, StateView view) {
+        return guarded(List.of(), () -> {
+            planner = planner == null ? new Planner(PlannerConfig.DEFAULT, List.of(), checks) : planner;
+            Plan plan = planner.attempt(waiter.row, view, new Claims(future), waiter.position)
+                    .plan();
+            return plan == null ? List.of() : plan.places();
+        });
     }
 
     /** Whether the planner of the evaluation gave no account of nodes: it threw, or the fleet was empty. */
@@ -76,139 +90,74 @@ final class DemandReader {
         return row.blockage().classes().isEmpty() && row.blockage().least().equals(Resources.NONE);
     }
 
-    /** What has thrown on a planner must not run on the leader agent, where it would stop the server. */
-    private static boolean hasFailedToPlan(Evaluation row) {
-        return isUnexplained(row)
+    private Shortfall recover(Evaluation row, StateView view) {
+        JobVersion job = view.job(row.job());
+        // What has thrown on a planner must not run on the leader agent.
+        boolean hasFailedToPlan = isUnexplained(row)
                 && !row.blockage().escaped()
                 && row.failures().stream().anyMatch(failure -> failure.nodesEvaluated() > 0);
+        return job == null || row.failures().isEmpty() || hasFailedToPlan
+                ? Shortfall.NONE
+                : guarded(Shortfall.NONE, () -> Shortfall.recover(row, job, view, checks));
     }
 
-    /** How many allocations of the group the blocked evaluation {@code row} of the job waits with. */
-    static int waitingCount(Evaluation row, JobVersion current, TaskGroup group, StateView view) {
-        int unplacedCount = 0;
-        for (GroupFailure failure : row.failures()) {
-            unplacedCount += failure.group().equals(group.name()) ? Math.max(1, failure.unplacedCount()) : 0;
+    /** Rows outlive the rules that accepted them, and checks of embedders may throw: a planner agent reports that. */
+    private <T> T guarded(T otherwise, Supplier<T> action) {
+        try {
+            return action.get();
+        } catch (InvariantBroken broken) {
+            throw broken;
+        } catch (RuntimeException unreadable) {
+            planner = null;
+            return otherwise;
         }
-        Job job = current.spec();
-        if (!job.allAtOnce() || job.type().isOnEveryNode() || row.failures().isEmpty()) {
-            return unplacedCount;
-        }
-        // The allocations that found a node were dropped with the others.
-        int placedCount = view.countOfJob(
-                job.key(),
-                allocation -> allocation.group().equals(group.name())
-                        && allocation.origin().jobCreateIndex()
-                                == current.indexes().createIndex()
-                        && allocation.origin().jobVersion() == current.version()
-                        && fillsItsSlot(allocation, job));
-        return Math.max(unplacedCount, group.count() - placedCount);
     }
 
-    /** Whether the allocation needs no replacement: it is live, or has done the work of a job that completes. */
-    private static boolean fillsItsSlot(AllocationCursor allocation, Job job) {
-        boolean isDone =
-                job.type().runsToCompletion() && allocation.status().client() == Allocation.ClientStatus.COMPLETE;
-        return isDone ? !allocation.isServerTerminal() : !allocation.isTerminal();
+    private Demand demand(Waiter waiter, Shortfall shortfall, int number, String partition, StateView view) {
+        Shortfall.Group unplaced = shortfall.groups().get(number);
+        Job job = unplaced.version().spec();
+        TaskGroup group = unplaced.group();
+        GroupUsage usage = GroupUsage.of(group, view.config().in(view.pool(job.nodePool())));
+        GroupRequest parts = requests.of(group, new GroupRequest.Rules(false, view.follows(ApplyRule.EXACT_DEVICES)));
+        Demand.Needs needs = new Demand.Needs(unplaced.version(), group, NodeAmounts.of(group), parts, usage);
+        feasibility(needs, view); // Parses the constraints while that is guarded.
+        ReclaimRule reclaim = new ReclaimRule(
+                view.config().preemption().isAllowedFor(job.type()) ? job.priority() : 0,
+                shortfall.replaces() ? waiter.job : null);
+        long runMs = group.policies().maxRunDurationMs();
+        // Jobs that run on every node ignore reservations, as if they ended at once.
+        Size size = Size.of(group.resources(), job.type().isOnEveryNode() ? 0 : runMs == 0 ? Size.UNLIMITED : runMs);
+        return new Demand(
+                waiter,
+                number,
+                needs,
+                new WaiterIndex.LaneKey(
+                        partition,
+                        memo.requirements(job, group),
+                        usage.resources().coreCount(),
+                        reclaim),
+                new WaiterIndex.ShapeKey(size, distinction(needs, shortfall, view)),
+                unplaced.count());
     }
 
-    private String partitionOf(Waiter waiter, StateView view) {
-        return hasShares || view.quotaOf(waiter.job.namespace()) != null ? waiter.job.namespace() : "";
-    }
-
-    /** What is equal between two all-at-once jobs of which either both or none can be placed. */
-    private record GangMember(FeasibilityMemo.Requirements requirements, GroupResources resources, int count) {}
-
-    /** The demands of one job. */
-    private final class JobDemands {
-        private final Waiter waiter;
-        private final JobVersion current;
-        private final StateView view;
-        private final boolean hasAllocations;
-        /** Those in which allocations may be placed. */
-        private final List<JobVersion> versions;
-
-        private final ReclaimRule reclaim;
-
-        JobDemands(Waiter waiter, JobVersion current, StateView view) {
-            this.waiter = waiter;
-            this.current = current;
-            this.view = view;
-            AllocationCursor allocations = view.cursorOfJob(waiter.job);
-            hasAllocations = allocations.count() > 0;
-            boolean mayNeedOlder =
-                    hasAllocations && !view.deploymentsOfJob(waiter.job).isEmpty();
-            versions = mayNeedOlder ? view.jobVersions(waiter.job) : List.of(current);
-            boolean isRunning = false;
-            boolean isOutdated = false; // An update that was not due when the job blocked may be by now.
-            while (!isOutdated && allocations.next()) {
-                isRunning |= !allocations.isTerminal();
-                isOutdated = !allocations.isTerminal() && allocations.origin().jobVersion() != current.version();
-            }
-            Job job = current.spec();
-            boolean mayReplace = isRunning
-                    && (isOutdated
-                            || job.allAtOnce()
-                            || waiter.row.blockage().least().equals(Resources.NONE));
-            reclaim = new ReclaimRule(
-                    view.config().preemption().isAllowedFor(job.type()) ? job.priority() : 0,
-                    mayReplace ? waiter.job : null);
+    /** What else decides whether the allocations can be placed; null = nothing. */
+    private @Nullable Object distinction(Demand.Needs needs, Shortfall shortfall, StateView view) {
+        Job job = needs.job();
+        boolean hasQuota = view.quotaOf(job.key().namespace()) != null;
+        boolean dependsOnJob = job.type().isOnEveryNode()
+                || (hasQuota && job.allAtOnce())
+                || job.groups().stream()
+                        .anyMatch(group -> !group.needs().volumes().isEmpty())
+                || ((job.allAtOnce() || needs.isOnePerNode()) && view.allocationCountOf(job.key()) > 0);
+        if (dependsOnJob) {
+            return List.of(job.key(), needs.group().name());
         }
-
-        void addTo(List<Demand> demands) {
-            for (JobVersion version : versions) {
-                for (TaskGroup group : version.spec().groups()) {
-                    int count = waitingCount(waiter.row, current, group, view);
-                    if (count > 0) {
-                        demands.add(demand(demands.size(), version, group, count));
-                    }
-                }
-            }
+        if (!job.allAtOnce()) {
+            return hasQuota ? needs.usage() : null;
         }
-
-        private Demand demand(int number, JobVersion version, TaskGroup group, int count) {
-            Job job = version.spec();
-            GroupResources resources = GroupResources.of(group);
-            GroupRequest parts =
-                    requests.of(group, new GroupRequest.Rules(false, view.follows(ApplyRule.EXACT_DEVICES)));
-            GroupUsage usage = GroupUsage.of(group, view.config().in(view.pool(job.nodePool())));
-            Demand.Needs needs =
-                    new Demand.Needs(job, group, resources, parts, usage, version.version() == current.version());
-            long runMs = group.policies().maxRunDurationMs();
-            // Jobs that run on every node ignore reservations, as if they ended at once.
-            Size size =
-                    Size.of(resources.shares(), job.type().isOnEveryNode() ? 0 : runMs == 0 ? Size.UNLIMITED : runMs);
-            return new Demand(
-                    waiter,
-                    number,
-                    needs,
-                    new WaiterIndex.LaneKey(
-                            partitionOf(waiter, view), memo.requirements(job, group), resources.coreCount(), reclaim),
-                    new WaiterIndex.ShapeKey(size, distinction(needs)),
-                    count);
-        }
-
-        /** What else decides whether the allocations can be placed; null = nothing. */
-        private @Nullable Object distinction(Demand.Needs needs) {
-            Job job = needs.job();
-            boolean hasQuota = view.quotaOf(waiter.job.namespace()) != null;
-            boolean dependsOnJob = job.type().isOnEveryNode()
-                    || (hasQuota && job.allAtOnce())
-                    || versions.size() > 1
-                    || isUnexplained(waiter.row)
-                    || waiter.row.trigger() == Evaluation.Trigger.MAX_PLAN_ATTEMPTS
-                    || job.groups().stream()
-                            .anyMatch(group -> !group.needs().volumes().isEmpty())
-                    || (hasAllocations && (job.allAtOnce() || needs.isOnePerNode()));
-            if (dependsOnJob) {
-                return List.of(waiter.job, needs.group().name());
-            }
-            if (!job.allAtOnce()) {
-                return hasQuota ? needs.usage() : null;
-            }
-            return job.groups().stream()
-                    .map(group ->
-                            new GangMember(memo.requirements(job, group), GroupResources.of(group), group.count()))
-                    .toList();
-        }
+        return shortfall.groups().stream()
+                .map(each -> new GangMember(
+                        memo.requirements(job, each.group()), GroupResources.of(each.group()), each.count()))
+                .toList();
     }
 }

@@ -7,8 +7,8 @@ import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Claims;
-import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateView;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The jobs that wait for capacity, and who gets it next ({@code engine/docs/jobs/queue.md}). Owned by the broker.
  *
- * <p>After {@link #dispatch} no waiter sleeps that could use a node which no job ahead of it claims. A node is offered
- * to the queue when it gains capacity, when a claim on it ends, and when a new waiter might fit on it. It is granted to
- * the first waiters that fit, as far as it goes, and only these are woken.
+ * <p>After {@link #dispatch} no waiter sleeps that could use capacity which no job ahead of it claims. A node is
+ * offered to the queue when it gains capacity, when a claim on it ends, and when a new waiter might fit on it. It is
+ * granted to the first waiters that fit, as far as it goes, and only these are woken.
  *
  * <p>While no job waits, the queue only remembers the newest view.
  */
@@ -68,10 +68,12 @@ public final class JobQueue {
     /**
      * The job of a blocked evaluation begins to wait, or waits again after a planner's response.
      *
+     * @param shortfall what the planner could not place; null if it answered an earlier leader
      * @param failedUnder the claims under which that planner placed nothing; null if it did, or if none was woken
      */
-    public void add(Evaluation blocked, @Nullable Claims failedUnder, long nowMs) {
-        Waiter waiter = waiters.computeIfAbsent(blocked.job(), unused -> new Waiter(blocked, nowMs));
+    public void add(Evaluation blocked, @Nullable Shortfall shortfall, @Nullable Claims failedUnder, long nowMs) {
+        StateView current = Objects.requireNonNull(view);
+        Waiter waiter = waiters.computeIfAbsent(blocked.job(), unused -> new Waiter(blocked, current, nowMs));
         if (waiter.evalId != blocked.id()) {
             throw Invariant.broken("a job waits twice: evaluations", waiter.evalId, blocked.id());
         }
@@ -82,7 +84,8 @@ public final class JobQueue {
         // A change of the settings takes back the grants of woken jobs.
         boolean wasFairAttempt = failedUnder != null && !waiter.isOutdated && !failedUnder.hasNoShareFor(waiter.job);
         waiter.row = blocked;
-        waiter.failedUnder = waitsForTime ? failureNow() : wasFairAttempt ? failedUnder : null;
+        waiter.shortfall = shortfall;
+        waiter.failedUnder = waitsForTime ? Claims.none(current.index()) : wasFairAttempt ? failedUnder : null;
         Claims attempted = waitsForTime ? waiter.failedUnder : waiter.isOutdated ? null : failedUnder;
         waiter.failedIndex = attempted == null ? -1 : attempted.viewIndex();
         waiter.isWoken = false;
@@ -120,8 +123,13 @@ public final class JobQueue {
 
     /** The position from which the job of {@code evaluation} competes for claimed nodes; null if no job waits. */
     public @Nullable QueuePosition positionOf(Evaluation evaluation) {
-        Waiter waiter = waiters.isEmpty() ? null : waiters.get(evaluation.job());
-        return waiter == null ? null : new QueuePosition(evaluation.priority(), waiter.position.firstEvalId());
+        if (waiters.isEmpty()) {
+            return null;
+        }
+        Waiter waiter = waiters.get(evaluation.job());
+        return waiter == null
+                ? QueuePosition.of(evaluation, Objects.requireNonNull(view))
+                : new QueuePosition(evaluation.priority(), waiter.position.firstEvalId());
     }
 
     /** Hands out what has become free, and wakes the jobs that get it. Returns what planners must use from now on. */
@@ -146,11 +154,6 @@ public final class JobQueue {
     /** How many index entries the queue has considered: its cost, independent of the machine. */
     public long visitedCount() {
         return visitedBefore + (matcher == null ? 0 : matcher.visitedCount());
-    }
-
-    /** As if a planner had just failed: only capacity that becomes free later wakes the waiter. */
-    private Claims failureNow() {
-        return new Claims(Objects.requireNonNull(view).index(), 0, new NodeClaim[0], false);
     }
 
     private void dropMatcher() {

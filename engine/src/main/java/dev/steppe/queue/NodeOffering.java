@@ -2,15 +2,16 @@ package dev.steppe.queue;
 
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.NodeClaim;
+import dev.steppe.planner.QueuePosition;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.table.NodeColumns;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /** One ready node while its capacity is offered to the queue: what is left of it, and which demands can use that. */
 final class NodeOffering {
@@ -19,14 +20,25 @@ final class NodeOffering {
     private final ClaimTable claims;
     private final DemandReader reader;
     private final QuotaHeadroom quotas;
+    private final long nowMs;
+    private final List<NodeClaim.Reservation> reservations;
     private final Map<ReclaimRule, NodeRoom> rooms = new LinkedHashMap<>();
+    /** What is neither used nor granted; counted only if the node has reservations. */
+    private NodeAmounts free = NodeAmounts.NONE;
 
-    NodeOffering(StateView view, int ordinal, ClaimTable claims, DemandReader reader, QuotaHeadroom quotas) {
-        this.quotas = quotas;
+    NodeOffering(
+            StateView view, int ordinal, ClaimTable claims, DemandReader reader, QuotaHeadroom quotas, long nowMs) {
         this.view = view;
         this.ordinal = ordinal;
         this.claims = claims;
         this.reader = reader;
+        this.quotas = quotas;
+        this.nowMs = nowMs;
+        reservations = claims.reservationsOn(ordinal);
+        if (!reservations.isEmpty()) {
+            free = NodeAmounts.freeOn(ordinal, view);
+            claims.grantsOn(ordinal).forEach(grant -> free = free.minus(grant.amounts(view)));
+        }
     }
 
     int ordinal() {
@@ -60,9 +72,32 @@ final class NodeOffering {
     }
 
     /** The largest allocation of a partition that the node and the quota have room for. */
-    Size sizeFor(String partition, ReclaimRule reclaim, long runMs) {
-        Size size = room(reclaim).size(runMs);
-        return reclaim.replaced() == null ? quotas.cap(partition, size) : size;
+    Size sizeFor(String partition, ReclaimRule reclaim) {
+        Size size = room(reclaim).size();
+        return reclaim.isNone() ? quotas.cap(partition, size) : size;
+    }
+
+    /** What the reservations of the node leave to a job at {@code position}. Jobs behind it get no more. */
+    NodeAmounts spare(String partition, ReclaimRule reclaim, QueuePosition position, long runMs) {
+        if (reservations.isEmpty() || runMs == 0) {
+            return NodeAmounts.ALL;
+        }
+        NodeAmounts usable = free;
+        for (AllocationCursor live = view.liveCursorOn(ordinal); reclaim.replaced() != null && live.next(); ) {
+            usable = live.job().equals(reclaim.replaced())
+                    ? usable.plus(NodeAmounts.of(live.resources(), live.held()))
+                    : usable;
+        }
+        long endMs = nowMs + Math.min(runMs, Long.MAX_VALUE - nowMs);
+        return NodeClaim.spare(usable, reservations, precedence -> precedence.binds(partition, position), endMs);
+    }
+
+    /** Whether the reservations of the node and of the quota leave this much to a job at {@code position}. */
+    boolean isUnreserved(String partition, ReclaimRule reclaim, QueuePosition position, Size amounts) {
+        return (reservations.isEmpty()
+                        || spare(partition, reclaim, position, amounts.runMs())
+                                .covers(NodeAmounts.of(amounts.cpuMhz(), amounts.memoryMb(), amounts.diskMb())))
+                && (!reclaim.isNone() || quotas.isUnreserved(partition, position, amounts));
     }
 
     /** Whether one more allocation of a demand whose requirements the node meets is worth a planner's attempt. */
@@ -75,9 +110,15 @@ final class NodeOffering {
             return true;
         }
         return room(demand.lane.reclaim()).fits(needs)
+                && spare(
+                                demand.lane.partition(),
+                                demand.lane.reclaim(),
+                                demand.waiter.position,
+                                demand.shape.amounts().runMs())
+                        .covers(needs.amounts().on(ordinal, view))
                 && quotas.admits(demand, needs, view.nodeAt(ordinal).node())
                 && (!needs.isOnePerNode() || acceptsSibling(demand, needs))
-                && (!demand.isAllAtOnce() || !demand.waiter.grants.isEmpty() || mayAllFit(demand.waiter));
+                && (!demand.isAllAtOnce() || !demand.waiter.grants.isEmpty() || mayAllFit(demand));
     }
 
     /** One allocation of the demand was granted. */
@@ -85,19 +126,13 @@ final class NodeOffering {
         Demand.Needs needs = demand.needs;
         if (needs != null) {
             rooms.values().forEach(room -> room.take(needs));
+            free = reservations.isEmpty() ? free : free.minus(needs.amounts().on(ordinal, view));
         }
     }
 
     /** Whether the free amounts of the fleet are enough for each group of an all-at-once job, taken by itself. */
-    private boolean mayAllFit(Waiter waiter) {
-        // Of a job that has run before, only the reconciler knows how many allocations it still wants.
-        boolean isExact = view.allocationCountOf(waiter.job) == 0
-                && waiter.demands.stream()
-                        .allMatch(demand -> demand.needs != null
-                                && demand.needs.isCurrent()
-                                && !demand.needs.job().type().isOnEveryNode()
-                                && demand.lane.reclaim().isNone());
-        return !isExact || waiter.demands.stream().allMatch(this::fleetHasRoomFor);
+    private boolean mayAllFit(Demand demand) {
+        return !demand.lane.reclaim().isNone() || demand.waiter.demands.stream().allMatch(this::fleetHasRoomFor);
     }
 
     private boolean fleetHasRoomFor(Demand demand) {
@@ -114,7 +149,7 @@ final class NodeOffering {
     }
 
     /** How many allocations that need {@code amount} fit into {@code free}. */
-    static int slots(int free, int amount) {
+    private static int slots(int free, int amount) {
         return free < amount ? 0 : amount == 0 ? Integer.MAX_VALUE : free / amount;
     }
 
@@ -123,7 +158,7 @@ final class NodeOffering {
             return false;
         }
         if (needs.job().type().isOnEveryNode()) {
-            return lacksAllocation(demand.waiter, needs.group());
+            return lacksAllocation(needs);
         }
         // Which volume an allocation mounts, and which sibling it replaces, only the reconciler knows.
         return needs.mountsVolumes()
@@ -131,11 +166,11 @@ final class NodeOffering {
                 || feasibility(needs).reason(ordinal) == null;
     }
 
-    private boolean lacksAllocation(Waiter waiter, TaskGroup group) {
-        JobVersion version = Objects.requireNonNull(waiter.version);
+    private boolean lacksAllocation(Demand.Needs needs) {
+        JobVersion version = needs.version();
         for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
-            if (live.job().equals(waiter.job)
-                    && live.group().equals(group.name())
+            if (live.job().equals(version.key())
+                    && live.group().equals(needs.group().name())
                     && live.origin().jobCreateIndex() == version.indexes().createIndex()
                     && live.origin().jobVersion() == version.version()) {
                 return false;

@@ -44,13 +44,13 @@ final class NodeRoom {
         }
     }
 
-    /** The largest allocation that could fit, if it runs for at most {@code runMs}. */
-    Size size(long runMs) {
-        return new Size(clamped(cpuMhz), clamped(memoryMb), clamped(diskMb), runMs);
+    /** The largest allocation that could fit. */
+    Size size() {
+        return new Size(clamped(cpuMhz), clamped(memoryMb), clamped(diskMb), Size.UNLIMITED);
     }
 
     boolean fits(Demand.Needs needs) {
-        Resources amounts = needs.resources().on(node);
+        Resources amounts = needs.usage().resources().on(node);
         return amounts.cpuMhz() <= cpuMhz
                 && amounts.memoryMb() <= memoryMb
                 && amounts.diskMb() <= diskMb
@@ -68,7 +68,7 @@ final class NodeRoom {
         if (!needs.parts().isEverywhere() && parts(needs) instanceof NodeOffer.Given given) {
             taken.add(given.held());
         }
-        add(needs.resources().on(node), -1);
+        add(needs.usage().resources().on(node), -1);
     }
 
     private NodeOffer parts(Demand.Needs needs) {

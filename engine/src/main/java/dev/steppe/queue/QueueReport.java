@@ -8,6 +8,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
@@ -17,10 +18,12 @@ import dev.steppe.model.placement.QueueStatus.Reserved;
 import dev.steppe.model.placement.QueueStatus.Shape;
 import dev.steppe.model.placement.QueueStatus.WaitingJob;
 import dev.steppe.model.placement.QuotaShortage;
+import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.QueuePosition;
 import dev.steppe.queue.QuotaForecast.WaitingGroup;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -53,6 +56,7 @@ public final class QueueReport {
     private final StateView view;
     private final SortedMap<String, Integer> weights;
     private final QuotaForecast quotas;
+    private @Nullable Shares shares; // null until it is needed
 
     /** A job that waits with the blocked evaluation {@code row}; null for a job that is only planned. */
     private record Entry(@Nullable Evaluation row, Job job, QueuePosition position) {
@@ -108,7 +112,7 @@ public final class QueueReport {
         Evaluation row = blockedOf(job.key(), view);
         return row == null
                 ? QueuePosition.lastOf(job.priority())
-                : new QueuePosition(job.priority(), QueuePosition.of(row).firstEvalId());
+                : new QueuePosition(job.priority(), QueuePosition.of(row, view).firstEvalId());
     }
 
     /** The newest blocked evaluation of the job; an older one is about to be canceled. */
@@ -124,7 +128,7 @@ public final class QueueReport {
 
     private @Nullable Entry entryOf(Evaluation blocked) {
         JobVersion job = view.job(blocked.job());
-        return job == null || job.stopped() ? null : new Entry(blocked, job.spec(), QueuePosition.of(blocked));
+        return job == null || job.stopped() ? null : new Entry(blocked, job.spec(), QueuePosition.of(blocked, view));
     }
 
     private void forEachEntry(Consumer<Entry> action) {
@@ -160,9 +164,7 @@ public final class QueueReport {
         JobVersion version = view.job(entry.key());
         List<WaitingGroup> groups = new ArrayList<>(1);
         for (TaskGroup group : entry.job().groups()) {
-            int count = row == null || version == null
-                    ? group.count()
-                    : DemandReader.waitingCount(row, version, group, view);
+            int count = row == null || version == null ? group.count() : waitingCount(row, version, group);
             if (count > 0) {
                 groups.add(new WaitingGroup(group, count));
             }
@@ -170,27 +172,67 @@ public final class QueueReport {
         return groups;
     }
 
+    /** How many allocations of the group the blocked evaluation {@code row} of the job waits with. */
+    private int waitingCount(Evaluation row, JobVersion current, TaskGroup group) {
+        int unplacedCount = 0;
+        for (GroupFailure failure : row.failures()) {
+            unplacedCount += failure.group().equals(group.name()) ? Math.max(1, failure.unplacedCount()) : 0;
+        }
+        Job job = current.spec();
+        if (!job.allAtOnce() || job.type().isOnEveryNode() || row.failures().isEmpty()) {
+            return unplacedCount;
+        }
+        // The allocations that found a node were dropped with the others.
+        int placedCount = view.countOfJob(
+                job.key(),
+                allocation -> allocation.group().equals(group.name())
+                        && allocation.origin().jobCreateIndex()
+                                == current.indexes().createIndex()
+                        && allocation.origin().jobVersion() == current.version()
+                        && fillsItsSlot(allocation, job));
+        return Math.max(unplacedCount, group.count() - placedCount);
+    }
+
+    /** Whether the allocation needs no replacement: it is live, or has done the work of a job that completes. */
+    private static boolean fillsItsSlot(AllocationCursor allocation, Job job) {
+        boolean isDone =
+                job.type().runsToCompletion() && allocation.status().client() == Allocation.ClientStatus.COMPLETE;
+        return isDone ? !allocation.isServerTerminal() : !allocation.isTerminal();
+    }
+
     private List<Entry> inOrder(List<Entry> entries) {
         entries.sort(Comparator.comparing(Entry::position));
-        return weights.isEmpty() ? entries : inTurns(entries, new Shares(weights, view));
+        if (weights.isEmpty()) {
+            return entries;
+        }
+        shares = shares == null ? new Shares(weights, view) : shares;
+        String pool = entries.get(0).pool();
+        return inTurns(
+                entries,
+                shares.arenaOf(ordinal -> pool.equals(Job.ALL_POOL)
+                        || pool.equals(view.nodeAt(ordinal).node().nodePool())));
     }
 
     /** The order if each job started whole when its turn came, and nothing ended meanwhile. */
-    private List<Entry> inTurns(List<Entry> byPosition, Shares shares) {
+    private List<Entry> inTurns(List<Entry> byPosition, Shares.Arena arena) {
         SortedMap<String, ArrayDeque<Entry>> byNamespace = new TreeMap<>();
         byPosition.forEach(entry -> byNamespace
                 .computeIfAbsent(entry.key().namespace(), unused -> new ArrayDeque<>())
                 .add(entry));
-        PriorityQueue<ArrayDeque<Entry>> turns = new PriorityQueue<>((left, right) -> shares.compare(
-                left.getFirst().key(), left.getFirst().position(),
-                right.getFirst().key(), right.getFirst().position()));
+        PriorityQueue<ArrayDeque<Entry>> turns = new PriorityQueue<>(Comparator.comparing(
+                ArrayDeque::getFirst,
+                Comparator.comparingInt((Entry entry) -> -entry.position().priority())
+                        .thenComparing(entry -> entry.key().namespace(), arena::compare)
+                        .thenComparing(Entry::position)));
         turns.addAll(byNamespace.values());
         List<Entry> ordered = new ArrayList<>(byPosition.size());
         while (!turns.isEmpty()) {
             ArrayDeque<Entry> next = turns.poll();
             Entry entry = next.removeFirst();
             ordered.add(entry);
-            groupsOf(entry).forEach(waiting -> shares.add(entry.key(), waiting.group(), waiting.count()));
+            groupsOf(entry)
+                    .forEach(waiting -> arena.assume(
+                            entry.key().namespace(), Usage.of(waiting.group()).times(waiting.count())));
             if (!next.isEmpty()) {
                 turns.add(next);
             }
@@ -271,9 +313,9 @@ public final class QueueReport {
         SortedMap<JobKey, SortedMap<String, Long>> startsMs = new TreeMap<>();
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             NodeClaim claim = leaders.claims().on(ordinal);
-            NodeClaim.Reservation reservation = claim == null ? null : claim.reservation();
-            if (reservation != null) {
-                startsMs.computeIfAbsent(reservation.job(), unused -> new TreeMap<>())
+            for (NodeClaim.Reservation reservation :
+                    claim == null ? List.<NodeClaim.Reservation>of() : claim.reservations()) {
+                startsMs.computeIfAbsent(reservation.precedence().job(), unused -> new TreeMap<>())
                         .put(view.nodeAt(ordinal).node().id(), reservation.startMs());
             }
         }

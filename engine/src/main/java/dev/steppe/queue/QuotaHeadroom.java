@@ -6,11 +6,14 @@ import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.planner.Claims;
-import dev.steppe.planner.QuotaGrant;
+import dev.steppe.planner.Precedence;
+import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.QuotaClaim;
 import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,18 +22,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each quota has left for waiting jobs: its limit, less live allocations and grants. A quota that has kept a
+ * What each quota has left for waiting jobs: its limit, less live allocations and claims. A quota that has kept a
  * demand from a node asks for all nodes to be offered again when its headroom grows. Owned by {@link JobQueue}.
  */
 final class QuotaHeadroom {
     private final Map<String, Account> accounts = new TreeMap<>();
-    private final Map<Waiter, Usage> grants = new LinkedHashMap<>();
+    private final Map<Waiter, QuotaClaim> grants = new LinkedHashMap<>();
+    private final boolean hasShares;
     private StateView view;
     private boolean needsOffers;
+    private @Nullable List<QuotaClaim> snapshot; // null after a change
 
     private final class Account {
         private final String name;
         private final QuotaLimit limit;
+        private final Map<Waiter, QuotaClaim> reserved = new LinkedHashMap<>();
         private Usage granted = Usage.NONE;
         /** The view in which an allocation under the quota last ended. */
         private long freedIndex;
@@ -48,6 +54,15 @@ final class QuotaHeadroom {
             return new QuotaBudget(name, limit, view.quotaUsage(name).plus(granted));
         }
 
+        /** The same, less the reservations that hold against a job at {@code position}. */
+        QuotaBudget budget(String namespace, QueuePosition position) {
+            QuotaBudget budget = budget();
+            for (QuotaClaim claim : reserved.values()) {
+                budget = claim.precedence().binds(namespace, position) ? budget.after(claim.amounts()) : budget;
+            }
+            return budget;
+        }
+
         void onGrowth() {
             needsOffers |= hasRefused;
             hasRefused = false;
@@ -55,7 +70,8 @@ final class QuotaHeadroom {
     }
 
     /** Valid until a quota or an assignment is written. */
-    QuotaHeadroom(StateView view) {
+    QuotaHeadroom(StateView view, boolean hasShares) {
+        this.hasShares = hasShares;
         this.view = view;
     }
 
@@ -110,13 +126,25 @@ final class QuotaHeadroom {
         return capped;
     }
 
+    /** Whether the reservations of the quota leave this much to a job of the namespace at {@code position}. */
+    boolean isUnreserved(String namespace, QueuePosition position, Size amounts) {
+        Account account = accounts.isEmpty() ? null : accountOf(namespace);
+        if (account == null || account.reserved.isEmpty()) {
+            return true;
+        }
+        QuotaBudget budget = account.budget(namespace, position);
+        boolean fits = amounts.cpuMhz() <= budget.cpuMhzLeft() && amounts.memoryMb() <= budget.memoryMbLeft();
+        account.hasRefused |= !fits;
+        return fits;
+    }
+
     /** Whether the quota has room for one more allocation of the demand on {@code node}. */
     boolean admits(Demand demand, Demand.Needs needs, Node node) {
         Account account = accountOf(demand.waiter.job.namespace());
         if (account == null) {
             return true;
         }
-        QuotaBudget budget = account.budget();
+        QuotaBudget budget = account.budget(demand.waiter.job.namespace(), demand.waiter.position);
         if (demand.lane.reclaim().replaced() != null) {
             // Which of its allocations the planner would stop, only the reconciler knows.
             budget.release(liveUsage(demand.waiter));
@@ -127,25 +155,7 @@ final class QuotaHeadroom {
         return fits;
     }
 
-    /** How many allocations of the waiter the quota has room for, each demand taken by itself. */
-    int admittedCount(Waiter waiter) {
-        return waiter.demands.stream().mapToInt(this::admittedCount).sum();
-    }
-
-    /** How many allocations of the demand the quota has room for, whatever it has granted. */
-    int admittedCount(Demand demand) {
-        Demand.Needs needs = demand.needs;
-        Account account = accountOf(demand.waiter.job.namespace());
-        if (account == null || needs == null) {
-            return demand.count;
-        }
-        QuotaBudget budget = new QuotaBudget(account.name, account.limit, view.quotaUsage(account.name));
-        return budget.shortage(gangUsage(demand.waiter)) == null
-                ? budget.fittingCount(needs.usage().least(), demand.count)
-                : 0;
-    }
-
-    /** Whether the quota may have more for the waiter than when a planner last placed nothing of it. */
+    /** Whether the quota may have more for the waiter than when it kept a planner from placing anything. */
     boolean isNewTo(Waiter waiter) {
         Claims failedUnder = waiter.failedUnder;
         Account account = accountOf(waiter.job.namespace());
@@ -153,65 +163,104 @@ final class QuotaHeadroom {
             return false;
         }
         account.hasRefused = true;
-        Usage grantedThen = failedUnder.grantedBefore(account.name, waiter.job, waiter.position);
+        Usage claimedThen = failedUnder.onQuota(account.name, waiter.job, waiter.position);
         return account.freedIndex > failedUnder.viewIndex()
-                || (!grantedThen.equals(Usage.NONE) && !grantedThen.equals(grantedBefore(waiter, account)));
+                || (Objects.requireNonNull(waiter.shortfall).lacksQuota()
+                        && !claimedThen.equals(Usage.NONE)
+                        && !claimedThen.equals(
+                                QuotaClaim.against(waiter.job, waiter.position, account.name, snapshot()))
+                        && !isBoundByYounger(waiter, account));
     }
 
-    private Usage grantedBefore(Waiter waiter, Account account) {
-        Usage sum = Usage.NONE;
-        for (Map.Entry<Waiter, Usage> grant : grants.entrySet()) {
-            Waiter other = grant.getKey();
-            if (other.position.isBefore(waiter.position) && account.name.equals(view.quotaOf(other.job.namespace()))) {
-                sum = sum.plus(grant.getValue());
-            }
-        }
-        return sum;
+    /** With shares grants hold against each other, so two waiters that fail together must try again in turn. */
+    private boolean isBoundByYounger(Waiter waiter, Account account) {
+        return grants.values().stream()
+                .anyMatch(grant -> grant.quota().equals(account.name)
+                        && grant.precedence().binds(waiter.job, waiter.position)
+                        && !grant.precedence().position().isBefore(waiter.position));
     }
 
     /** Whether the quota lacks room for some allocations of the waiter, and its last planner saw another usage. */
     boolean isNewlyShortFor(Waiter waiter) {
         Account account = Objects.requireNonNull(accountOf(waiter.job.namespace()));
+        QuotaBudget budget = new QuotaBudget(account.name, account.limit, view.quotaUsage(account.name));
         return waiter.failedIndex < account.changedIndex
-                && waiter.demands.stream().anyMatch(demand -> admittedCount(demand) < demand.count);
+                && waiter.demands.stream().anyMatch(demand -> budget.shortage(demand.usage()) != null);
     }
 
     /** Counts one allocation of the demand on {@code node} as granted; with {@code count} -1, as placed. */
     void grant(Demand demand, Node node, int count) {
-        Account account = accountOf(demand.waiter.job.namespace());
+        Waiter waiter = demand.waiter;
+        Account account = accountOf(waiter.job.namespace());
         if (account != null && demand.needs != null) {
             Usage amounts = demand.needs.usage().on(node).times(count);
             account.granted = account.granted.plus(amounts);
-            grants.merge(demand.waiter, amounts, Usage::plus);
+            QuotaClaim before = grants.get(waiter);
+            // The queue has granted by shares, so no namespace may take from another.
+            Precedence precedence =
+                    new Precedence(waiter.job, waiter.position, true, hasShares ? Collections.emptySortedSet() : null);
+            grants.put(
+                    waiter,
+                    new QuotaClaim(
+                            account.name, precedence, before == null ? amounts : amounts.plus(before.amounts())));
+            snapshot = null;
         }
     }
 
     void revokeGrants(Waiter waiter) {
-        Usage amounts = grants.remove(waiter);
-        if (amounts != null && !amounts.equals(Usage.NONE)) {
-            Account account = Objects.requireNonNull(accountOf(waiter.job.namespace()));
-            account.granted = account.granted.minus(amounts);
+        QuotaClaim claim = grants.remove(waiter);
+        if (claim != null && !claim.amounts().equals(Usage.NONE)) {
+            Account account = Objects.requireNonNull(accounts.get(claim.quota()));
+            account.granted = account.granted.minus(claim.amounts());
             account.onGrowth();
+            snapshot = null;
         }
     }
 
-    List<QuotaGrant> snapshot() {
-        List<QuotaGrant> all = new ArrayList<>(grants.size());
-        grants.forEach((waiter, amounts) -> all.add(new QuotaGrant(
-                Objects.requireNonNull(view.quotaOf(waiter.job.namespace())), waiter.job, waiter.position, amounts)));
-        return all;
+    /** Sets what the waiter holds of its quota, if it has one. */
+    void reserve(Waiter waiter, Precedence precedence, Usage amounts) {
+        Account account = accountOf(waiter.job.namespace());
+        if (account == null) {
+            return;
+        }
+        QuotaClaim claim = amounts.equals(Usage.NONE) ? null : new QuotaClaim(account.name, precedence, amounts);
+        QuotaClaim before = claim == null ? account.reserved.remove(waiter) : account.reserved.put(waiter, claim);
+        if (!Objects.equals(before, claim)) {
+            account.onGrowth();
+            snapshot = null;
+        }
     }
 
-    /** What an all-at-once job that has never run needs in all; nothing for any other job. */
-    private Usage gangUsage(Waiter waiter) {
-        Usage sum = Usage.NONE;
-        if (waiter.demands.get(0).isAllAtOnce() && view.allocationCountOf(waiter.job) == 0) {
-            for (Demand demand : waiter.demands) {
-                Demand.Needs needs = Objects.requireNonNull(demand.needs);
-                sum = sum.plus(needs.usage().least().times(needs.job().type().isOnEveryNode() ? 0 : demand.count));
-            }
+    /** What the jobs ahead of the waiter have reserved of its quota. */
+    Usage reservedBefore(Waiter waiter) {
+        Account account = accountOf(waiter.job.namespace());
+        return account == null
+                ? Usage.NONE
+                : account.reserved.values().stream()
+                        .filter(claim -> claim.precedence().isAheadOf(waiter.job, waiter.position))
+                        .map(QuotaClaim::amounts)
+                        .reduce(Usage.NONE, Usage::plus);
+    }
+
+    /** Whether {@link #snapshot} may differ from the last one. */
+    boolean hasChanged() {
+        return snapshot == null;
+    }
+
+    /** All claims; never written again. */
+    List<QuotaClaim> snapshot() {
+        if (snapshot == null) {
+            List<QuotaClaim> all = new ArrayList<>(grants.values());
+            accounts.values().forEach(account -> all.addAll(account.reserved.values()));
+            snapshot = all;
         }
-        return sum;
+        return snapshot;
+    }
+
+    /** What an all-at-once job needs in all; nothing for any other job. */
+    private static Usage gangUsage(Waiter waiter) {
+        Demand first = waiter.demands.get(0);
+        return first.isAllAtOnce() && first.lane.reclaim().replaced() == null ? waiter.usage() : Usage.NONE;
     }
 
     private Usage liveUsage(Waiter waiter) {

@@ -2,10 +2,20 @@ package dev.steppe.queue;
 
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.NodeClaim;
-import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.PlannerConfig;
+import dev.steppe.planner.Precedence;
+import dev.steppe.queue.NodeOutlook.Horizon;
+import dev.steppe.state.AllocationChanges;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -14,42 +24,54 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which waiters hold nodes, and when their choice is reviewed ({@code engine/docs/jobs/queue.md#reservations}).
- * Owned by {@link JobQueue}.
+ * Decides which waiters reserve, against whom, and when they plan again
+ * ({@code engine/docs/jobs/queue.md#reservations}). Owned by {@link JobQueue}.
  *
- * <p>Waiters with the same requirements form a line, of which only the first few hold nodes. The work therefore does
- * not grow with the queue, and jobs that wait for one kind of node do not keep the others from reserving.
+ * <p>Waiters with the same requirements form a line, of which only the first few reserve. The work therefore does not
+ * grow with the queue, and jobs that wait for one kind of node do not keep the others from reserving.
  */
 final class ReservationTracker {
     static final int HOLDERS_PER_LINE = 4;
-    static final long REVIEW_MS = 5_000;
+    /** Of a namespace that is below its share, as long as it would still be with all that they hold. */
+    static final int HOLDERS_FOR_SHARE = 64;
 
-    /** Each choice reads the columns of the whole fleet. */
-    private static final int CHOICES_PER_CYCLE = 16;
+    static final long REVIEW_MS = 5_000;
+    /** Services are waited for only this many times as long as {@code After}, unless one is stopped meanwhile. */
+    static final int SERVICE_WAIT_FACTOR = 10;
+
+    /** Each plan reads the columns of the whole fleet. */
+    private static final int PLANS_PER_CYCLE = 16;
 
     private final QueueSettings settings;
-    private final ClaimTable claims;
-    private final DemandReader reader;
-    private final QuotaHeadroom quotas;
+    private final FuturePlan.Sources sources;
     private final Map<WaiterIndex.LaneKey, Line> lines = new LinkedHashMap<>();
-    private final Map<Waiter, Member> members = new HashMap<>(); // look-up only, never iterated
+    private final Map<JobKey, Member> members = new HashMap<>(); // look-up only, never iterated
     private final TreeSet<Member> notYetDue = new TreeSet<>(
             Comparator.comparingLong((Member member) -> member.dueMs).thenComparing(Member.ORDER));
     private final Set<Line> unsettled = new LinkedHashSet<>();
+    /** Nodes whose claims have to be written again. */
+    private final BitSet outdated = new BitSet();
+
+    private StateView view;
     private int lowestPriority = Integer.MAX_VALUE;
     private long reviewMs = Long.MAX_VALUE;
-    private long reviewedNodeHash;
+    private long reviewedIndex;
+    private long serviceStopMs;
+    private boolean mayTurnsHaveChanged;
 
     private static final class Line {
         private final WaiterIndex.LaneKey key;
         private final TreeSet<Member> candidates = new TreeSet<>(Member.ORDER);
-        /** Candidates that no node could take, even if it were empty, or that wait for their quota. */
-        private final TreeSet<Member> unplaceable = new TreeSet<>(Member.ORDER);
+        /** Candidates for which nothing can come free, in the order in which they try again. */
+        private final Set<Member> unplaceable = new LinkedHashSet<>();
 
         private List<Member> holders = new ArrayList<>();
         private int memberCount;
@@ -64,49 +86,48 @@ final class ReservationTracker {
 
         private final Waiter waiter;
         private final Line line;
+        private final Hold hold;
         private final long dueMs;
         private boolean isDue;
-        private boolean hasChosen;
+        private boolean hasPlanned;
 
-        Member(Waiter waiter, Line line, long dueMs) {
+        Member(Waiter waiter, Line line, Hold hold, long dueMs) {
             this.waiter = waiter;
             this.line = line;
+            this.hold = hold;
             this.dueMs = dueMs;
         }
     }
 
-    ReservationTracker(QueueSettings settings, ClaimTable claims, DemandReader reader, QuotaHeadroom quotas) {
-        this.quotas = quotas;
+    ReservationTracker(QueueSettings settings, FuturePlan.Sources sources, StateView view) {
         this.settings = settings;
-        this.claims = claims;
-        this.reader = reader;
+        this.sources = sources;
+        this.view = view;
     }
 
-    /** The waiter is new, or has new demands. It keeps its nodes while it still needs that many. */
+    /** The waiter is new, or has new demands. It keeps its hold while it still needs that much. */
     void update(Waiter waiter) {
         Demand first = waiter.demands.get(0);
         Demand.Needs needs = first.needs;
-        boolean mayReserve =
-                needs != null && !needs.job().type().isOnEveryNode() && !DemandReader.isUnexplained(waiter.row);
-        Member member = members.get(waiter);
-        if (member != null && mayReserve && member.line.key.equals(first.lane)) {
-            if (waiter.demands.stream().mapToInt(demand -> demand.count).sum() < waiter.reserved.size()) {
+        Member member = members.get(waiter.job);
+        if (member != null && member.line.key.equals(first.lane)) {
+            if (waiter.allocationCount() < member.hold.count() || member.hold.isSpent()) {
                 reconsider(member);
             }
             return;
         }
         remove(waiter);
-        if (needs != null && mayReserve) {
+        if (needs != null && !needs.job().type().isOnEveryNode()) {
             add(waiter, first.lane, settings.reservationIn(needs.job().nodePool()));
         }
     }
 
     void remove(Waiter waiter) {
-        Member member = members.remove(waiter);
+        Member member = members.remove(waiter.job);
         if (member == null) {
             return;
         }
-        claims.releaseAll(waiter);
+        release(member);
         Line line = member.line;
         notYetDue.remove(member);
         line.candidates.remove(member);
@@ -126,46 +147,63 @@ final class ReservationTracker {
         }
     }
 
-    /** The usage of a quota has changed: no job holds more nodes than its quota lets it use. */
-    void onQuotaUsage() {
-        for (Line line : lines.values()) {
-            for (Member holder : line.holders) {
-                if (quotas.limits(holder.waiter)
-                        && quotas.admittedCount(holder.waiter) < holder.waiter.reserved.size()) {
-                    reconsider(holder);
-                }
+    void onView(StateView before, StateView after, boolean hasQuotaUsageChanged) {
+        view = after;
+        if (reviewMs == Long.MAX_VALUE) {
+            return; // No waiter has planned.
+        }
+        mayTurnsHaveChanged = true;
+        for (AllocationChanges change = new AllocationChanges(before, after); change.next(); ) {
+            AllocationCursor now = change.now();
+            boolean isNew = now.createIndex() > before.index();
+            NodeRow node = isNew || FreedNodes.hasFreed(change) ? after.node(now.nodeId()) : null;
+            if (node == null) {
+                continue;
             }
+            outdated.set(node.ordinal());
+            Member member = isNew ? members.get(now.job()) : null;
+            int released = member == null ? -1 : member.hold.onPlaced(node.ordinal(), now.group());
+            if (released >= 0) {
+                outdated.set(released);
+            }
+            JobVersion job = now.isServerTerminal() ? after.job(now.job()) : null;
+            if (now.isServerTerminal()
+                    && (job == null || (job.stopped() && job.spec().type() == JobType.SERVICE))) {
+                serviceStopMs = after.logTimeMs();
+            }
+        }
+        if (hasQuotaUsageChanged) {
+            holders().filter(holder -> holder.hold.exceedsQuota(after)).forEach(this::reconsider);
         }
     }
 
-    /** Log time at which {@link #settle} has work to do. */
-    long nextDeadlineMs() {
-        long dueMs = notYetDue.isEmpty() ? Long.MAX_VALUE : notYetDue.first().dueMs;
-        return unsettled.isEmpty() ? Math.min(dueMs, reviewMs) : 0;
-    }
-
-    /** Brings the reservations up to date, as far as one duty cycle allows. */
-    void settle(StateView view, long nowMs) {
+    /** Brings the claims up to date with the view, and lets as many waiters plan as one duty cycle allows. */
+    void settle(long nowMs) {
+        if (nowMs >= reviewMs && unsettled.isEmpty()) {
+            review(nowMs);
+        }
         while (!notYetDue.isEmpty() && notYetDue.first().dueMs <= nowMs) {
             Member member = notYetDue.pollFirst();
             member.isDue = true;
-            member.line.unplaceable.remove(member);
-            member.line.candidates.add(member);
-            reconsider(member);
+            readmit(member);
         }
-        if (nowMs >= reviewMs && unsettled.isEmpty()) {
-            review(view, nowMs);
+        if (mayTurnsHaveChanged && sources.shares() != null) {
+            holders()
+                    .forEach(holder ->
+                            holder.hold.setPrecedence(precedenceOf(holder)).forEach(outdated::set));
         }
-        int choicesLeft = CHOICES_PER_CYCLE;
-        while (!unsettled.isEmpty() && choicesLeft > 0) {
+        mayTurnsHaveChanged = false;
+        rewrite(null, nowMs);
+        for (int plansLeft = PLANS_PER_CYCLE; !unsettled.isEmpty() && plansLeft > 0; ) {
             Line line = unsettled.iterator().next();
-            Member next = nextToChoose(line);
+            Member next = nextToPlan(line);
             if (next == null) {
                 unsettled.remove(line);
             } else {
-                choose(next, view, nowMs);
-                choicesLeft--;
+                plan(next, nowMs);
+                plansLeft--;
             }
+            rewrite(next, nowMs);
         }
     }
 
@@ -175,9 +213,10 @@ final class ReservationTracker {
         }
         boolean hasWait = config.afterMs() != ReservationConfig.NEVER;
         Line line = lines.computeIfAbsent(key, Line::new);
-        Member member = new Member(waiter, line, hasWait ? waiter.sinceMs + config.afterMs() : Long.MAX_VALUE);
-        members.put(waiter, member);
-        line.memberCount++;
+        long dueMs = hasWait ? waiter.sinceMs + config.afterMs() : Long.MAX_VALUE;
+        Member member = new Member(waiter, line, new Hold(waiter, sources), dueMs);
+        members.put(waiter.job, member);
+        mayTurnsHaveChanged |= ++line.memberCount == 1;
         if (hasWait) {
             notYetDue.add(member);
         }
@@ -188,83 +227,153 @@ final class ReservationTracker {
     }
 
     /** Allocations have ended and begun, so other nodes may be better by now. */
-    private void review(StateView view, long nowMs) {
-        boolean haveNodesChanged = view.nodeHash() != reviewedNodeHash;
-        reviewedNodeHash = view.nodeHash();
-        reviewMs = Long.MAX_VALUE;
+    private void review(long nowMs) {
+        boolean hasChanged = view.index() != reviewedIndex;
+        reviewedIndex = view.index();
+        reviewMs = lines.isEmpty() ? Long.MAX_VALUE : nowMs + REVIEW_MS;
         for (Line line : lines.values()) {
             line.holders.forEach(this::reconsider);
-            boolean hasQuota = !line.unplaceable.isEmpty() && quotas.limits(line.unplaceable.first().waiter);
-            for (Member member : hasQuota || haveNodesChanged ? List.copyOf(line.unplaceable) : List.<Member>of()) {
-                if (quotas.admittedCount(member.waiter) > 0) {
-                    line.unplaceable.remove(member);
-                    line.candidates.add(member);
-                    reconsider(member);
-                }
-            }
-            if (!line.unplaceable.isEmpty()) {
-                reviewMs = nowMs + REVIEW_MS;
-            }
+            line.unplaceable.stream()
+                    .limit(hasChanged ? PLANS_PER_CYCLE : 0)
+                    .toList()
+                    .forEach(this::readmit);
         }
+    }
+
+    private void readmit(Member member) {
+        member.line.unplaceable.remove(member);
+        member.line.candidates.add(member);
+        reconsider(member);
     }
 
     private void reconsider(Member member) {
-        member.hasChosen = false;
+        member.hasPlanned = false;
         unsettled.add(member.line);
     }
 
-    /** Makes the first candidates of the line its holders; returns the first of them that has to choose nodes. */
-    private @Nullable Member nextToChoose(Line line) {
-        List<Member> holders = new ArrayList<>(HOLDERS_PER_LINE);
+    private void release(Member member) {
+        member.hold.nodes().forEach(outdated::set);
+        member.hold.release();
+        member.hasPlanned = false;
+    }
+
+    private Stream<Member> holders() {
+        return lines.values().stream().flatMap(line -> line.holders.stream());
+    }
+
+    /**
+     * Writes the claims on outdated nodes. A holder that has lost too much plans again, unless it is ahead of the
+     * {@code cause}: namespaces may each be ahead on their own nodes, and would displace each other for ever.
+     */
+    private void rewrite(@Nullable Member cause, long nowMs) {
+        for (int ordinal = outdated.nextSetBit(0); ordinal >= 0; ordinal = outdated.nextSetBit(ordinal + 1)) {
+            for (NodeClaim.Reservation reservation : sources.claims().reservationsOn(ordinal)) {
+                Member holder = Objects.requireNonNull(
+                        members.get(reservation.precedence().job()));
+                if (!holder.equals(cause)) {
+                    holder.hold.claim(ordinal, horizonOf(holder, false, nowMs));
+                }
+                if (holder.hold.isSpent() && (cause == null || Member.ORDER.compare(cause, holder) < 0)) {
+                    reconsider(holder);
+                }
+            }
+        }
+        outdated.clear();
+    }
+
+    /** Makes the first candidates of the line its holders; returns the first of them that has to plan. */
+    private @Nullable Member nextToPlan(Line line) {
+        List<Member> holders = new ArrayList<>();
+        Usage held = Usage.NONE;
         for (Member member : line.candidates) {
-            if (holders.size() == HOLDERS_PER_LINE
-                    || !(member.isDue || member.waiter.position.priority() > lowestPriority)) {
+            boolean isEntitled =
+                    member.isDue || sources.shares() != null || member.waiter.position.priority() > lowestPriority;
+            if (!isEntitled
+                    || (holders.size() >= HOLDERS_PER_LINE
+                            && (holders.size() == HOLDERS_FOR_SHARE || !isBelowShare(member, held)))) {
                 break;
             }
             holders.add(member);
+            held = sources.shares() == null ? held : held.plus(member.waiter.usage());
         }
-        for (Member former : line.holders) {
-            if (!holders.contains(former)) {
-                claims.releaseAll(former.waiter);
-                former.hasChosen = false;
-            }
-        }
+        line.holders.stream().filter(former -> !holders.contains(former)).forEach(this::release);
         line.holders = holders;
-        return holders.stream().filter(member -> !member.hasChosen).findFirst().orElse(null);
+        return holders.stream().filter(member -> !member.hasPlanned).findFirst().orElse(null);
     }
 
-    private void choose(Member member, StateView view, long nowMs) {
-        Waiter waiter = member.waiter;
-        member.hasChosen = true;
+    private void plan(Member member, long nowMs) {
+        member.hasPlanned = true;
         reviewMs = Math.min(reviewMs, nowMs + REVIEW_MS);
-        NodeChoice choice = new NodeChoice(waiter, view, claims, reader, quotas, nowMs);
-        SortedMap<Integer, Long> startsMs = choice.choose(member.isDue);
-        if (choice.isUnplaceable()) {
+        boolean gainsShare = isBelowShare(member, Usage.NONE);
+        int count = turnCount(member, gainsShare);
+        Horizon horizon = horizonOf(member, false, nowMs);
+        List<FuturePlan.Slot> slots = gainsShare
+                ? new FuturePlan(horizonOf(member, true, nowMs), sources, member.hold.nodes()).slots(count)
+                : List.of();
+        FuturePlan plan = new FuturePlan(horizon, sources, member.hold.nodes());
+        slots = slots.isEmpty() ? plan.slots(count) : slots;
+        member.hold.nodes().forEach(outdated::set);
+        member.hold.take(slots, precedenceOf(member), horizon);
+        member.hold.nodes().forEach(outdated::set);
+        if (slots.isEmpty() && !plan.isBehindOthers()) {
             member.line.candidates.remove(member);
             member.line.unplaceable.add(member);
         }
-        for (int ordinal : List.copyOf(waiter.reserved)) {
-            if (!startsMs.containsKey(ordinal)) {
-                claims.release(ordinal);
-            }
-        }
-        QueuePosition lastAdmitted = lastAdmitted(member);
-        startsMs.forEach((ordinal, startMs) -> {
-            ClaimTable.Hold before = claims.holdOn(ordinal);
-            if (before != null && !before.holder().equals(waiter)) {
-                reconsider(Objects.requireNonNull(members.get(before.holder())));
-            }
-            claims.hold(
-                    ordinal, new ClaimTable.Hold(waiter, new NodeClaim.Reservation(waiter.job, lastAdmitted, startMs)));
-        });
     }
 
-    /** With shares, age says nothing about whose turn it is: the queue admits jobs of equal priority one by one. */
-    private QueuePosition lastAdmitted(Member member) {
-        QueuePosition position = member.waiter.position;
-        if (!member.isDue) {
-            return QueuePosition.lastOf(position.priority());
+    private Horizon horizonOf(Member member, boolean gainsShare, long nowMs) {
+        boolean waitsForServices = member.isDue
+                && nowMs - Math.max(member.dueMs, serviceStopMs)
+                        <= SERVICE_WAIT_FACTOR * Math.max(1_000, member.dueMs - member.waiter.sinceMs);
+        return new Horizon(member.waiter, waitsForServices, gainsShare, view, nowMs);
+    }
+
+    /** Shares are compared without grants, which come and go while nothing is placed. */
+    private Precedence precedenceOf(Member member) {
+        Waiter waiter = member.waiter;
+        Shares shares = sources.shares();
+        SortedSet<String> yieldsTo = null;
+        if (shares != null) {
+            Shares.Arena arena = shares.arenaOf(waiter.demands.get(0), sources.reader());
+            long own = arena.share(waiter.job.namespace(), Usage.NONE);
+            yieldsTo = rivalsOf(member)
+                    .filter(rival -> arena.share(rival, Usage.NONE) <= own)
+                    .collect(Collectors.toCollection(TreeSet::new));
         }
-        return settings.weights().isEmpty() ? position : new QueuePosition(position.priority(), 0);
+        return new Precedence(waiter.job, waiter.position, member.isDue, yieldsTo);
+    }
+
+    /** For how many allocations the member reserves: with shares, those that it gets before it is another's turn. */
+    private int turnCount(Member member, boolean isBelowShare) {
+        Demand first = member.waiter.demands.get(0);
+        int wantedCount = member.waiter.allocationCount();
+        if (first.isAllAtOnce()) {
+            return wantedCount;
+        }
+        int countMax = Math.min(wantedCount, PlannerConfig.DEFAULT.rowsMax());
+        Usage each = Objects.requireNonNull(first.needs).usage().least();
+        return IntStream.range(1, isBelowShare ? countMax : 1)
+                .filter(count -> !isBelowShare(member, each.times(count)))
+                .findFirst()
+                .orElse(countMax);
+    }
+
+    /** Whether a rival would still have the larger share if it lost {@code gain} to the member's namespace. */
+    private boolean isBelowShare(Member member, Usage gain) {
+        Shares shares = sources.shares();
+        if (shares == null) {
+            return false;
+        }
+        Shares.Arena arena = shares.arenaOf(member.waiter.demands.get(0), sources.reader());
+        long own = arena.share(member.waiter.job.namespace(), gain);
+        return rivalsOf(member).anyMatch(rival -> arena.share(rival, gain.times(-1)) > own);
+    }
+
+    /** The other namespaces that have waiters. */
+    private Stream<String> rivalsOf(Member member) {
+        return lines.keySet().stream()
+                .map(WaiterIndex.LaneKey::partition)
+                .filter(namespace -> !namespace.equals(member.waiter.job.namespace()))
+                .distinct();
     }
 }

@@ -1,110 +1,192 @@
 package dev.steppe.queue;
 
 import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Usage;
-import dev.steppe.planner.QueuePosition;
 import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
-import dev.steppe.state.NamespaceUsage;
 import dev.steppe.state.StateView;
-import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * Dominant-resource fairness between namespaces ({@code engine/docs/jobs/queue.md#shares}). Exists only while a
- * namespace has a weight and jobs wait. Owned by {@link JobQueue}.
+ * Dominant-resource fairness between namespaces, measured on the nodes that they compete for
+ * ({@code engine/docs/jobs/queue.md#shares}). Exists only while a namespace has a weight and jobs wait. Owned by
+ * {@link JobQueue}.
  */
 final class Shares {
-    /** Shares are integers; this many are the whole fleet, for a namespace of weight 1. */
-    private static final BigInteger WHOLE = BigInteger.ONE.shiftLeft(40);
+    /** Shares are integers; this many are a whole arena, for a namespace of weight 1. */
+    private static final long WHOLE = 1L << 60;
+    /** Sums are arrays: CPU, memory and devices of live allocations, then the same of grants. */
+    private static final int GRANTED = 3;
+
+    private static final int ARENAS_MAX = 256;
 
     private final SortedMap<String, Integer> weights;
-    /** Live allocations, and those that are granted. */
-    private final NamespaceUsage usage;
+    private final Map<String, Int2ObjectHashMap<long[]>> byNode = new HashMap<>(); // by namespace; only summed
+    /** By their nodes, by requirements, and by pairs of arenas. The order does not matter. */
+    private final Map<Object, Arena> arenas = new HashMap<>();
 
-    private final Map<String, Long> shares = new HashMap<>(); // a cache; look-up only
-    private Usage capacity;
+    private final List<Arena> distinct = new ArrayList<>();
+    private StateView view;
 
+    /** A set of nodes, and what namespaces use of it. Valid until the next view. */
+    final class Arena {
+        private final BitSet nodes;
+        private final long[] capacity = new long[GRANTED];
+        private final Map<String, long[]> sums = new HashMap<>(); // a cache; look-up only
+
+        private Arena(BitSet nodes) {
+            this.nodes = nodes;
+            nodes.stream()
+                    .forEach(ordinal -> add(
+                            capacity, 0, Usage.capacityOf(view.nodeAt(ordinal).node())));
+            distinct.add(this);
+        }
+
+        /** Negative if it is the turn of {@code left}. Grants count as used. */
+        int compare(String left, String right) {
+            return Long.compare(share(left, 1, Usage.NONE), share(right, 1, Usage.NONE));
+        }
+
+        /** The share of the namespace's live allocations and {@code more}. */
+        long share(String namespace, Usage more) {
+            return share(namespace, 0, more);
+        }
+
+        /** Counts {@code more} as granted, for a forecast. */
+        void assume(String namespace, Usage more) {
+            add(sumsOf(namespace), GRANTED, more);
+        }
+
+        /** The largest fraction of the CPU, memory or devices, divided by the weight. */
+        private long share(String namespace, int grantFactor, Usage more) {
+            long[] used = sumsOf(namespace).clone();
+            add(used, 0, more);
+            long dominant = 0;
+            for (int i = 0; i < GRANTED; i++) {
+                long amount = Math.min(4 * capacity[i], used[i] + grantFactor * used[GRANTED + i]);
+                dominant = amount <= 0 ? dominant : Math.max(dominant, amount * (WHOLE / capacity[i]));
+            }
+            return dominant / weights.getOrDefault(namespace, QueueSettings.DEFAULT_WEIGHT);
+        }
+
+        private long[] sumsOf(String namespace) {
+            return sums.computeIfAbsent(namespace, unused -> {
+                long[] sum = new long[2 * GRANTED];
+                nodesOf(namespace).forEachInt((ordinal, used) -> {
+                    if (nodes.get(ordinal)) {
+                        Arrays.setAll(sum, i -> sum[i] + used[i]);
+                    }
+                });
+                return sum;
+            });
+        }
+    }
+
+    /** Reads every live allocation. */
     Shares(SortedMap<String, Integer> weights, StateView view) {
         this.weights = weights;
-        usage = NamespaceUsage.of(view);
-        capacity = capacityOf(view);
+        this.view = view;
+        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+            for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
+                add(live.job().namespace(), ordinal, 0, Usage.of(live.resources(), live.held()));
+            }
+        }
     }
 
     void onView(StateView before, StateView after) {
+        view = after;
+        if (before.nodeHash() != after.nodeHash() || arenas.size() > ARENAS_MAX) {
+            arenas.clear();
+            distinct.clear();
+        }
         for (AllocationChanges change = new AllocationChanges(before, after); change.next(); ) {
             AllocationCursor now = change.now();
             AllocationCursor old = change.before();
             boolean wasLive = old != null && !old.isTerminal();
-            if (wasLive == now.isTerminal()) {
-                usage.add(
-                        now.job().namespace(),
-                        Usage.of(now.resources(), now.held()).times(wasLive ? -1 : 1));
+            NodeRow node = wasLive == now.isTerminal() ? after.node(now.nodeId()) : null;
+            if (node != null) {
+                Usage usage = Usage.of(now.resources(), now.held());
+                add(now.job().namespace(), node.ordinal(), 0, usage.times(wasLive ? -1 : 1));
             }
         }
-        if (before.nodeHash() != after.nodeHash()) {
-            capacity = capacityOf(after);
-        }
-        shares.clear();
     }
 
     /**
-     * Counts {@code count} more allocations of the demand as used, or fewer if it is negative. An all-at-once job is
-     * not counted before it is placed: it must win all its nodes, or none.
+     * Counts {@code count} more allocations of the demand as granted on the node, or fewer if it is negative. An
+     * all-at-once job is not counted before it is placed: it must win all its nodes, or none.
      */
-    void grant(Demand demand, int count) {
+    void grant(Demand demand, int ordinal, int count) {
         if (demand.needs != null && !demand.isAllAtOnce()) {
-            add(demand.waiter.job, demand.needs.group(), count);
+            add(
+                    demand.waiter.job.namespace(),
+                    ordinal,
+                    GRANTED,
+                    demand.needs.usage().least().times(count));
         }
     }
 
-    /** Counts {@code count} more allocations of the job's group as used. */
-    void add(JobKey job, TaskGroup group, int count) {
-        usage.add(job.namespace(), Usage.of(group).times(count));
-        shares.remove(job.namespace());
+    /** The nodes that are up and meet the requirements of the demand. */
+    Arena arenaOf(Demand demand, DemandReader reader) {
+        Demand.Needs needs = demand.needs;
+        return cached(
+                Optional.ofNullable(demand.lane.requirements()),
+                () -> arenaOf(needs == null ? ordinal -> true : reader.feasibility(needs, view)::meetsRequirements));
     }
 
-    /** The largest fraction of the fleet's CPU, memory or devices that the namespace uses, divided by its weight. */
-    long of(String namespace) {
-        return shares.computeIfAbsent(namespace, unused -> {
-            Usage used = usage.in(namespace);
-            long dominant = Math.max(
-                    Math.max(
-                            fraction(used.cpuMhz(), capacity.cpuMhz()), fraction(used.memoryMb(), capacity.memoryMb())),
-                    fraction(used.deviceThousandths(), capacity.deviceThousandths()));
-            return dominant / weights.getOrDefault(namespace, QueueSettings.DEFAULT_WEIGHT);
-        });
-    }
-
-    /** The order of service: priority, then the smaller share, then age. */
-    int compare(JobKey left, QueuePosition leftPosition, JobKey right, QueuePosition rightPosition) {
-        int order = leftPosition.priority() == rightPosition.priority()
-                ? Long.compare(of(left.namespace()), of(right.namespace()))
-                : 0;
-        return order == 0 ? leftPosition.compareTo(rightPosition) : order;
-    }
-
-    private static long fraction(long used, long capacity) {
-        return capacity == 0
-                ? 0
-                : WHOLE.multiply(BigInteger.valueOf(used))
-                        .divide(BigInteger.valueOf(capacity))
-                        .min(BigInteger.valueOf(Long.MAX_VALUE))
-                        .longValue();
-    }
-
-    private static Usage capacityOf(StateView view) {
-        Usage sum = Usage.NONE;
+    /** The nodes that are up and that {@code isMember} accepts. */
+    Arena arenaOf(IntPredicate isMember) {
+        BitSet nodes = new BitSet();
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
-            NodeRow row = view.nodeAt(ordinal);
-            sum = row.status() == NodeStatus.READY ? sum.plus(Usage.capacityOf(row.node())) : sum;
+            nodes.set(ordinal, isMember.test(ordinal) && view.nodeAt(ordinal).status() == NodeStatus.READY);
         }
-        return sum;
+        return cached(nodes, () -> new Arena(nodes));
+    }
+
+    /** The nodes that are in both. */
+    Arena common(Arena left, Arena right) {
+        return left.equals(right)
+                ? left
+                : cached(List.of(left, right), () -> arenaOf(node -> left.nodes.get(node) && right.nodes.get(node)));
+    }
+
+    private Arena cached(Object key, Supplier<Arena> maker) {
+        Arena arena = arenas.get(key);
+        if (arena == null) {
+            arena = maker.get(); // It may add to the map.
+            arenas.put(key, arena);
+        }
+        return arena;
+    }
+
+    private Int2ObjectHashMap<long[]> nodesOf(String namespace) {
+        return byNode.computeIfAbsent(namespace, unused -> new Int2ObjectHashMap<>());
+    }
+
+    private void add(String namespace, int ordinal, int offset, Usage usage) {
+        add(nodesOf(namespace).computeIfAbsent(ordinal, (int unused) -> new long[2 * GRANTED]), offset, usage);
+        for (Arena arena : distinct) {
+            long[] sum = arena.nodes.get(ordinal) ? arena.sums.get(namespace) : null;
+            if (sum != null) {
+                add(sum, offset, usage);
+            }
+        }
+    }
+
+    private static void add(long[] sum, int offset, Usage usage) {
+        sum[offset] += usage.cpuMhz();
+        sum[offset + 1] += usage.memoryMb();
+        sum[offset + 2] += usage.deviceThousandths();
     }
 }

@@ -22,8 +22,8 @@ final class SizeTree<T> {
 
     /** What a search does with the values that fit. */
     interface Visitor<T> {
-        /** Whether a value at {@code position} would be better than all that were found. */
-        boolean wants(QueuePosition position);
+        /** Whether a value at {@code position} would be better than all that were found, and may have this size. */
+        boolean wants(QueuePosition position, Size least);
 
         /** Returns false if no node of the class can ever take {@code value}; later searches for it skip the value. */
         boolean visit(T value);
@@ -137,7 +137,7 @@ final class SizeTree<T> {
     }
 
     private static <T> void search(Entry<T> entry, Size room, int nodeClass, Visitor<T> visitor) {
-        if (!room.covers(entry.least) || entry.refuses(nodeClass) || !visitor.wants(entry.first)) {
+        if (!room.covers(entry.least) || entry.refuses(nodeClass) || !visitor.wants(entry.first, entry.least)) {
             return;
         }
         boolean isRefused;

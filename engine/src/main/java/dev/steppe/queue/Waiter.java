@@ -1,15 +1,16 @@
 package dev.steppe.queue;
 
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.Shortfall;
+import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** A job in the queue: its blocked evaluation, its demands and its claims. Owned by {@link JobQueue}. */
@@ -24,14 +25,12 @@ final class Waiter {
     final long sinceMs;
 
     Evaluation row;
-    /** The version from which the demands were derived; null if the job is purged. */
+    /** Null until a planner of this leader has said what it could not place. */
     @Nullable
-    JobVersion version;
+    Shortfall shortfall;
 
     List<Demand> demands = List.of();
     final List<ClaimTable.Grant> grants = new ArrayList<>();
-    /** Ordinals of the nodes that it has reserved. */
-    final TreeSet<Integer> reserved = new TreeSet<>();
 
     /** Whether its evaluation is on its way to a planner or back. */
     boolean isWoken;
@@ -43,12 +42,22 @@ final class Waiter {
     /** The view in which a planner last placed nothing of this version, with or without a share; -1 = none. */
     long failedIndex = -1;
 
-    Waiter(Evaluation row, long nowMs) {
+    Waiter(Evaluation row, StateView view, long nowMs) {
         this.row = row;
         job = row.job();
         evalId = row.id();
-        position = QueuePosition.of(row);
+        position = QueuePosition.of(row, view);
         Blockage.Since since = row.blockage().since();
         sinceMs = since.evalId() == 0 ? nowMs : since.logTimeMs();
+    }
+
+    /** How many allocations it waits with. */
+    int allocationCount() {
+        return demands.stream().mapToInt(demand -> demand.count).sum();
+    }
+
+    /** The least that they take from a quota. */
+    Usage usage() {
+        return demands.stream().map(Demand::usage).reduce(Usage.NONE, Usage::plus);
     }
 }

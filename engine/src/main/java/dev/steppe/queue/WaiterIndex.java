@@ -79,17 +79,12 @@ final class WaiterIndex {
         return partitions.keySet();
     }
 
-    /**
-     * The first demand of the partition that the offer can take; null if there is none.
-     *
-     * @param last demands behind this position are ignored
-     * @param runMs so are demands that may run for longer
-     */
+    /** The first demand of the partition that the offer can take; null if there is none. */
     @Nullable
-    Demand first(String partition, NodeOffering offering, QueuePosition last, long runMs) {
-        Search search = new Search(offering, last, runMs);
+    Demand first(String partition, NodeOffering offering) {
+        Search search = new Search(partition, offering);
         Objects.requireNonNull(partitions.get(partition))
-                .search(offering.sizeFor(partition, ReclaimRule.NONE, runMs), offering.nodeClass(), search);
+                .search(offering.sizeFor(partition, ReclaimRule.NONE), offering.nodeClass(), search);
         return search.best;
     }
 
@@ -147,47 +142,60 @@ final class WaiterIndex {
 
     /** One search over lanes and their shapes. */
     private final class Search implements SizeTree.Visitor<Lane> {
+        private final String partition;
         private final NodeOffering offering;
-        private final QueuePosition last;
-        private final long runMs;
         private @Nullable Demand best;
 
-        Search(NodeOffering offering, QueuePosition last, long runMs) {
+        Search(String partition, NodeOffering offering) {
+            this.partition = partition;
             this.offering = offering;
-            this.last = last;
-            this.runMs = runMs;
         }
 
         @Override
-        public boolean wants(QueuePosition position) {
+        public boolean wants(QueuePosition position, Size amounts) {
+            return wants(ReclaimRule.NONE, position, amounts);
+        }
+
+        private boolean wants(ReclaimRule reclaim, QueuePosition position, Size amounts) {
             visitedCount++;
-            return best == null ? !last.isBefore(position) : position.isBefore(best.waiter.position);
+            return (best == null || position.isBefore(best.waiter.position))
+                    && offering.isUnreserved(partition, reclaim, position, amounts);
         }
 
         @Override
         public boolean visit(Lane lane) {
-            NodeRoom room = offering.room(lane.key.reclaim());
+            ReclaimRule reclaim = lane.key.reclaim();
             Demand.Needs sample = lane.sample;
             if (sample != null) {
                 GroupFeasibility feasibility = offering.feasibility(sample);
                 if (!feasibility.meetsRequirements(offering.ordinal())) {
                     return feasibility.nextClass(offering.nodeClass()) == offering.nodeClass();
                 }
-                if (!room.hasParts(sample)) {
+                SizeTree.Entry<Shape> all = Objects.requireNonNull(lane.tree.root());
+                if (!offering.room(reclaim).hasParts(sample)
+                        || !offering.spare(
+                                        partition,
+                                        reclaim,
+                                        all.first(),
+                                        all.least().runMs())
+                                .coversPartsOf(sample.amounts())) {
                     return true;
                 }
             }
-            lane.tree.search(
-                    offering.sizeFor(lane.key.partition(), lane.key.reclaim(), runMs),
-                    offering.nodeClass(),
-                    new ShapeSearch());
+            lane.tree.search(offering.sizeFor(partition, reclaim), offering.nodeClass(), new ShapeSearch(reclaim));
             return true;
         }
 
         private final class ShapeSearch implements SizeTree.Visitor<Shape> {
+            private final ReclaimRule reclaim;
+
+            ShapeSearch(ReclaimRule reclaim) {
+                this.reclaim = reclaim;
+            }
+
             @Override
-            public boolean wants(QueuePosition position) {
-                return Search.this.wants(position);
+            public boolean wants(QueuePosition position, Size amounts) {
+                return Search.this.wants(reclaim, position, amounts);
             }
 
             @Override

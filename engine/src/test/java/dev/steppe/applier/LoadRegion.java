@@ -16,7 +16,6 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.EvaluationRun;
-import dev.steppe.planner.NodeClaim;
 import dev.steppe.raft.api.machine.EntryPosition;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
@@ -176,8 +175,9 @@ final class LoadRegion implements ApplierOutput, BrokerOutput {
         // These planners ignore the claims of the queue, and so collide more often than those of a server.
         Claims failedUnder = published.isPlacedBetween(evaluation.job(), evaluation.modifyIndex(), Long.MAX_VALUE)
                 ? null
-                : new Claims(end.snapshotIndex(), nowMs, new NodeClaim[0], false);
-        if (broker.response(conclusion, tokens.getOrDefault(evaluation.id(), 0L), failedUnder, nowMs)) {
+                : Claims.none(end.snapshotIndex());
+        if (broker.response(
+                conclusion, tokens.getOrDefault(evaluation.id(), 0L), end.shortfall(), failedUnder, nowMs)) {
             write(new Command.ConcludeEvaluations(term, List.of(conclusion)));
         }
         broker.dispatch(nowMs);

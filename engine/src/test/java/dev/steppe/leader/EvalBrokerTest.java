@@ -14,6 +14,7 @@ import dev.steppe.model.placement.Evaluation.Status;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.planner.Claims;
+import dev.steppe.planner.Shortfall;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -74,7 +75,8 @@ final class EvalBrokerTest {
         broker.observe(pending(2, "a", 50), 0);
         assertNull(broker.lease(0));
         switch (end) {
-            case "response" -> assertFalse(broker.response(complete(1), token, null, 0), "nothing is left to write");
+            case "response" ->
+                assertFalse(broker.response(complete(1), token, Shortfall.NONE, null, 0), "nothing is left to write");
             case "nack" -> broker.nack(1, token, 0);
             default -> broker.advance(BrokerConfig.DEFAULT.leaseMs());
         }
@@ -86,7 +88,7 @@ final class EvalBrokerTest {
     void freesAJobWhoseEvaluationIsCancelledAfterTheResponse() {
         broker.observe(pending(1, "a", 50), 0);
         broker.observe(pending(2, "a", 50), 0);
-        assertTrue(broker.response(complete(1), lease(0).token(), null, 0));
+        assertTrue(broker.response(complete(1), lease(0).token(), Shortfall.NONE, null, 0));
         broker.observe(answered(pending(1, "a", 50), Status.CANCELED, 0, 7), 0);
         assertEquals(2, lease(0).evaluation().id());
     }
@@ -98,7 +100,7 @@ final class EvalBrokerTest {
         broker.observe(pending(1, "a", 50).withStatus(Status.BLOCKED, 1, failuresOf("web"), 1), 0);
         broker.wake(1);
         Conclusion conclusion = new Conclusion(1, Status.BLOCKED, 2, failuresOf(group));
-        assertEquals(isWritten, broker.response(conclusion, lease(0).token(), Claims.NONE, 0));
+        assertEquals(isWritten, broker.response(conclusion, lease(0).token(), Shortfall.NONE, Claims.NONE, 0));
     }
 
     @Test

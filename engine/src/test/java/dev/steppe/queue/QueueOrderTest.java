@@ -47,6 +47,17 @@ final class QueueOrderTest {
     }
 
     @Test
+    void resumesAnEvictedJobBeforeJobsThatWereSubmittedAfterIt() {
+        QueueActions.preempt(true, true).apply(world);
+        world.register(node("n", 1));
+        world.run(
+                batch("first", 1, 1),
+                batch("later", 1, 1),
+                batch("urgent", 1, 1).withPriority(90));
+        assertEquals(List.of("first", "later"), drain());
+    }
+
+    @Test
     void plansOnlyTheJobsThatTheFreedCapacityIsEnoughFor() {
         world.register(node("n", 3));
         world.run(batch("first", 1, 3));

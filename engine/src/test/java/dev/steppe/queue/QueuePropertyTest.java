@@ -13,11 +13,9 @@ import static dev.steppe.queue.QueueActions.weigh;
 import static dev.steppe.queue.QueueWorld.batch;
 import static dev.steppe.queue.QueueWorld.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.Node;
@@ -32,6 +30,7 @@ import dev.steppe.planner.EvaluationRun.Step;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
+import dev.steppe.planner.Precedence;
 import dev.steppe.planner.QueuePosition;
 import dev.steppe.queue.QueueActions.Group;
 import dev.steppe.queue.QueueActions.Need;
@@ -299,7 +298,7 @@ final class QueuePropertyTest {
         world.register(node("a", 2), node("b", 1), node("c", 1));
         IntStream.range(0, 24).forEach(i -> world.run(batch("w" + i, 1, 1).withPriority(priorities.get(i))));
         List<JobKey> queue = world.blocked().stream()
-                .sorted(Comparator.comparing(QueuePosition::of))
+                .sorted(Comparator.comparing(row -> QueuePosition.of(row, world.view())))
                 .map(Evaluation::job)
                 .toList();
         turnover.forEach(event -> event.apply(world));
@@ -334,34 +333,30 @@ final class QueuePropertyTest {
         StateView view = world.view();
         Map<JobKey, QueuePosition> positions = new TreeMap<>();
         for (Evaluation row : world.blocked()) {
-            assertNull(positions.put(row.job(), QueuePosition.of(row)), "two blocked evaluations of one job");
+            assertNull(positions.put(row.job(), QueuePosition.of(row, view)), "two blocked evaluations of one job");
             Step step = new EvaluationRun(new Planner(PlannerConfig.DEFAULT), row, 0)
-                    .plan(view, world.claims(), QueuePosition.of(row));
+                    .plan(view, world.claims(), QueuePosition.of(row, view));
             List<String> waiting =
                     row.failures().stream().map(GroupFailure::group).toList();
             List<Plan.Place> places =
                     step instanceof Step.Submit submit ? submit.plan().places() : List.of();
-            // A planner lets an update stay on a reserved node, but the queue does not wake a job for that.
-            boolean isKeptOff = places.stream()
-                    .anyMatch(place ->
-                            place.previous() != null && world.reservations().containsKey(place.nodeId()));
             // The groups of an all-at-once job are placed greedily, so other scores alone may make them fit.
             boolean fitsByScores = step instanceof Step.Submit whole
                     && whole.plan().allAtOnce()
                     && places.stream().map(Plan.Place::group).distinct().count() > 1
                     && !world.hasGainedSinceAttempt(row.job());
             assertTrue(
-                    isKeptOff || fitsByScores || places.stream().noneMatch(place -> waiting.contains(place.group())),
+                    fitsByScores || places.stream().noneMatch(place -> waiting.contains(place.group())),
                     () -> "a wake-up was lost: " + row + " could do " + step);
         }
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             NodeClaim claim = world.claims().on(ordinal);
             if (claim != null) {
                 assertEquals(List.of(), claim.grants());
-                QueuePosition holder = positions.get(claim.reservation().job());
-                boolean hasShares = !QueueSettings.of(view).weights().isEmpty();
-                QueuePosition ahead = hasShares ? QueuePosition.lastOf(holder.priority() + 1) : holder;
-                assertFalse(claim.reservation().lastAdmitted().isBefore(ahead), "it holds against jobs ahead of it");
+                for (NodeClaim.Reservation reservation : claim.reservations()) {
+                    Precedence precedence = reservation.precedence();
+                    assertEquals(positions.get(precedence.job()), precedence.position());
+                }
             }
         }
     }

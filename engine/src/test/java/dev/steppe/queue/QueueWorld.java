@@ -19,7 +19,11 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.DeviceAsk;
+import dev.steppe.model.job.need.TaskNeeds;
 import dev.steppe.model.job.policy.GroupPolicies;
+import dev.steppe.model.node.DeviceGroup;
+import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -55,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  * each wait for a step of their own, so a test can interleave them in any order.
  */
 final class QueueWorld implements BrokerOutput {
-    private static final int STEPS_MAX = 1_000_000;
+    private static final int STEPS_MAX = 5_000;
 
     final EvalBroker broker = new EvalBroker(BrokerConfig.DEFAULT, this);
 
@@ -109,6 +113,28 @@ final class QueueWorld implements BrokerOutput {
         return job.withGroups(List.of(group.with(group.preferences(), policies, group.needs())));
     }
 
+    /** The job's allocations also need this many GPUs each. */
+    static Job withGpus(Job job, int count) {
+        TaskGroup group = job.groups().get(0);
+        Task task = group.tasks().get(0);
+        TaskNeeds needs = new TaskNeeds(0, 0, 0, List.of(new DeviceAsk("gpu", count, 0, List.of(), List.of())));
+        return job.withGroups(List.of(group.withTasks(List.of(task.with(needs, task.life())))));
+    }
+
+    static Node withGpus(Node node, String vendor, int count) {
+        List<DeviceGroup.Instance> gpus = IntStream.range(0, count)
+                .mapToObj(i -> new DeviceGroup.Instance("gpu" + i, true))
+                .toList();
+        List<DeviceGroup> devices = List.of(new DeviceGroup(vendor, "gpu", "g1", gpus, new TreeMap<>()));
+        return node.toBuilder()
+                .equipment(Equipment.PLAIN.toBuilder().devices(devices).build())
+                .build();
+    }
+
+    static Job in(String namespace, Job job) {
+        return job.toBuilder().key(new JobKey(namespace, job.key().id())).build();
+    }
+
     static Node node(String id, double cores) {
         return Node.of(id, "dc1", Resources.cores(cores).memoryGib(1_000).diskGib(1_000));
     }
@@ -151,15 +177,17 @@ final class QueueWorld implements BrokerOutput {
         return shown == null ? Claims.NONE : shown.claims();
     }
 
-    /** The job that has reserved each node, by node id. */
+    /** The jobs that have reserved each node, by node id. */
     Map<String, String> reservations() {
         Map<String, String> holders = new TreeMap<>();
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             NodeClaim claim = claims().on(ordinal);
-            if (claim != null && claim.reservation() != null) {
+            if (claim != null && !claim.reservations().isEmpty()) {
                 holders.put(
                         view.nodeAt(ordinal).node().id(),
-                        claim.reservation().job().id());
+                        claim.reservations().stream()
+                                .map(each -> each.precedence().job().id())
+                                .collect(Collectors.joining(" ")));
             }
         }
         return holders;
@@ -295,7 +323,8 @@ final class QueueWorld implements BrokerOutput {
             works.remove(work);
             Conclusion conclusion = new Conclusion(
                     work.lease.evaluation().id(), end.status(), end.snapshotIndex(), end.failures(), end.waiting());
-            if (broker.response(conclusion, work.lease.token(), work.hasPlaced ? null : work.claims, nowMs)) {
+            if (broker.response(
+                    conclusion, work.lease.token(), end.shortfall(), work.hasPlaced ? null : work.claims, nowMs)) {
                 proposals.add(new Command.ConcludeEvaluations(term, List.of(conclusion)));
             }
         } else {

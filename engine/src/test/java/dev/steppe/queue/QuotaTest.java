@@ -2,6 +2,7 @@ package dev.steppe.queue;
 
 import static dev.steppe.queue.QueueWorld.batch;
 import static dev.steppe.queue.QueueWorld.node;
+import static dev.steppe.queue.QueueWorld.withGpus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -19,9 +20,6 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.job.need.TaskNeeds;
-import dev.steppe.model.node.DeviceGroup;
-import dev.steppe.model.node.Equipment;
-import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.quota.QuotaLimit;
@@ -181,8 +179,30 @@ final class QuotaTest {
     }
 
     @Test
+    void anImportantJobReservesTheQuotaThatSmallJobsFree() {
+        world.register(node("n", 100));
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        limitCores(8);
+        world.run(batch("sweep", 500, 1).withPriority(10), batch("web", 1, 3).withPriority(90));
+        assertEquals(Map.of(), world.reservations());
+        IntStream.range(0, 3).forEach(i -> world.finish("sweep"));
+        assertEquals(
+                List.of(1, 5),
+                List.of(world.live("web").size(), world.live("sweep").size()));
+    }
+
+    @Test
+    void aJobThatNoQuotaOrNoNodeCouldTakeReservesNoQuota() {
+        world.register(node("n", 10));
+        world.reserve(new ReservationConfig(0, true));
+        limitCores(12);
+        world.run(batch("first", 2, 1), batch("wide", 1, 11), batch("huge", 1, 13), batch("small", 8, 1));
+        assertEquals(8, world.live("small").size());
+    }
+
+    @Test
     void takesDevicesOfAModelThatTheQuotaStillAllows() {
-        world.register(withGpus("a", "acme"), withGpus("b", "zeta"));
+        world.register(withGpus(node("a", 100), "acme", 4), withGpus(node("b", 100), "zeta", 4));
         limit(QuotaLimit.NONE.withDevices("acme/gpu", 1).withDevices("zeta/gpu/g1", 2));
         world.run(needing("job", 4, new TaskNeeds(0, 0, 0, List.of(new DeviceAsk("gpu", 1, 0, List.of(), List.of())))));
         assertEquals(
@@ -241,15 +261,5 @@ final class QuotaTest {
     private static Job needing(String id, int count, TaskNeeds needs) {
         Task task = Task.of("t", "exec", Resources.cores(1).memoryMib(100));
         return Job.batch(id, TaskGroup.of("g", count, task.with(needs, task.life())));
-    }
-
-    private static Node withGpus(String id, String vendor) {
-        List<DeviceGroup.Instance> gpus = IntStream.range(0, 4)
-                .mapToObj(i -> new DeviceGroup.Instance("gpu" + i, true))
-                .toList();
-        List<DeviceGroup> devices = List.of(new DeviceGroup(vendor, "gpu", "g1", gpus, new TreeMap<>()));
-        return node(id, 100).toBuilder()
-                .equipment(Equipment.PLAIN.toBuilder().devices(devices).build())
-                .build();
     }
 }

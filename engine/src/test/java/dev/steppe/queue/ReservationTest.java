@@ -3,6 +3,7 @@ package dev.steppe.queue;
 import static dev.steppe.queue.QueueWorld.batch;
 import static dev.steppe.queue.QueueWorld.limited;
 import static dev.steppe.queue.QueueWorld.node;
+import static dev.steppe.queue.QueueWorld.withGpus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.command.Command;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A job that smaller ones would starve holds nodes, and those use them only if they end in time. */
@@ -71,9 +73,8 @@ final class ReservationTest {
         assertEquals(Set.of("web", "lower"), world.running());
     }
 
-    /** The queue reckons with the count of the group, and not with its canaries. */
     @Test
-    void releasesFreeNodesThatThePlannerDeclines() {
+    void holdsNothingForCanariesThatCannotFitBesideTheServingVersion() {
         world.reserve(ReservationConfig.BY_PRIORITY);
         world.register(node("n", 2));
         Update update = JobFixture.rolling(1).withCanary(2, false);
@@ -224,5 +225,111 @@ final class ReservationTest {
         world.run(batch("web", 1, 1).withType(JobType.SERVICE), batch("large", 1, 2));
         world.run(batch("web", 1, 0.5).withType(JobType.SERVICE));
         assertEquals(1, world.live("web").get(0).origin().jobVersion());
+    }
+
+    @Test
+    void leavesTheCoresThatAJobWaitingForGpusDoesNotNeed() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(withGpus(node("n", 64), "acme", 2));
+        world.run(withGpus(batch("train", 20, 2), 1).withPriority(60), batch("etl", 100, 1));
+        assertEquals(Map.of("n", "train"), world.reservations());
+        assertEquals(60, world.live("etl").size(), "the ends that free its GPUs free its cores too");
+    }
+
+    @Test
+    void keepsFreeGpusAndTheirCoresForTheHolder() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(withGpus(node("n", 16), "acme", 4));
+        world.run(
+                withGpus(batch("first", 3, 1), 1),
+                withGpus(batch("large", 1, 8), 4).withPriority(60));
+        world.run(withGpus(batch("single", 1, 1), 1), batch("etl", 100, 1));
+        assertEquals(Set.of("first", "etl"), world.running());
+        assertEquals(8, world.live("etl").size());
+        IntStream.range(0, 3).forEach(i -> world.finish("first"));
+        assertEquals(Set.of("large", "etl"), world.running());
+    }
+
+    @Test
+    void letsAJobForCoresReserveBehindAJobForGpus() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(withGpus(node("n", 9), "acme", 1));
+        world.run(withGpus(batch("train", 9, 1), 1).withPriority(70), batch("small", 100, 1));
+        world.run(batch("large", 1, 4).withPriority(60));
+        assertEquals(Map.of("n", "train large"), world.reservations());
+        IntStream.range(0, 4).forEach(i -> world.finish("small"));
+        assertEquals(1, world.live("large").size());
+    }
+
+    @Test
+    void leavesWhatTheAllocationInItsWayWillFreeAnyway() {
+        world.reserve(AT_ONCE);
+        world.register(node("n", 8));
+        world.run(batch("first", 1, 6), batch("large", 1, 7), batch("small", 2, 1));
+        assertEquals(1, world.live("small").size());
+        world.finish("first");
+        assertEquals(Set.of("large", "small"), world.running());
+    }
+
+    @Test
+    void doesNotCountOnALargeAllocationWhileSmallOnesWouldDo() {
+        world.reserve(AT_ONCE);
+        world.register(node("n", 8));
+        world.run(batch("long", 1, 6), batch("short", 2, 1), batch("waiter", 1, 2), batch("small", 9, 1));
+        world.finish("short");
+        world.finish("short");
+        assertEquals(Set.of("long", "waiter"), world.running());
+    }
+
+    @Test
+    void doesNotWaitForASystemJob() {
+        world.reserve(AT_ONCE);
+        world.register(node("n", 8));
+        world.run(batch("logs", 1, 0.1).withType(JobType.SYSTEM), batch("whole", 1, 8), batch("small", 1, 1));
+        assertEquals(Set.of("logs", "small"), world.running());
+        assertEquals(Map.of(), world.reservations());
+    }
+
+    @Test
+    void doesNotWaitForItsOwnService() {
+        world.reserve(AT_ONCE);
+        world.register(node("n", 8));
+        TaskGroup onPort = new QueueActions.Group(2, 1, 0, QueueActions.Need.PORT).named("g");
+        world.run(Job.of("web", onPort), batch("other", 1, 7));
+        assertEquals(Set.of("web", "other"), world.running());
+        assertEquals(Map.of(), world.reservations());
+    }
+
+    @Test
+    void stopsWaitingForServicesUntilOneIsStopped() {
+        world.reserve(new ReservationConfig(MINUTE_MS, false));
+        world.register(node("n", 4));
+        Stream.of("a", "b").forEach(id -> world.run(batch(id, 1, 1).withType(JobType.SERVICE)));
+        world.run(batch("large", 1, 4));
+        world.pass(MINUTE_MS);
+        world.run(batch("small", 1, 1));
+        assertEquals(Set.of("a", "b"), world.running());
+        world.pass(ReservationTracker.SERVICE_WAIT_FACTOR * MINUTE_MS + 1);
+        world.settle();
+        assertEquals(Set.of("a", "b", "small"), world.running());
+
+        world.apply(new Command.StopJob(JobKey.of("a")));
+        world.settle();
+        world.pass(ReservationTracker.REVIEW_MS);
+        world.settle();
+        assertEquals(Map.of("n", "large"), world.reservations());
+    }
+
+    @Test
+    void holdsTheNodesThatTheRulesOfAnAllAtOnceJobNeed() {
+        world.reserve(AT_ONCE);
+        Stream.of("a1", "a2", "b1")
+                .forEach(id ->
+                        QueueActions.register(id, 2, id.substring(0, 1), 0).apply(world));
+        TaskGroup apart = new QueueActions.Group(2, 2, 0, QueueActions.Need.DISTINCT_RACKS).named("g");
+        world.run(
+                batch("first", 6, 1),
+                Job.batch("gang", apart).toBuilder().allAtOnce(true).build());
+        assertEquals(Map.of("a1", "gang", "b1", "gang"), world.reservations());
     }
 }

@@ -1,6 +1,7 @@
 package dev.steppe.queue;
 
 import static dev.steppe.queue.QueueWorld.batch;
+import static dev.steppe.queue.QueueWorld.in;
 import static dev.steppe.queue.QueueWorld.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -8,7 +9,6 @@ import dev.steppe.command.Command;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Namespaces with weights share a full fleet by their dominant resources. */
 final class SharesTest {
@@ -77,6 +80,57 @@ final class SharesTest {
         assertEquals(Set.of("first", "urgent"), world.running());
     }
 
+    @ParameterizedTest
+    @Tag("campaign")
+    @CsvSource({"1, 4, -1", "4, 1, -1", "3, 5, -1", "2, 8, 0"})
+    void dividesTheFleetByWeightWhateverTheSizes(int coresOfA, int coresOfB, long afterMs) {
+        weigh(1, 3);
+        world.reserve(new ReservationConfig(afterMs, true));
+        IntStream.range(0, 8).forEach(i -> world.register(node("n" + i, 16)));
+        world.run(in("a", batch("x", 700, coresOfA)), in("b", batch("x", 700, coresOfB)));
+        assertSplitByWeight();
+    }
+
+    @Test
+    void dividesTheFleetByWeightAmongJobsOfMixedSizes() {
+        weigh(1, 3);
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        IntStream.range(0, 8).forEach(i -> world.register(node("n" + i, 16)));
+        IntStream.range(0, 500).forEach(i -> world.submit(in("a", batch("j" + i, 1, 1 + random.nextInt(2)))));
+        world.settle();
+        IntStream.range(0, 500).forEach(i -> world.submit(in("b", batch("j" + i, 1, 2 + random.nextInt(7)))));
+        world.settle();
+        assertSplitByWeight();
+    }
+
+    /** Ends 500 allocations, and takes the mean use over the last 300. */
+    private void assertSplitByWeight() {
+        double[] usedPct = new double[2];
+        for (int i = 0; i < 500; i++) {
+            List<Allocation> live = world.live();
+            world.end(live.get(random.nextInt(live.size())));
+            world.pass(500);
+            world.settle();
+            for (Allocation each : i < 200 ? List.<Allocation>of() : world.live()) {
+                usedPct[each.slot().job().namespace().equals("a") ? 0 : 1] +=
+                        each.resources().cpuMhz() / 1_280.0 / 300;
+            }
+        }
+        assertEquals(25, usedPct[0], 5);
+        assertEquals(75, usedPct[1], 5);
+    }
+
+    @Test
+    void countsOnlyTheNodesThatTheNamespacesCompeteFor() {
+        weigh(1, 3);
+        world.register(node("own", 100).toBuilder().nodePool("own").build());
+        world.run(in("a", batch("alone", 100, 1).withNodePool("own")));
+        world.run(in("a", batch("large", 500, 1)), in("b", batch("large", 500, 1)));
+        world.register(node("common", 20));
+        world.settle();
+        assertEquals(List.of(105, 15), List.of(liveIn("a"), liveIn("b")));
+    }
+
     private void weigh(int a, int b) {
         world.write(QueueSettings.WEIGHTS.put("a", a, Command.ANY_INDEX));
         world.write(QueueSettings.WEIGHTS.put("b", b, Command.ANY_INDEX));
@@ -86,9 +140,5 @@ final class SharesTest {
         return (int) world.live().stream()
                 .filter(live -> live.slot().job().namespace().equals(namespace))
                 .count();
-    }
-
-    private static Job in(String namespace, Job job) {
-        return job.toBuilder().key(new JobKey(namespace, job.key().id())).build();
     }
 }

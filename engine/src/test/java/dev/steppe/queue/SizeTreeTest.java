@@ -43,7 +43,7 @@ final class SizeTreeTest {
         long[] best = {Long.MAX_VALUE};
         tree.search(room, nodeClass, new SizeTree.Visitor<>() {
             @Override
-            public boolean wants(QueuePosition position) {
+            public boolean wants(QueuePosition position, Size least) {
                 return position.firstEvalId() < best[0];
             }
 

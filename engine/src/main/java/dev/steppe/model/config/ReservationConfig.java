@@ -3,12 +3,13 @@ package dev.steppe.model.config;
 import java.time.Duration;
 
 /**
- * When a waiting job holds the nodes that it needs ({@code engine/docs/jobs/queue.md#reservations}). A setting of the
- * region and of a node pool.
+ * When a waiting job holds the capacity that it needs ({@code engine/docs/jobs/queue.md#reservations}). A setting of
+ * the region and of a node pool.
  *
- * @param afterMs a job that has waited for this long holds nodes against all jobs behind it; {@link #NEVER} = none does
- * @param byPriority whether a job holds nodes against jobs of lower priority from the start, where it waits for batch
- *     allocations only
+ * @param afterMs a job that has waited for this long holds capacity against all jobs behind it; {@link #NEVER} = none
+ *     does
+ * @param byPriority whether a job holds capacity from the start against jobs of lower priority, and against namespaces
+ *     with a larger share, where it waits for batch allocations only
  */
 public record ReservationConfig(long afterMs, boolean byPriority) {
     /** The value of {@link #afterMs} with which waiting reserves nothing. */

@@ -29,7 +29,11 @@ public interface ProposedRows {
      * node.
      */
     default List<Allocation> shuttingDownOn(int nodeOrdinal) {
-        return shuttingDownOn(nodeOrdinal, view(), this::isStopped);
+        List<Allocation> holders = shuttingDownOn(nodeOrdinal, view(), this::isStopped);
+        // Only the plan of a reservation stops such an allocation: it has ended in the future view.
+        return holders.isEmpty()
+                ? holders
+                : holders.stream().filter(holder -> !isStopped(holder.id())).toList();
     }
 
     /**

@@ -1,0 +1,168 @@
+package dev.steppe.planner;
+
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.NetworkAsk;
+import dev.steppe.model.node.DeviceGroup;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Held;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.state.StateView;
+import dev.steppe.state.proposal.ProposedState;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The part of a node that a claim holds, that an allocation needs, or that is left. Cores and devices are counted, not
+ * named: the planner that places the allocation chooses them.
+ *
+ * @param staticPorts those that are needed; in what is left, those that are claimed
+ */
+public record NodeAmounts(
+        long cpuMhz, long memoryMb, long diskMb, long coreCount, long deviceThousandths, List<Integer> staticPorts) {
+    public static final NodeAmounts NONE = of(0, 0, 0);
+
+    private static final long PLENTY = 1L << 40;
+
+    /** More than any node has. */
+    public static final NodeAmounts ALL = new NodeAmounts(PLENTY, PLENTY, PLENTY, PLENTY, PLENTY, List.of());
+
+    /** Amounts without cores, devices and ports. */
+    public static NodeAmounts of(long cpuMhz, long memoryMb, long diskMb) {
+        return new NodeAmounts(cpuMhz, memoryMb, diskMb, 0, 0, List.of());
+    }
+
+    /** What one allocation of the group needs, without the CPU of reserved cores: see {@link #on}. */
+    public static NodeAmounts of(TaskGroup group) {
+        Usage usage = Usage.of(group);
+        List<Integer> staticPorts = group.needs().network().ports().stream()
+                .filter(port -> port.isStatic() && !port.ignoreCollision())
+                .map(NetworkAsk.Port::staticPort)
+                .toList();
+        return new NodeAmounts(
+                usage.cpuMhz(),
+                usage.memoryMb(),
+                group.resources().diskMb(),
+                usage.coreCount(),
+                usage.deviceThousandths(),
+                staticPorts);
+    }
+
+    /** What comes free when an allocation with these resources and parts ends. */
+    public static NodeAmounts of(Resources resources, Held held) {
+        long thousandths = 0;
+        for (Held.Device device : held.devices()) {
+            thousandths += device.thousandths() == 0
+                    ? Usage.WHOLE_DEVICE * device.instances().size()
+                    : device.thousandths();
+        }
+        return new NodeAmounts(
+                resources.cpuMhz(),
+                resources.memoryMb(),
+                resources.diskMb(),
+                held.cores().size(),
+                thousandths,
+                List.of());
+    }
+
+    /** The cores and healthy devices of the node that are not {@code held}. */
+    static NodeAmounts partsOf(Node node, List<Held> held) {
+        long thousandths = 0;
+        for (DeviceGroup group : node.equipment().devices()) {
+            for (DeviceGroup.Instance instance : group.instances()) {
+                thousandths += instance.healthy() ? Usage.WHOLE_DEVICE : 0;
+            }
+        }
+        NodeAmounts left =
+                new NodeAmounts(0, 0, 0, node.equipment().cores().ids().size(), thousandths, List.of());
+        for (Held parts : held) {
+            left = left.minus(of(Resources.NONE, parts));
+        }
+        return left;
+    }
+
+    /** What no live allocation of the node has. */
+    public static NodeAmounts freeOn(int ordinal, StateView view) {
+        return of(view.freeCpuMhz(ordinal), view.freeMemoryMb(ordinal), view.freeDiskMb(ordinal))
+                .plus(partsOf(view.nodeAt(ordinal).node(), new ProposedState(view).heldOn(ordinal)));
+    }
+
+    /** The needs of a group with the CPU of its reserved cores on this node. */
+    public NodeAmounts on(int ordinal, StateView view) {
+        return coreCount == 0
+                ? this
+                : plus(of(
+                        coreCount
+                                * view.nodeAt(ordinal)
+                                        .node()
+                                        .equipment()
+                                        .cores()
+                                        .coreMhz(),
+                        0,
+                        0));
+    }
+
+    /** Whether it has cores or devices. */
+    public boolean hasParts() {
+        return coreCount > 0 || deviceThousandths > 0;
+    }
+
+    /** Whether there is enough for {@code need} in each dimension that it uses. */
+    public boolean covers(NodeAmounts need) {
+        return need.cpuMhz <= Math.max(0, cpuMhz)
+                && need.memoryMb <= Math.max(0, memoryMb)
+                && need.diskMb <= Math.max(0, diskMb)
+                && coversPartsOf(need);
+    }
+
+    /** The same for cores, devices and static ports alone. */
+    public boolean coversPartsOf(NodeAmounts need) {
+        return need.coreCount <= Math.max(0, coreCount)
+                && need.deviceThousandths <= Math.max(0, deviceThousandths)
+                && (staticPorts.isEmpty() || Collections.disjoint(staticPorts, need.staticPorts));
+    }
+
+    public NodeAmounts plus(NodeAmounts other) {
+        return plus(other, 1);
+    }
+
+    /** The difference, which may be negative; it has the ports of both. */
+    public NodeAmounts minus(NodeAmounts other) {
+        return plus(other, -1);
+    }
+
+    /** The needs of {@code count} allocations; 1 and up. */
+    public NodeAmounts times(int count) {
+        return count == 1 ? this : NONE.plus(this, count);
+    }
+
+    /** The smaller value in each dimension, and the ports of both. */
+    public NodeAmounts min(NodeAmounts other) {
+        return new NodeAmounts(
+                Math.min(cpuMhz, other.cpuMhz),
+                Math.min(memoryMb, other.memoryMb),
+                Math.min(diskMb, other.diskMb),
+                Math.min(coreCount, other.coreCount),
+                Math.min(deviceThousandths, other.deviceThousandths),
+                portsWith(other));
+    }
+
+    private NodeAmounts plus(NodeAmounts other, int factor) {
+        return new NodeAmounts(
+                cpuMhz + factor * other.cpuMhz,
+                memoryMb + factor * other.memoryMb,
+                diskMb + factor * other.diskMb,
+                coreCount + factor * other.coreCount,
+                deviceThousandths + factor * other.deviceThousandths,
+                portsWith(other));
+    }
+
+    private List<Integer> portsWith(NodeAmounts other) {
+        return other.staticPorts.isEmpty()
+                ? staticPorts
+                : Stream.concat(staticPorts.stream(), other.staticPorts.stream())
+                        .distinct()
+                        .toList();
+    }
+}

@@ -1,0 +1,82 @@
+package dev.steppe.planner;
+
+import dev.steppe.feasible.PluginChecks;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.reconcile.ReconcileResult;
+import dev.steppe.reconcile.ReconcileResult.Placement;
+import dev.steppe.reconcile.Reconciler;
+import dev.steppe.state.StateView;
+import dev.steppe.state.proposal.PlanPlacements;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What an attempt wanted to place and could not: the queue's only knowledge of what a job waits for. It stays in the
+ * leader's memory; a new leader has to {@link #recover} it.
+ *
+ * @param groups empty if the planner gave no account, because it threw or lost its races
+ * @param replaces whether an allocation may use what a running allocation of the job frees
+ * @param lacksQuota whether the quota was in the way
+ */
+public record Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota) {
+    /** No account. */
+    public static final Shortfall NONE = new Shortfall(List.of(), false, false);
+
+    /** Takes an ordered copy. */
+    public Shortfall {
+        groups = List.copyOf(groups);
+    }
+
+    /** {@code count} allocations of the group, in this version of the job, have no node. */
+    public record Group(JobVersion version, TaskGroup group, int count) {}
+
+    /** What the job of a blocked evaluation would wait with if no node had room. Searches no node. */
+    public static Shortfall recover(Evaluation blocked, JobVersion job, StateView view, PluginChecks checks) {
+        List<Placement> wanted = List.of();
+        if (!job.spec().type().isOnEveryNode() && !job.stopped()) {
+            ReconcileResult result = view.isUnplaced(job.key())
+                    ? Reconciler.ofNewJob(job)
+                    : new Planner(PlannerConfig.DEFAULT, List.of(), checks).wanted(blocked, view);
+            wanted = result.placements();
+        }
+        return of(job, wanted, null, blocked.failures());
+    }
+
+    /** The difference between {@code wanted} and {@code placed}, which is null if nothing was placed. */
+    static Shortfall of(
+            @Nullable JobVersion job,
+            List<Placement> wanted,
+            @Nullable PlanPlacements placed,
+            List<GroupFailure> failures) {
+        boolean lacksQuota = failures.stream().anyMatch(failure -> failure.quotaShortage() != null);
+        Map<List<Object>, Group> groups = new LinkedHashMap<>();
+        if (job != null && job.spec().type().isOnEveryNode()) {
+            // The reconciler has left out the allocations of full nodes, whether they are new or replacements.
+            failures.forEach(failure -> add(groups, job, failure.group(), Math.max(1, failure.unplacedCount())));
+            return new Shortfall(List.copyOf(groups.values()), true, lacksQuota);
+        }
+        wanted.forEach(placement -> add(groups, placement.version(), placement.group(), placement.count()));
+        for (int row = 0; placed != null && row < placed.count(); row++) {
+            PlanPlacements.Kind kind = placed.kind(row);
+            groups.computeIfPresent(
+                    List.of(kind.origin().jobVersion(), kind.group()),
+                    (key, left) -> left.count == 1 ? null : new Group(left.version, left.group, left.count - 1));
+        }
+        boolean replaces = wanted.stream().anyMatch(placement -> placement.stop() != null);
+        return new Shortfall(List.copyOf(groups.values()), replaces, lacksQuota);
+    }
+
+    private static void add(Map<List<Object>, Group> groups, JobVersion version, String name, int count) {
+        version.spec()
+                .group(name)
+                .ifPresent(group -> groups.merge(
+                        List.of(version.version(), name),
+                        new Group(version, group, count),
+                        (sum, more) -> new Group(version, group, sum.count + count)));
+    }
+}

@@ -1,0 +1,215 @@
+package dev.steppe.queue;
+
+import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.planner.FutureView;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.queue.NodeOutlook.Horizon;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import dev.steppe.state.table.NodeColumns;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one waiter reserves: its planner's own plan against a view in which the allocations in its way have ended. The
+ * planner is shown the nodes where the waiter can start soonest, and among equals those that lack least. Used once.
+ */
+final class FuturePlan {
+    /** This many nodes more than a demand has allocations are examined in detail. */
+    private static final int SPARE_NODES = 64;
+
+    private static final long MILLIONTHS = 1_000_000;
+
+    private final Horizon horizon;
+    private final Waiter waiter;
+    private final StateView view;
+    private final Sources sources;
+    private final Set<Integer> ownNodes;
+    private final Map<Integer, NodeOutlook> outlooks = new HashMap<>(); // look-up only
+    private boolean isBehindOthers;
+
+    /** The parts of the queue that reservations read and write. */
+    record Sources(
+            ClaimTable claims,
+            QuotaHeadroom quotas,
+            DemandReader reader,
+            @Nullable Shares shares) {}
+
+    /** One planned allocation. */
+    record Slot(int ordinal, String group, NodeAmounts amounts, Usage usage) {}
+
+    /** {@code ownNodes}: those that the waiter holds already, which it prefers. */
+    FuturePlan(Horizon horizon, Sources sources, Set<Integer> ownNodes) {
+        this.horizon = horizon;
+        this.sources = sources;
+        this.ownNodes = ownNodes;
+        waiter = horizon.waiter();
+        view = horizon.view();
+    }
+
+    /** At most {@code countMax} allocations, those on the best nodes first. */
+    List<Slot> slots(int countMax) {
+        Map<Integer, NodeAmounts> best = new LinkedHashMap<>(); // what should come free on each node
+        Set<Integer> others = new LinkedHashSet<>();
+        for (Demand demand : waiter.demands) {
+            rate(Objects.requireNonNull(demand.needs), Math.min(countMax, demand.count), best, others);
+        }
+        if (best.isEmpty()) {
+            return List.of();
+        }
+        Usage reserved = sources.quotas().reservedBefore(waiter);
+        isBehindOthers |= !reserved.equals(Usage.NONE);
+        Usage quotaChange = reserved.minus(endingUsage(reserved.plus(waiter.usage())));
+        // As few allocations as possible are waited for. Only the planner knows whether the job's rules allow that.
+        List<Plan.Place> places = plan(best, quotaChange);
+        if (places.size() < countMax) {
+            best.replaceAll((ordinal, need) -> NodeAmounts.ALL);
+            places = plan(best, quotaChange);
+        }
+        if (places.size() < countMax && !best.keySet().containsAll(others)) {
+            others.forEach(ordinal -> best.put(ordinal, NodeAmounts.ALL));
+            places = plan(best, quotaChange);
+        }
+        Map<Integer, List<Slot>> byNode =
+                places.stream().flatMap(this::slotOf).collect(Collectors.groupingBy(Slot::ordinal)); // look-up only
+        return best.keySet().stream()
+                .flatMap(ordinal -> byNode.getOrDefault(ordinal, List.of()).stream())
+                .limit(countMax)
+                .toList();
+    }
+
+    /** Whether reservations of jobs ahead have narrowed the choice. */
+    boolean isBehindOthers() {
+        return isBehindOthers;
+    }
+
+    private NodeOutlook outlook(int ordinal) {
+        return outlooks.computeIfAbsent(ordinal, unused -> new NodeOutlook(ordinal, horizon));
+    }
+
+    private List<Plan.Place> plan(Map<Integer, NodeAmounts> needs, Usage quotaChange) {
+        List<Allocation> ended = new ArrayList<>();
+        Map<Integer, NodeAmounts> claimed = new HashMap<>(); // look-up only
+        needs.forEach((ordinal, need) -> {
+            NodeAmounts reserved = sources.claims().reservedBefore(waiter, ordinal);
+            outlook(ordinal).endedFor(need.plus(reserved)).forEach(id -> ended.add(view.allocation(id)));
+            ended.addAll(view.shuttingDownOn(ordinal));
+            claimed.put(ordinal, reserved);
+        });
+        return sources.reader().placesIn(new FutureView(ended, claimed, quotaChange), waiter, view);
+    }
+
+    /** Nothing if the job has changed since its shortfall was recorded: another evaluation is on its way. */
+    private Stream<Slot> slotOf(Plan.Place place) {
+        NodeRow node = Objects.requireNonNull(view.node(place.nodeId()));
+        return waiter.demands.stream()
+                .map(demand -> Objects.requireNonNull(demand.needs))
+                .filter(needs -> needs.version().version() == place.jobVersion()
+                        && needs.group().name().equals(place.group()))
+                .map(needs -> new Slot(
+                        node.ordinal(),
+                        place.group(),
+                        needs.amounts().on(node.ordinal(), view),
+                        needs.usage().on(node.node())));
+    }
+
+    /** The usage of allocations under the waiter's quota that can end, as far as {@code need} requires. */
+    private Usage endingUsage(Usage need) {
+        QuotaBudget budget = Quota.budgetOf(view, waiter.job.namespace());
+        Usage sum = Usage.NONE;
+        for (int ordinal = 0; budget != null && ordinal < view.nodeCount(); ordinal++) {
+            Usage before = sum;
+            for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
+                if (budget.quota().equals(view.quotaOf(live.job().namespace()))
+                        && horizon.endMs(live) < NodeOutlook.NEVER) {
+                    sum = sum.plus(Usage.of(live.resources(), live.held()));
+                }
+            }
+            if (!sum.equals(before) && budget.after(sum.times(-1)).shortage(need) == null) {
+                break;
+            }
+        }
+        return sum;
+    }
+
+    /** Spreads {@code count} allocations over the nodes where one can start soonest; {@code others} gets all nodes. */
+    private void rate(Demand.Needs needs, int count, Map<Integer, NodeAmounts> best, Set<Integer> others) {
+        List<Map.Entry<Integer, Long>> rated = new ArrayList<>();
+        for (int ordinal : nearest(needs, (long) count + SPARE_NODES)) {
+            NodeAmounts need = needs.amounts().on(ordinal, view);
+            long startMs = outlook(ordinal).startMs(need.plus(sources.claims().reservedBefore(waiter, ordinal)));
+            if (startMs < NodeOutlook.NEVER) {
+                rated.add(Map.entry(ordinal, startMs));
+            }
+        }
+        rated.sort(Map.Entry.comparingByValue()); // stable: the nearest first among equals
+        for (Map.Entry<Integer, Long> node : rated.subList(0, Math.min(count, rated.size()))) {
+            NodeAmounts part = needs.amounts().on(node.getKey(), view).times(1 + (count - 1) / rated.size());
+            best.merge(node.getKey(), part, NodeAmounts::plus);
+        }
+        rated.forEach(node -> others.add(node.getKey()));
+    }
+
+    /** The feasible nodes that are large enough beside the jobs ahead: its own, then those that lack least. */
+    private List<Integer> nearest(Demand.Needs needs, long limit) {
+        GroupFeasibility feasibility = sources.reader().feasibility(needs, view);
+        long[] keys = new long[view.nodeCount()];
+        int keyCount = 0;
+        for (int ordinal = 0; ordinal < keys.length; ordinal++) {
+            long lack = lack(ordinal, needs.amounts());
+            if (lack < 0 || !feasibility.meetsRequirements(ordinal)) {
+                continue;
+            }
+            NodeAmounts reserved = sources.claims().reservedBefore(waiter, ordinal);
+            if (!reserved.equals(NodeAmounts.NONE)) {
+                isBehindOthers = true;
+                lack = lack(ordinal, needs.amounts().plus(reserved));
+            }
+            if (lack >= 0) {
+                keys[keyCount++] = (ownNodes.contains(ordinal) ? 0 : lack + 1) << Integer.SIZE | ordinal;
+            }
+        }
+        Arrays.sort(keys, 0, keyCount);
+        return Arrays.stream(keys, 0, keyCount)
+                .mapToObj(key -> (int) key)
+                .filter(ordinal -> feasibility.reason(ordinal) == null)
+                .limit(limit)
+                .toList();
+    }
+
+    /** The largest part of an amount that is not free, in millionths; -1 if the node is not ready or too small. */
+    private long lack(int ordinal, NodeAmounts amounts) {
+        NodeColumns.Page page = view.nodes().page(ordinal >>> NodeColumns.PAGE_SHIFT);
+        int row = ordinal & (NodeColumns.PAGE_ROWS - 1);
+        if (page.eligible()[row] == 0
+                || page.capacityCpuMhz()[row] < amounts.cpuMhz()
+                || page.capacityMemoryMb()[row] < amounts.memoryMb()
+                || page.capacityDiskMb()[row] < amounts.diskMb()) {
+            return -1;
+        }
+        return Math.max(
+                Math.max(
+                        lack(amounts.cpuMhz(), page.freeCpuMhz(row)), lack(amounts.memoryMb(), page.freeMemoryMb(row))),
+                lack(amounts.diskMb(), page.freeDiskMb(row)));
+    }
+
+    private static long lack(long amount, int free) {
+        return amount <= Math.max(0, free) ? 0 : MILLIONTHS * (amount - Math.max(0, free)) / amount;
+    }
+}

@@ -1,0 +1,194 @@
+package dev.steppe.queue;
+
+import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.NodeClaim.Reservation;
+import dev.steppe.planner.Precedence;
+import dev.steppe.queue.FuturePlan.Slot;
+import dev.steppe.queue.NodeOutlook.Horizon;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * What one waiter has reserved of nodes and of its quota. It writes these claims, and keeps them true as allocations
+ * begin and end. Owned by {@link ReservationTracker}.
+ */
+final class Hold {
+    /** The key of the slots that hold no node, because the quota has no room for them yet. */
+    private static final int NO_NODE = Integer.MAX_VALUE;
+
+    private final Waiter waiter;
+    private final FuturePlan.Sources sources;
+    private final TreeMap<Integer, List<Slot>> slots = new TreeMap<>();
+    private final Map<Integer, Long> startsMs = new HashMap<>(); // look-up only
+    private Precedence precedence;
+    private Usage usage = Usage.NONE;
+    private int plannedCount;
+    private int count;
+
+    Hold(Waiter waiter, FuturePlan.Sources sources) {
+        this.waiter = waiter;
+        this.sources = sources;
+        precedence = new Precedence(waiter.job, waiter.position, false, null);
+    }
+
+    /** The ordinals of its nodes. */
+    Set<Integer> nodes() {
+        return slots.headMap(NO_NODE).keySet();
+    }
+
+    /** How many allocations it is for. */
+    int count() {
+        return count;
+    }
+
+    /** Whether so many slots are used up or lost that the waiter should plan again. */
+    boolean isSpent() {
+        return plannedCount > 0 && 2 * count <= plannedCount;
+    }
+
+    /** Replaces all slots. An all-at-once job holds nodes for all of them or none, and starts on all at once. */
+    void take(List<Slot> planned, Precedence newPrecedence, Horizon horizon) {
+        Set<Integer> former = new TreeSet<>(nodes());
+        boolean isAllAtOnce = waiter.demands.get(0).isAllAtOnce();
+        precedence = newPrecedence;
+        usage = usageOf(planned.stream());
+        slots.clear();
+        Usage admitted = Usage.NONE;
+        for (Slot slot : planned) {
+            admitted = isAllAtOnce ? usage : admitted.plus(slot.usage());
+            int key = isAdmitted(admitted, horizon.view()) ? slot.ordinal() : NO_NODE;
+            slots.computeIfAbsent(key, unused -> new ArrayList<>()).add(slot);
+        }
+        Map<Integer, Long> expectedMs = new TreeMap<>();
+        for (int ordinal : nodes()) {
+            NodeAmounts first = firstOn(ordinal).plus(sources.claims().reservedBefore(waiter, ordinal));
+            expectedMs.put(ordinal, new NodeOutlook(ordinal, horizon).startMs(first));
+        }
+        long lastMs = isAllAtOnce ? expectedMs.values().stream().reduce(0L, Math::max) : 0;
+        expectedMs.replaceAll((ordinal, startMs) -> promised(ordinal, Math.max(lastMs, startMs), horizon.nowMs()));
+        startsMs.clear();
+        startsMs.putAll(expectedMs);
+        count = planned.size();
+        former.addAll(nodes());
+        former.forEach(ordinal -> claim(ordinal, horizon));
+        plannedCount = count;
+        sources.quotas().reserve(waiter, precedence, usage);
+    }
+
+    void release() {
+        nodes().forEach(ordinal -> sources.claims().reserve(ordinal, waiter.job, null));
+        slots.clear();
+        startsMs.clear();
+        usage = Usage.NONE;
+        plannedCount = 0;
+        count = 0;
+        sources.quotas().reserve(waiter, precedence, usage);
+    }
+
+    /** Returns the nodes whose claims are outdated by the change. */
+    Set<Integer> setPrecedence(Precedence newPrecedence) {
+        if (newPrecedence.equals(precedence)) {
+            return Set.of();
+        }
+        precedence = newPrecedence;
+        sources.quotas().reserve(waiter, precedence, usage);
+        return nodes();
+    }
+
+    /** The waiter has placed an allocation; returns the node that loses a slot for it, or -1. */
+    int onPlaced(int ordinal, String group) {
+        if (slots.isEmpty() || waiter.allocationCount() > 2 * count) {
+            return -1; // Its further allocations take the slots over.
+        }
+        int key = slots.containsKey(ordinal) ? ordinal : slots.lastKey();
+        List<Slot> there = Objects.requireNonNull(slots.get(key));
+        Optional<Slot> used =
+                there.stream().filter(slot -> slot.group().equals(group)).findFirst();
+        used.ifPresent(slot -> drop(key, slot));
+        if (there.isEmpty() && key != NO_NODE) {
+            sources.claims().reserve(key, waiter.job, null);
+        }
+        return key == NO_NODE ? -1 : key;
+    }
+
+    /** Whether it holds nodes for more allocations than the quota has room for. */
+    boolean exceedsQuota(StateView view) {
+        return !nodes().isEmpty()
+                && !isAdmitted(usageOf(slots.headMap(NO_NODE).values().stream().flatMap(List::stream)), view);
+    }
+
+    /** Writes the claim on the node, without the slots that can no longer come free there. */
+    void claim(int ordinal, Horizon horizon) {
+        NodeOutlook outlook = new NodeOutlook(ordinal, horizon);
+        NodeAmounts ahead = sources.claims().reservedBefore(waiter, ordinal);
+        while (slots.containsKey(ordinal) && outlook.startMs(ahead.plus(allOn(ordinal))) == NodeOutlook.NEVER) {
+            drop(ordinal, Objects.requireNonNull(slots.get(ordinal)).get(0));
+        }
+        if (!slots.containsKey(ordinal)) {
+            sources.claims().reserve(ordinal, waiter.job, null);
+            return;
+        }
+        NodeAmounts all = allOn(ordinal);
+        NodeAmounts first = firstOn(ordinal);
+        // A later job must delay neither the first allocation nor the last.
+        NodeAmounts awaited = outlook.awaited(ahead.plus(all))
+                .min(outlook.awaited(ahead.plus(first)).plus(all).minus(first));
+        long startMs = startsMs.getOrDefault(ordinal, Reservation.UNKNOWN);
+        sources.claims().reserve(ordinal, waiter.job, new Reservation(precedence, all, awaited, startMs));
+    }
+
+    private void drop(int key, Slot dropped) {
+        List<Slot> there = Objects.requireNonNull(slots.get(key));
+        there.remove(dropped);
+        if (there.isEmpty()) {
+            slots.remove(key);
+        }
+        count--;
+        usage = usage.minus(dropped.usage());
+        sources.quotas().reserve(waiter, precedence, usage);
+    }
+
+    private NodeAmounts allOn(int ordinal) {
+        return Objects.requireNonNull(slots.get(ordinal)).stream()
+                .map(Slot::amounts)
+                .reduce(NodeAmounts.NONE, NodeAmounts::plus);
+    }
+
+    /** What the waiter needs of the node to start there. */
+    private NodeAmounts firstOn(int ordinal) {
+        return waiter.demands.get(0).isAllAtOnce()
+                ? allOn(ordinal)
+                : Objects.requireNonNull(slots.get(ordinal)).get(0).amounts();
+    }
+
+    private boolean isAdmitted(Usage need, StateView view) {
+        QuotaBudget budget = Quota.budgetOf(view, waiter.job.namespace());
+        return budget == null
+                || budget.after(sources.quotas().reservedBefore(waiter)).shortage(need) == null;
+    }
+
+    private static Usage usageOf(Stream<Slot> some) {
+        return some.map(Slot::usage).reduce(Usage.NONE, Usage::plus);
+    }
+
+    /** A start that is still ahead never moves back, so that backfill cannot delay the waiter again and again. */
+    private long promised(int ordinal, long startMs, long nowMs) {
+        if (startMs >= NodeOutlook.SOME_TIME) {
+            return Reservation.UNKNOWN;
+        }
+        long beforeMs = startsMs.getOrDefault(ordinal, 0L);
+        return beforeMs > nowMs ? Math.min(beforeMs, startMs) : startMs;
+    }
+}
