@@ -33,8 +33,9 @@ public interface EngineView {
     List<Allocation> allocationsOn(String nodeId);
 
     /**
-     * The allocations that must have ended before this one may be started, ordered by id: they are shutting down and
-     * hold a port, core, device or volume that it takes over. Empty if it may start now.
+     * The allocations that must have ended before this one may be started, ordered by id: they are shutting down, and
+     * it replaces or preempts them, or needs their ports, cores, devices, volumes or memory. Empty if it may start now.
+     * Call it again on each later view: the list may change, and for memory the end of some of them may be enough.
      */
     default List<AllocationId> startsAfter(AllocationId id) {
         throw notSupported();

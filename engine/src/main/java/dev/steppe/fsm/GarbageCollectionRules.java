@@ -1,10 +1,10 @@
 package dev.steppe.fsm;
 
+import dev.steppe.feasible.StartOrder;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.node.NodeRow;
@@ -39,8 +39,6 @@ import org.jspecify.annotations.Nullable;
 public final class GarbageCollectionRules {
     /** How long the end of an allocation is waited for after the kill timeout of its tasks. */
     private static final long SILENCE_MAX_MS = 86_400_000;
-    /** The same if others may need its ports, cores or devices, and its client has never reported its tasks. */
-    private static final long SILENCE_OF_HOLDER_MAX_MS = 600_000;
 
     private final StateReads state;
     private final Cutoffs cutoffs;
@@ -194,21 +192,7 @@ public final class GarbageCollectionRules {
             return false;
         }
         boolean isUrgent = !row.held().isNone() && row.history().tasks().equals(History.Tasks.UNHEARD);
-        long silentMs = nowMs - row.history().modifyTimeMs() - killTimeoutMs(row);
-        return silentMs > (isUrgent ? SILENCE_OF_HOLDER_MAX_MS : SILENCE_MAX_MS);
-    }
-
-    private long killTimeoutMs(Allocation row) {
-        Allocation.Origin origin = row.origin();
-        JobVersion version = state.jobVersion(row.slot().job(), origin.jobCreateIndex(), origin.jobVersion());
-        TaskGroup group = version == null
-                ? null
-                : version.spec().group(row.slot().group()).orElse(null);
-        long longestMs = 0;
-        for (Task task : group == null ? List.<Task>of() : group.tasks()) {
-            longestMs = Math.max(longestMs, task.life().killTimeoutMs());
-        }
-        return longestMs;
+        return StartOrder.overdueMs(row, state, nowMs) > (isUrgent ? StartOrder.UNHEARD_WAIT_MS : SILENCE_MAX_MS);
     }
 
     /**

@@ -13,16 +13,15 @@ import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.time.LogShift;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What the clients of nodes should run, read from a view. */
@@ -39,9 +38,13 @@ final class Assignments {
             return new Refused(requestId, refusal);
         }
         List<Assignment> assignments = new ArrayList<>();
-        List<AllocationId> delayed = new ArrayList<>();
+        StartOrder order = new StartOrder(view);
         for (String nodeId : new LinkedHashSet<>(nodeIds)) {
-            addAll(nodeId, view, assignments, delayed);
+            for (Allocation allocation : liveOn(nodeId, view)) {
+                if (order.before(allocation).isEmpty()) {
+                    assignments.add(assignment(allocation, view));
+                }
+            }
             if (assignments.size() > ASSIGNMENTS_MAX) {
                 return new Refused(
                         requestId, Refusal.of(RefusalCode.TOO_MANY_ASSIGNMENTS, ASSIGNMENTS_MAX, nodeIds.size()));
@@ -50,38 +53,25 @@ final class Assignments {
         return new Assigned(requestId, view.index(), assignments);
     }
 
-    /** All that should run on a node; {@code delayed} receives what has to wait until other allocations have ended. */
-    static Answer of(long requestId, String nodeId, StateView view, Collection<AllocationId> delayed) {
+    /** All that should run on a node, and {@code mayStart}. */
+    static Answer of(long requestId, String nodeId, StateView view, Predicate<Allocation> mayStart) {
         Refusal refusal = CommandRules.nodeIds(List.of(nodeId));
         if (refusal != null) {
             return new Refused(requestId, refusal);
         }
-        List<Assignment> assignments = new ArrayList<>();
-        addAll(nodeId, view, assignments, delayed);
+        List<Assignment> assignments = liveOn(nodeId, view).stream()
+                .filter(mayStart)
+                .map(allocation -> assignment(allocation, view))
+                .toList();
         return new Assigned(requestId, view.index(), assignments);
     }
 
-    private static void addAll(
-            String nodeId, StateView view, List<Assignment> assignments, Collection<AllocationId> delayed) {
+    private static List<Allocation> liveOn(String nodeId, StateView view) {
         NodeRow row = view.node(nodeId);
-        if (row != null) {
-            for (Allocation allocation : view.liveAllocationsOn(row.ordinal())) {
-                add(allocation, view, assignments, delayed);
-            }
-        }
+        return row == null ? List.of() : view.liveAllocationsOn(row.ordinal());
     }
 
-    /** Adds a live allocation to {@code assignments} if it may run now, and to {@code delayed} otherwise. */
-    static void add(
-            Allocation allocation, StateView view, List<Assignment> assignments, Collection<AllocationId> delayed) {
-        if (StartOrder.before(allocation, view).isEmpty()) {
-            assignments.add(assignment(allocation, view));
-        } else {
-            delayed.add(allocation.id());
-        }
-    }
-
-    private static Assignment assignment(Allocation allocation, StateView view) {
+    static Assignment assignment(Allocation allocation, StateView view) {
         long version = allocation.origin().jobVersion();
         JobVersion row = view.jobVersion(allocation.slot().job(), version);
         Update update = row == null

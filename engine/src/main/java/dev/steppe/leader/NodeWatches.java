@@ -1,5 +1,6 @@
 package dev.steppe.leader;
 
+import dev.steppe.feasible.StartOrder;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Assigned;
 import dev.steppe.gateway.GatewayMessage.Assignment;
@@ -7,6 +8,7 @@ import dev.steppe.gateway.GatewayMessage.AssignmentChanges;
 import dev.steppe.gateway.GatewayMessage.Watch;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
@@ -39,10 +41,13 @@ final class NodeWatches {
 
     private final Map<String, NodeClient> clients = new HashMap<>(); // look-up only
     private final Set<NodeClient> changed = new LinkedHashSet<>();
-    /** Clients with allocations that wait for the end of others, perhaps on other nodes. */
-    private final Set<NodeClient> delaying = new LinkedHashSet<>();
+    /** The clients to wake when an allocation ends, on whatever node; look-up only. */
+    private final Map<AllocationId, Set<NodeClient>> awaiting = new HashMap<>();
 
     private final ArrayDeque<Waiting> byDeadline = new ArrayDeque<>();
+    /** Of the current view; null until it is needed. */
+    private @Nullable StartOrder order;
+
     private long nextMs;
     private long forcedCollectionIndex;
     private boolean hasAcls;
@@ -83,22 +88,37 @@ final class NodeWatches {
 
     /** Notes what should run in {@code view} and not in {@code before}, the view before it, or the other way round. */
     void onView(StateView before, StateView view) {
+        order = null;
         if (clients.isEmpty()) {
             return;
         }
-        boolean hasEndedShutdown = false;
         for (AllocationChanges change = new AllocationChanges(before, view); change.next(); ) {
             AllocationCursor row = change.now();
             AllocationCursor old = change.before();
-            hasEndedShutdown |= old != null && old.isShuttingDown() && !row.isShuttingDown();
+            if (old != null && old.isShuttingDown() && !row.isShuttingDown()) {
+                wakeSuccessors(row.id());
+                NodeClient client = clients.get(row.nodeId());
+                if (client != null && !client.delayed.isEmpty()) {
+                    changed.add(client); // Memory has come free.
+                }
+            }
             if (isNewToClient(old, row)) {
                 note(row, clients.get(row.nodeId()));
             }
         }
-        if (hasEndedShutdown) {
-            changed.addAll(delaying);
+        view.journal().forEachNode(ordinal -> {
+            noteReturn(before, view.nodeAt(ordinal));
+            if (isSilent(view.nodeAt(ordinal))) {
+                view.shuttingDownOn(ordinal).forEach(row -> wakeSuccessors(row.id()));
+            }
+        });
+    }
+
+    private void wakeSuccessors(AllocationId id) {
+        Set<NodeClient> successors = awaiting.remove(id);
+        if (successors != null) {
+            changed.addAll(successors);
         }
-        view.journal().forEachNode(ordinal -> noteReturn(before, view.nodeAt(ordinal)));
     }
 
     /**
@@ -162,6 +182,8 @@ final class NodeWatches {
 
     /** Some views are missing: every node may have changed. */
     void onViewAfterGap() {
+        order = null;
+        awaiting.clear();
         clients.values().forEach(NodeClient::forget);
         for (Waiting waiter : byDeadline) {
             NodeClient client = clients.get(waiter.watch().nodeId());
@@ -211,7 +233,8 @@ final class NodeWatches {
         });
         clients.clear();
         changed.clear();
-        delaying.clear();
+        awaiting.clear();
+        order = null;
         byDeadline.clear();
         nextMs = 0;
         all.forEach(waiter -> again.accept(new LeaderMessage.Request(waiter.watch(), true, waiter.onResponse())));
@@ -223,9 +246,8 @@ final class NodeWatches {
         if (watch.sinceIndex() == 0 || watch.sinceIndex() != client.toldIndex) {
             client.forget();
             client.delayed.clear();
-            Answer all = Assignments.of(watch.requestId(), watch.nodeId(), view, client.delayed);
+            Answer all = Assignments.of(watch.requestId(), watch.nodeId(), view, row -> mayStart(row, client, view));
             client.toldIndex = all instanceof Assigned assigned ? assigned.index() : 0;
-            noteDelay(client);
             waiter.onResponse().accept(all);
             return true;
         }
@@ -238,11 +260,13 @@ final class NodeWatches {
             if (row == null || row.isTerminal()) {
                 endedIds.add(id);
             } else {
-                Assignments.add(row.record(), view, assignments, client.delayed);
+                Allocation allocation = row.record();
+                if (mayStart(allocation, client, view)) {
+                    assignments.add(Assignments.assignment(allocation, view));
+                }
             }
         }
         client.changes.clear();
-        noteDelay(client);
         if (!isDue && assignments.isEmpty() && endedIds.isEmpty()) {
             return false;
         }
@@ -253,11 +277,16 @@ final class NodeWatches {
         return true;
     }
 
-    private void noteDelay(NodeClient client) {
-        if (client.delayed.isEmpty()) {
-            delaying.remove(client);
-        } else {
-            delaying.add(client);
+    /** If not, the client is examined again when the first allocation in the way has ended. */
+    private boolean mayStart(Allocation row, NodeClient client, StateView view) {
+        if (order == null) {
+            order = new StartOrder(view);
         }
+        List<AllocationId> before = order.before(row);
+        if (!before.isEmpty()) {
+            client.delayed.add(row.id());
+            awaiting.computeIfAbsent(before.get(0), id -> new LinkedHashSet<>()).add(client);
+        }
+        return before.isEmpty();
     }
 }

@@ -57,7 +57,7 @@ record EngineViewOf(StateView state) implements EngineView {
     @Override
     public List<AllocationId> startsAfter(AllocationId id) {
         Allocation row = state.allocation(Required.value("id", id));
-        return row == null ? List.of() : StartOrder.before(row, state);
+        return row == null ? List.of() : new StartOrder(state).before(row);
     }
 
     @Override

@@ -223,6 +223,27 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return new StoredCursor(allocations(), holdersOn(nodeOrdinal));
     }
 
+    /** The number of allocations that are shutting down on all nodes. Reads one number for each page of nodes. */
+    public final int shuttingDownCount() {
+        int count = 0;
+        for (int first = 0; first < nodeCount(); first += Page.ROWS) {
+            count += nodeRows().pageOf(first).shuttingDownCount();
+        }
+        return follows(ApplyRule.HELD_UNTIL_ENDED) ? count : 0;
+    }
+
+    /** Visits {@link #shuttingDownCursorOn} of each node for which it is not empty. */
+    public final void forEachShuttingDown(Consumer<AllocationCursor> visitor) {
+        for (int first = 0; first < nodeCount(); first += Page.ROWS) {
+            int end = nodeRows().pageOf(first).shuttingDownCount() == 0 ? 0 : Math.min(nodeCount(), first + Page.ROWS);
+            for (int ordinal = first; ordinal < end; ordinal++) {
+                if (holdersOn(ordinal).rowCount() > 0) {
+                    visitor.accept(shuttingDownCursorOn(ordinal));
+                }
+            }
+        }
+    }
+
     /** The allocations that are shutting down on the node, if they keep what they hold. */
     private OrdinalRun holdersOn(int nodeOrdinal) {
         OrdinalRun run = nodeRows().pageOf(nodeOrdinal).shuttingDown(Page.placeOf(nodeOrdinal));

@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
 
 /**
  * The clients of all nodes of a region. They start what the region lets them start, and run it until they are told that
- * it has ended. Two allocations that run at once must never have the same port, core, device or volume.
+ * it has ended. Two allocations that run at once must never have the same port, core, device or volume, and a node
+ * must never run more than its memory.
  */
 final class CaseClients {
     private static final History.Tasks STARTED = new History.Tasks(0, false, 1);
@@ -50,7 +51,7 @@ final class CaseClients {
                 boolean isNew = view.nodeAt(ordinal).status() == NodeStatus.READY
                         && nodeIds.test(row.nodeId())
                         && !processes.containsKey(row.id());
-                if (isNew && StartOrder.before(row, view).isEmpty()) {
+                if (isNew && new StartOrder(view).before(row).isEmpty()) {
                     run(row, view);
                     report(row, ClientStatus.RUNNING);
                 }
@@ -73,6 +74,14 @@ final class CaseClients {
                     () -> words(row, view) + " runs beside " + words(other.allocation(), view) + " at " + view.index());
         }
         processes.put(row.id(), new RunningProcess(row, volumes));
+        int usedMb = processes.values().stream()
+                .map(RunningProcess::allocation)
+                .filter(other -> other.nodeId().equals(row.nodeId()))
+                .mapToInt(other -> other.resources().memoryMb())
+                .sum();
+        assertFalse(
+                usedMb > view.node(row.nodeId()).node().capacity().memoryMb(),
+                () -> words(row, view) + " exceeds the memory of its node at " + view.index());
     }
 
     private static String words(Allocation row, StateView view) {

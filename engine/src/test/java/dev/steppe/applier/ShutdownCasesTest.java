@@ -13,6 +13,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.History;
 import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.model.volume.Volume;
 import java.io.IOException;
@@ -46,7 +47,8 @@ final class ShutdownCasesTest {
                 case "settle" -> planners.settle();
                 case "runs" -> nodes(line, row -> true);
                 case "waits" ->
-                    nodes(line, row -> !StartOrder.before(row, region.view()).isEmpty());
+                    nodes(line, row -> !new StartOrder(region.view()).before(row).isEmpty());
+                case "rows" -> "" + region.view().allocationCountOf(JobKey.of(line.word(1)));
                 case "why" -> why(JobKey.of(line.word(1)));
                 default -> "";
             };
@@ -74,11 +76,18 @@ final class ShutdownCasesTest {
                             false,
                             false)));
                 case "start" -> clients.start(nodeId -> true);
-                case "ended" -> clients.shuttingDown().forEach(row -> clients.end(row, ClientStatus.COMPLETE));
+                case "purge" -> region.write(new Command.PurgeJob(JobKey.of(line.word(1)), 0));
+                case "move" -> move(JobKey.of(line.word(1)));
+                case "ended" ->
+                    clients.shuttingDown().stream()
+                            .filter(row -> row.nodeId().equals(line.text("on", row.nodeId())))
+                            .filter(row -> row.slot().job().id().equals(line.text("of", row.slot().job().id())))
+                            .forEach(row -> clients.end(row, ClientStatus.COMPLETE));
+                case "gc" -> collect(JobKey.of(line.word(1)), region.view().index());
                 case "status-only" -> reportStatusOnly(JobKey.of(line.word(1)));
                 case "collect" -> {
                     region.pass(60_000L * Integer.parseInt(line.word(2)));
-                    collect(JobKey.of(line.word(1)));
+                    collect(JobKey.of(line.word(1)), 0);
                 }
                 default -> changeNodes(line);
             }
@@ -91,6 +100,7 @@ final class ShutdownCasesTest {
                         case "drain" -> new Command.SetEligibility(nodeIds, Eligibility.DRAINING);
                         case "eligible" -> new Command.SetEligibility(nodeIds, Eligibility.ELIGIBLE);
                         case "down" -> new Command.SetNodeStatus(nodeIds, NodeStatus.DOWN);
+                        case "disconnected" -> new Command.SetNodeStatus(nodeIds, NodeStatus.DISCONNECTED);
                         case "ready" -> new Command.SetNodeStatus(nodeIds, NodeStatus.READY);
                         default -> throw new IllegalArgumentException(line.text());
                     });
@@ -122,12 +132,21 @@ final class ShutdownCasesTest {
             }
         }
 
-        private void collect(JobKey job) {
+        private void move(JobKey job) {
+            List<AllocationId> ids = region.view().allocationsOfJob(job).stream()
+                    .filter(row -> !row.isTerminal())
+                    .map(Allocation::id)
+                    .toList();
+            History.Transition migrate = new History.Transition(true, false, false, false);
+            region.write(new Command.MarkAllocations(ids, migrate, Evaluation.Trigger.ALLOC_STOP));
+        }
+
+        private void collect(JobKey job, long cutoffIndex) {
             List<AllocationId> ids = region.view().allocationsOfJob(job).stream()
                     .map(Allocation::id)
                     .toList();
-            Cutoffs nothing = new Cutoffs(0, 0, 0, 0, 0);
-            region.write(new Command.Collect(nothing, List.of(), ids, List.of(), List.of(), List.of()));
+            Cutoffs cutoffs = new Cutoffs(cutoffIndex, cutoffIndex, 0, 0, 0);
+            region.write(new Command.Collect(cutoffs, List.of(), ids, List.of(), List.of(), List.of()));
         }
 
         private String nodes(CaseLine line, Predicate<Allocation> isMeant) {

@@ -43,7 +43,7 @@ final class ShutdownStormTest {
     void neverRunsTwoThatExcludeEachOther(long seed) {
         Random random = new Random(seed);
         region.write(new Command.RegisterNodes(
-                CaseRows.nodes(CaseLine.of("nodes 0.." + (NODES - 1) + " cpu=10000 gpus=1 cores=2 plugin"))));
+                CaseRows.nodes(CaseLine.of("nodes 0.." + (NODES - 1) + " cpu=10000 memory=3000 gpus=1 cores=2 plugin"))));
         region.write(new Command.PutVolume(new Volume(
                 "default", "disk", Volume.Kind.CSI, "disk", "csi", true, true, true, List.of(), List.of(), List.of())));
         region.write(new Command.SetSchedulerConfig(new SchedulerConfig(
@@ -97,7 +97,7 @@ final class ShutdownStormTest {
         int count = 0;
         for (int ordinal = 0; ordinal < region.view().nodeCount(); ordinal++) {
             for (Allocation row : region.view().liveAllocationsOn(ordinal)) {
-                count += StartOrder.before(row, region.view()).isEmpty() ? 0 : 1;
+                count += new StartOrder(region.view()).before(row).isEmpty() ? 0 : 1;
             }
         }
         return count;

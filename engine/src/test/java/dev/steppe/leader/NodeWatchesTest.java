@@ -12,12 +12,14 @@ import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Spec;
 import dev.steppe.gateway.GatewayMessage.Watch;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.node.NodeRow.Eligibility;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.History.Transition;
 import dev.steppe.planner.EngineWorld;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
@@ -27,6 +29,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class NodeWatchesTest {
     private static final String NODE = "n1";
@@ -74,6 +78,34 @@ final class NodeWatchesTest {
         work();
         assertEquals(List.of(), lastChanges().assignments());
         assertEquals(List.of(first.id()), lastChanges().endedIds());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void namesAReplacementWhenItsPredecessorHasEndedOrIsDisconnected(boolean isDisconnected) {
+        region.nodes(EngineWorld.node("n0", 1_000));
+        region.apply(new Command.SetEligibility(List.of(NODE), Eligibility.INELIGIBLE));
+        Job web = place("web");
+        region.heal(web.key());
+        Allocation first = region.live(web.key()).get(0);
+        region.apply(new Command.SetEligibility(List.of(NODE), Eligibility.ELIGIBLE));
+        region.apply(new Command.SetEligibility(List.of("n0"), Eligibility.INELIGIBLE));
+        region.apply(new Command.MarkAllocations(
+                List.of(first.id()), new Transition(true, false, false, false), Evaluation.Trigger.ALLOC_STOP));
+        place("web");
+        Assigned assigned = watch(0);
+        assertEquals(List.of(), assigned.assignments());
+        add(assigned.index());
+
+        if (isDisconnected) {
+            region.status(NodeStatus.DISCONNECTED, "n0");
+        } else {
+            region.report(first, ClientStatus.COMPLETE, Health.UNKNOWN);
+        }
+        work();
+        assertEquals(
+                region.live(web.key()).get(0).id(),
+                lastChanges().assignments().get(0).id());
     }
 
     @Test

@@ -193,6 +193,11 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         return runs == null ? OrdinalRun.EMPTY : runs[place];
     }
 
+    /** The number of allocations that are shutting down on the nodes of this page. */
+    public int shuttingDownCount() {
+        return shuttingDownCount;
+    }
+
     private void setShuttingDown(int place, OrdinalRun run) {
         OrdinalRun[] runs = shuttingDown;
         if (runs == null) {
