@@ -169,14 +169,21 @@ public final class CommandFormats {
     public static final CommandFormat<DispatchJob> DISPATCH_JOB =
             rare(6, DispatchJob.class, DISPATCH::put, DISPATCH::take);
 
-    public static final CommandFormat<LaunchPeriodic> LAUNCH_PERIODIC = rare(
-            7,
-            LaunchPeriodic.class,
+    private static final ValueCodec<LaunchPeriodic> LAUNCH = ValueCodec.of(
             (command, out) -> {
                 BasicCodecs.JOB_KEY.put(command.parent(), out);
                 out.var(command.launchTimeMs());
             },
             in -> new LaunchPeriodic(BasicCodecs.JOB_KEY.take(in), in.var()));
+
+    public static final CommandFormat<LaunchPeriodic> LAUNCH_PERIODIC =
+            rare(7, LaunchPeriodic.class, LAUNCH::put, LAUNCH::take);
+
+    public static final CommandFormat<Command.ForceLaunch> FORCE_LAUNCH = rare(
+            59,
+            Command.ForceLaunch.class,
+            (command, out) -> LAUNCH.put(command.launch(), out),
+            in -> new Command.ForceLaunch(LAUNCH.take(in)));
 
     public static final CommandFormat<MarkAllocations> MARK_ALLOCATIONS = rare(
             8,

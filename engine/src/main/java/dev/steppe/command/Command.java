@@ -439,6 +439,10 @@ public sealed interface Command {
         }
     }
 
+    /** Starts the child even if the job prohibits overlap; a child of the same second is submitted again. */
+    @Internal
+    record ForceLaunch(LaunchPeriodic launch) implements OfOperator {}
+
     /** Marks allocations for a transition, and creates one evaluation for each of their jobs. */
     record MarkAllocations(List<AllocationId> ids, History.Transition transition, Evaluation.Trigger trigger)
             implements OfOperator {

@@ -117,11 +117,17 @@ final class ChildCommands {
         return jobs.register(entry, ofOneRegion(entry, child), -1, command.submitTimeMs(), Trigger.JOB_REGISTER);
     }
 
+    CommandOutcome force(EntryTx entry, Command.ForceLaunch command) {
+        return entry.state().follows(ApplyRule.JOB_COMMANDS_REFUSE_LESS)
+                ? launch(entry, command.launch(), true)
+                : entry.refused(RefusalCode.LEVEL_TOO_LOW, "do that");
+    }
+
     /**
-     * Creates the child for one launch time. Does nothing if that launch was already done; skips it if overlap is
-     * prohibited and another child is running.
+     * Creates the child for one launch time. Unless it {@code isForced}, does nothing if that launch was already done,
+     * and skips it if overlap is prohibited and another child is running.
      */
-    CommandOutcome launch(EntryTx entry, Command.LaunchPeriodic command) {
+    CommandOutcome launch(EntryTx entry, Command.LaunchPeriodic command, boolean isForced) {
         JobVersion parent = entry.state().job(command.parent());
         Lineage.Periodic periodic =
                 parent == null ? null : parent.spec().lineage().periodic();
@@ -132,14 +138,14 @@ final class ChildCommands {
             return entry.refused(RefusalCode.PARENT_STOPPED, command.parent());
         }
         JobKey key = command.child();
-        if (entry.state().job(key) != null) {
+        if (!isForced && entry.state().job(key) != null) {
             return entry.doneForJob(key);
         }
         Refusal unadmitted = Admission.check(entry.state(), parent.spec(), Admission.Request.LAUNCH);
         if (unadmitted != null) {
             return entry.refused(unadmitted);
         }
-        if (periodic.prohibitOverlap() && isAnyRunning(entry, parent)) {
+        if (!isForced && periodic.prohibitOverlap() && isAnyRunning(entry, parent)) {
             entry.state()
                     .noteLaunch(
                             parent.key(), command.launchTimeMs()); // Otherwise the next leader would launch it late.
@@ -149,6 +155,10 @@ final class ChildCommands {
         Lineage lineage = new Lineage(
                 null, spec.lineage().parameterized(), command.parent().id(), false);
         Job child = ofOneRegion(entry, child(spec, key, spec.meta(), spec.opaque(), lineage));
+        CommandOutcome refusal = JobCommands.otherKind(entry, child);
+        if (refusal != null) {
+            return refusal;
+        }
         entry.state().noteLaunch(parent.key(), command.launchTimeMs());
         return jobs.register(entry, child, -1, command.launchTimeMs(), Trigger.PERIODIC_JOB);
     }

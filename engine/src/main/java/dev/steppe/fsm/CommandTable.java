@@ -89,7 +89,10 @@ public final class CommandTable {
                     .since(ApplyRule.DISPATCHES_SHARE_ENTRIES, "dispatch several jobs at once")
                     .appliedWith((handlers, entry, command) -> handlers.children.dispatch(entry, command)),
             row(CommandFormats.LAUNCH_PERIODIC, Role.OPERATOR)
-                    .appliedWith((handlers, entry, command) -> handlers.children.launch(entry, command)),
+                    .appliedWith((handlers, entry, command) -> handlers.children.launch(entry, command, false)),
+            row(CommandFormats.FORCE_LAUNCH, Role.OPERATOR)
+                    .since(ApplyRule.JOB_COMMANDS_REFUSE_LESS, "do that")
+                    .appliedWith((handlers, entry, command) -> handlers.children.force(entry, command)),
             // Evaluations, plans and allocations
             row(CommandFormats.CREATE_EVALUATIONS, Role.LEADER).appliedBy(EvaluationCommands::create),
             row(CommandFormats.CONCLUDE_EVALUATIONS, Role.LEADER).appliedBy(EvaluationCommands::conclude),

@@ -20,6 +20,7 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Commands for versions of an existing job: scale, revert, tag, mark as stable, evaluate. */
@@ -39,7 +40,9 @@ final class VersionCommands {
      */
     CommandOutcome scale(EntryTx entry, Command.ScaleGroup command) {
         JobVersion current = entry.state().job(command.job());
-        if (current == null || current.stopped()) {
+        boolean isSpread = current != null && current.spec().multiregion() != null;
+        if (current == null
+                || (current.stopped() && (isSpread || !entry.state().follows(ApplyRule.JOB_COMMANDS_REFUSE_LESS)))) {
             return JobCommands.missing(entry, command.job());
         }
         CommandOutcome refusal = JobCommands.conflict(entry, command.job(), command.checkIndex());
@@ -61,7 +64,6 @@ final class VersionCommands {
             return entry.refused(unadmitted);
         }
         Deployment active = entry.state().activeDeployment(current);
-        boolean isSpread = current.spec().multiregion() != null;
         boolean isRollingOut = active != null
                 && (active.status() == DeploymentStatus.RUNNING || active.status() == DeploymentStatus.PAUSED);
         if (active != null && (!isSpread || isRollingOut)) {
@@ -80,9 +82,18 @@ final class VersionCommands {
         }
         Job scaled = current.spec().withGroups(groups);
         refusal = JobCommands.invalid(entry, scaled);
-        return refusal != null
-                ? refusal
-                : jobs.derive(entry, scaled, current, command.submitTimeMs(), Trigger.JOB_SCALING);
+        if (refusal != null) {
+            return refusal;
+        }
+        if (current.stopped() && command.count() == group.count()) {
+            return JobCommands.registered(entry, current, 0);
+        }
+        CommandOutcome outcome = jobs.derive(entry, scaled, current, command.submitTimeMs(), Trigger.JOB_SCALING);
+        if (current.stopped()) {
+            JobVersion next = Objects.requireNonNull(entry.state().job(command.job()));
+            entry.state().putJob(JobRows.stopped(next, entry.index()));
+        }
+        return outcome;
     }
 
     /**
@@ -146,7 +157,8 @@ final class VersionCommands {
         if (target == null) {
             return notKept(entry, command.job(), command.version());
         }
-        if (target.version() == current.version()) {
+        boolean isStart = current.stopped() && entry.state().follows(ApplyRule.JOB_COMMANDS_REFUSE_LESS);
+        if (target.version() == current.version() && !isStart) {
             return entry.refused(RefusalCode.VERSION_IS_CURRENT, command.version(), command.job());
         }
         if (target.spec().multiregion() != null) {

@@ -11,6 +11,7 @@ import dev.steppe.fsm.SubmissionPreview;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
@@ -72,28 +73,28 @@ final class DryRunPlanner {
             return DryRun.refused("Multiregion names other regions, which are not asked: leave it out to see what this"
                     + " region would do");
         }
-        return planHere(job, basis);
+        return planHere(job, basis, false);
     }
 
     /**
-     * What {@code region} would do with its copy of a job of several regions, as soon as it is its turn; the same as
-     * {@link #plan} for a job of one region.
+     * What {@code region} would do with a job, or with its copy of a job of several regions as soon as it is its turn.
+     * Unlike {@link #plan}, it plans one child of a periodic or parameterized job, as Nomad's API does.
      */
     static DryRun planIn(String region, Job job, Basis basis) {
         Multiregion multiregion = job.multiregion();
         if (multiregion == null) {
-            return planHere(job, basis);
+            return planHere(job, basis, true);
         }
         for (Multiregion.RegionSpec spec : multiregion.regions()) {
             if (spec.name().equals(region)) {
-                return planHere(Interpolation.copyFor(job, spec), basis);
+                return planHere(Interpolation.copyFor(job, spec), basis, true);
             }
         }
         return DryRun.refused("region " + region + " is not among those of the job, "
                 + String.join(", ", multiregion.regionNames()) + ": ask one of them");
     }
 
-    private static DryRun planHere(Job job, Basis basis) {
+    private static DryRun planHere(Job job, Basis basis, boolean plansChild) {
         StateView view = basis.view();
         JobVersion stored = view.job(job.key());
         String refusal = SubmissionRules.refusal(job, stored == null ? null : stored.spec());
@@ -103,7 +104,10 @@ final class DryRunPlanner {
         }
         JobVersion row = SubmissionPreview.version(view, job);
         if (job.lineage().isParent()) {
-            return new DryRun("", view.index(), row.version(), List.of());
+            if (!plansChild) {
+                return new DryRun("", view.index(), row.version(), List.of());
+            }
+            row = row.toBuilder().spec(row.spec().withLineage(Lineage.NONE)).build();
         }
         try {
             Explanation explanation = new Planner(
@@ -153,6 +157,12 @@ final class DryRunPlanner {
                                     new DryRun.NodeVerdict(verdict.nodeId(), verdict.reasons(), amounts(verdict)))
                             .toList(),
                     remedy(name, verdicts)));
+        }
+        for (String name : explanation.counts().desiredUpdates().keySet()) {
+            SortedMap<Change, Integer> changes = changes(name);
+            if (row.spec().group(name).isEmpty() && changes.containsKey(Change.STOP)) {
+                groups.add(new GroupPlan(name, changes, List.of(), null, List.of(), null));
+            }
         }
         boolean waits = !explanation.attempt().waiting().equals(Waiting.NONE);
         return new DryRun(

@@ -251,6 +251,7 @@ final class CommandGoldenTest {
                         new Command.DispatchJob(SHOP, new TreeMap<>(Map.of("order", "7")), Opaque.of("x"), 61_000),
                         "once"),
                 new Command.LaunchPeriodic(SHOP, 61_000),
+                new Command.ForceLaunch(new Command.LaunchPeriodic(SHOP, 61_000)),
                 new Command.RecordScalingEvent(SHOP, "web", Opaque.of("{}")),
                 new Command.SubmitPreserving(
                         new Command.SubmitWithSource(new Command.SubmitJob(job(), 41, 61_000), Opaque.of("{}")),

@@ -75,6 +75,27 @@ final class OperatorCommandsTest {
     }
 
     @Test
+    void revertsAStoppedJobToItsCurrentVersion() {
+        world.submit(WEB);
+        world.apply(new Command.StopJob(KEY));
+        world.apply(new Command.RevertJob(KEY, 0, Command.ANY_INDEX, 0), CommandOutcome.JobRegistered.class);
+        assertEquals(1, world.state().job(KEY).version());
+        assertFalse(world.state().job(KEY).stopped());
+    }
+
+    @Test
+    void scalesAStoppedJobWithoutStartingIt() {
+        world.submit(WEB);
+        world.apply(new Command.StopJob(KEY));
+        for (int i = 0; i < 2; i++) {
+            scale("g", 3);
+            assertEquals(1, world.state().job(KEY).version());
+            assertEquals(3, FsmWorld.group(world.state().job(KEY).spec()).count());
+            assertTrue(world.state().job(KEY).stopped());
+        }
+    }
+
+    @Test
     void marksVersionsAsStableOnceAllServersKnowTheCommand() {
         world.submit(WEB);
         world.submit(FsmWorld.withEnv(WEB, "v1"));
@@ -124,6 +145,13 @@ final class OperatorCommandsTest {
         world.apply(new Command.LaunchPeriodic(KEY, 7_200_000), CommandOutcome.Done.class);
         world.apply(new Command.LaunchPeriodic(KEY, 10_800_000), CommandOutcome.Done.class);
         assertNull(world.state().job(JobKey.of("web/periodic-10800")), "it overlaps");
+
+        Command forced = new Command.ForceLaunch(new Command.LaunchPeriodic(KEY, 10_800_000));
+        world.apply(forced, CommandOutcome.JobRegistered.class);
+        world.apply(forced, CommandOutcome.JobRegistered.class);
+        assertEquals(
+                List.of(Trigger.PERIODIC_JOB, Trigger.PERIODIC_JOB), world.triggers(JobKey.of("web/periodic-10800")));
+        assertEquals(2, world.state().childrenOf(KEY).size());
     }
 
     @Test

@@ -240,6 +240,7 @@ final class OddRowsTest {
                 new Command.DispatchNamed(
                         new Command.DispatchJob(key, new TreeMap<>(), Opaque.of("payload"), START_MS), "name"),
                 new Command.LaunchPeriodic(key, START_MS),
+                new Command.ForceLaunch(new Command.LaunchPeriodic(key, START_MS)),
                 new Command.RecordScalingEvent(key, "web", Opaque.of("{}")),
                 new Command.ChangeVariable(
                         "variable/default/odd",

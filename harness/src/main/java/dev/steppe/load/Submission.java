@@ -55,11 +55,7 @@ sealed interface Submission {
 
         @Override
         public String body() throws OperatingFault {
-            String document = new String(JobDocumentWriter.write(job), StandardCharsets.UTF_8);
-            if (job.type().isOnEveryNode()) { // Nomad refuses this field for such a job, even with its default.
-                document = document.replace("\"StopOnClientAfter\":0,", "");
-            }
-            return "{\"Job\":" + document + "}";
+            return "{\"Job\":" + new String(JobDocumentWriter.write(job), StandardCharsets.UTF_8) + "}";
         }
     }
 

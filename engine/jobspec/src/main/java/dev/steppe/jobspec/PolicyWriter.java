@@ -64,7 +64,9 @@ final class PolicyWriter {
         Disconnect disconnect = group.policies().disconnect();
         out.writeObjectFieldStart("Disconnect");
         out.writeNumberField("LostAfter", nanos(disconnect.lostAfterMs()));
-        out.writeNumberField("StopOnClientAfter", nanos(disconnect.stopOnClientAfterMs()));
+        if (!type.isOnEveryNode() || disconnect.stopOnClientAfterMs() != 0) { // Nomad refuses even 0 for such a job.
+            out.writeNumberField("StopOnClientAfter", nanos(disconnect.stopOnClientAfterMs()));
+        }
         out.writeBooleanField("Replace", disconnect.replace());
         out.writeStringField("Reconcile", disconnect.reconcile().text());
         end("Disconnect", kept, OF_DISCONNECT);

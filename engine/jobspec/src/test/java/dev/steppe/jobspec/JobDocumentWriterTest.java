@@ -65,6 +65,16 @@ final class JobDocumentWriterTest {
     }
 
     @Test
+    void omitsStopOnClientAfterWhereNomadRefusesIt() throws OperatingFault {
+        for (String type : List.of("service", "batch", "system", "sysbatch")) {
+            Job job = read(bytes("{\"ID\": \"j\", \"Type\": \"" + type
+                    + "\", \"TaskGroups\": [{\"Name\": \"g\", \"Tasks\": [{\"Name\": \"t\"}]}]}"));
+            String written = new String(JobDocumentWriter.write(job), StandardCharsets.UTF_8);
+            assertEquals(!type.startsWith("sys"), written.contains("StopOnClientAfter"), written);
+        }
+    }
+
+    @Test
     void saysNothingTwice() throws OperatingFault {
         Job job = withOpaque("{\"ID\":\"other\",\"UI\":1}");
         assertEquals("{\"UI\":1}", read(JobDocumentWriter.write(job)).opaque().text());

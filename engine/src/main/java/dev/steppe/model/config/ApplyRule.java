@@ -271,7 +271,12 @@ public enum ApplyRule {
     /** The indexes of scaling policies are stored. Before, they follow only from the versions that are kept. */
     KEEPS_SCALING_INDEXES(3),
     /** The last launch of a periodic job follows a clock that was set back. Before, its time only grows. */
-    LAUNCHES_FOLLOW_THE_CLOCK(3);
+    LAUNCHES_FOLLOW_THE_CLOCK(3),
+    /**
+     * An operator may force a launch beside a running child, revert a stopped job to its current version, and scale a
+     * stopped job of one region. Before, these are refused.
+     */
+    JOB_COMMANDS_REFUSE_LESS(3);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 3;

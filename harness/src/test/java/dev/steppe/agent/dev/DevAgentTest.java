@@ -130,6 +130,41 @@ final class DevAgentTest {
                 group.at("/Tasks/0/Annotations").toString());
         assertEquals("Env[VERSION]", group.at("/Tasks/0/Fields/0/Name").asText());
         assertEquals(2, group.at("/Updates").path("create/destroy update").asInt());
+
+        JsonNode renamed = client.write(
+                "/v1/job/plan/plan", ApiJobs.service("plan", 2, 1).replace("\"app\"", "\"web\""));
+        assertEquals(2, renamed.at("/Annotations/DesiredTGUpdates/app/Stop").asInt());
+        assertEquals("{\"destroy\":2}", renamed.at("/Diff/TaskGroups/0/Updates").toString());
+
+        client.done("DELETE", "/v1/job/plan", "");
+        JsonNode started = client.write("/v1/job/plan/plan", ApiJobs.service("plan", 2, 1));
+        assertEquals("Edited", started.at("/Diff/Type").asText());
+        assertEquals("Stop", started.at("/Diff/Fields/0/Name").asText());
+        assertEquals("None", started.at("/Diff/TaskGroups/0/Type").asText());
+    }
+
+    @Test
+    void plansOneChildOfAPeriodicJob() throws Exception {
+        String job = ApiJobs.batch("nightly", "\"Periodic\": {\"Spec\": \"0 3 1 1 *\", \"ProhibitOverlap\": true},");
+        for (int i = 0; i < 2; i++) {
+            JsonNode plan = client.write("/v1/job/nightly/plan", job);
+            assertEquals(1, plan.at("/Annotations/DesiredTGUpdates/g/Place").asInt());
+            client.write("/v1/jobs", job);
+            assertNotEquals(
+                    "",
+                    client.write("/v1/job/nightly/periodic/force", "")
+                            .path("EvalID")
+                            .asText());
+        }
+    }
+
+    @Test
+    void showsASystemJobWithoutAllocationsAsRunningUntilItIsStopped() throws Exception {
+        String nowhere = "\"Datacenters\": [\"nowhere\"],";
+        client.write("/v1/jobs", ApiJobs.batch("daemon", nowhere).replace("batch", "system"));
+        assertEquals("running", client.read("/v1/job/daemon").path("Status").asText());
+        client.done("DELETE", "/v1/job/daemon", "");
+        client.await("/v1/job/daemon", row -> row.path("Status").asText().equals("dead"));
     }
 
     @Test

@@ -14,6 +14,7 @@ import dev.steppe.agent.object.JobDiff.OfList;
 import dev.steppe.agent.object.JobDiff.OfObject;
 import dev.steppe.agent.object.JobDiff.OfTask;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.reconcile.SpecDifference;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,6 +39,10 @@ public final class DiffWriter {
     /** Maps whose entries are shown as {@code Env[KEY]}. */
     private static final Set<String> MAPS = Set.of("Env", "Meta");
 
+    /** Lists whose items Nomad does not call by the singular. */
+    private static final Map<String, String> ITEM_NAMES =
+            Map.of("DynamicPorts", "Dynamic Port", "ReservedPorts", "Static Port");
+
     private final @Nullable Job before;
     private final Job after;
     private final Map<String, Map<String, Integer>> updates;
@@ -48,18 +53,24 @@ public final class DiffWriter {
         this.updates = updates;
     }
 
-    /**
-     * The difference from {@code before}, which is null for a new job, to {@code after}.
-     *
-     * @param updates what a plan would do with allocations, by group
-     */
-    public static JobDiff diff(@Nullable Job before, Job after, Map<String, Map<String, Integer>> updates) {
-        return new DiffWriter(before, after, updates).job();
+    /** The difference between two versions. */
+    public static JobDiff diff(Job before, Job after) {
+        return new DiffWriter(before, after, Map.of()).job(false);
     }
 
-    private JobDiff job() {
-        JsonNode old = before == null ? null : JobWriter.specification(before);
-        JsonNode now = JobWriter.specification(after);
+    /**
+     * The difference from {@code current}, which is null for a new job, to a submission of {@code job}.
+     *
+     * @param updates what the plan would do with allocations, by group
+     */
+    static JobDiff ofPlan(@Nullable JobVersion current, Job job, Map<String, Map<String, Integer>> updates) {
+        return new DiffWriter(current == null ? null : current.spec(), job, updates)
+                .job(current != null && current.stopped());
+    }
+
+    private JobDiff job(boolean wasStopped) {
+        JsonNode old = before == null ? null : JobWriter.specification(before).put("Stop", wasStopped);
+        JsonNode now = JobWriter.specification(after).put("Stop", false);
         Content content = members(old, now, OF_JOB, false);
         List<OfGroup> groups = named(old, now, "TaskGroups", this::group);
         boolean hasEditedPart = groups.stream().anyMatch(group -> !group.type().equals(NONE));
@@ -174,7 +185,7 @@ public final class DiffWriter {
         } else if (any.isObject()) {
             object(name, old, now, content.objects());
         } else if (any.isArray() && any.get(0).isObject()) {
-            list(singular(name), old, now, content.objects());
+            list(ITEM_NAMES.getOrDefault(name, singular(name)), old, now, content.objects());
         } else if (any.isArray()) {
             values(name, old, now, isWhole, content);
         } else {

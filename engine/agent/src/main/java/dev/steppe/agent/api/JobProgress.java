@@ -2,6 +2,7 @@ package dev.steppe.agent.api;
 
 import dev.steppe.agent.object.ApiJob;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.keyvalue.KeyValue;
@@ -92,8 +93,8 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
     }
 
     private static String status(JobVersion row, boolean isRunning, boolean isPending) {
-        boolean isParent = row.spec().lineage().isParent();
-        return isRunning || (isParent && !row.stopped()) ? "running" : isPending ? "pending" : "dead";
+        boolean runsUntilStopped = row.spec().lineage().isParent() || row.spec().type() == JobType.SYSTEM;
+        return isRunning || (runsUntilStopped && !row.stopped()) ? "running" : isPending ? "pending" : "dead";
     }
 
     private static boolean runs(AllocationCursor allocation) {

@@ -71,12 +71,11 @@ public final class PlanWriter {
                 failures.put(group.group(), PlacementFailure.of(group.failure(), job, null));
             }
         }
-        Job replaced = current == null || current.stopped() ? null : current.spec();
         QueueStatus.Place place = run.queuePlace();
         return new JobPlan(
                 current == null ? 0 : current.indexes().jobModifyIndex(),
                 /* createdEvals= */ null,
-                options.withDiff() ? DiffWriter.diff(replaced, job, labelled) : null,
+                options.withDiff() ? DiffWriter.ofPlan(current, job, labelled) : null,
                 new JobPlan.Annotations(updates, preempted(run, options.namespaces())),
                 failures.isEmpty() ? null : failures,
                 place == null ? null : ApiQueue.Place.of(place),

@@ -131,7 +131,8 @@ final class ChildRoutes {
         JobWrites.existing(call, Operation.OTHER);
         Command.LaunchPeriodic launch = new Command.LaunchPeriodic(call.job(), wallClock.getAsLong());
         JobKey child = launch.child();
-        return call.region().propose(launch).thenApply(done -> {
+        boolean canForce = call.region().access().view().follows(ApplyRule.JOB_COMMANDS_REFUSE_LESS);
+        return call.region().propose(canForce ? new Command.ForceLaunch(launch) : launch).thenApply(done -> {
             if (done.version() < 0 && JobResponses.subject(child, done).createIndex() == 0) {
                 throw new RequestRefused(
                         ERROR, "another child of " + call.job().id() + " runs, and it prohibits overlap");

@@ -43,7 +43,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.function.BiFunction;
@@ -238,7 +237,7 @@ final class JobReads {
         List<JobDiff> diffs = new ArrayList<>();
         for (int i = 0; i < versions.size() - (base == null ? 1 : 0); i++) {
             Job before = base == null ? versions.get(i + 1).spec() : base;
-            diffs.add(DiffWriter.diff(before, versions.get(i).spec(), Map.of()));
+            diffs.add(DiffWriter.diff(before, versions.get(i).spec()));
         }
         return diffs;
     }
