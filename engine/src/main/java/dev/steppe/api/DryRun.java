@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param refusal why the submission would be refused; empty if it would be accepted
  * @param index last log entry of the view; 0 if refused
  * @param version the version that the job would have; -1 if refused
- * @param groups one for each group, in the order of the job, then for each removed group whose allocations would
- *     stop; empty if refused, and for a periodic or parameterized job, which does not run itself
+ * @param groups one for each group, in the order of the job, then for each removed group whose allocations would stop;
+ *     empty if refused, and for a periodic or parameterized job, which does not run itself
  * @param queuePlace where the job would wait for the allocations that found no node; null if it would not wait
  */
 public record DryRun(

@@ -9,6 +9,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.AllocationCursor;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class StartOrder {
     /** How long after the kill timeout an end is awaited from a client that has never reported task states. */
     public static final long UNHEARD_WAIT_MS = 600_000;
+
+    private static final int WHOLE_DEVICE = 1_000;
 
     private final StateView view;
     private final int shuttingDownCount;
@@ -47,11 +51,21 @@ public final class StartOrder {
     /**
      * The allocations that are shutting down on one node.
      *
-     * @param awaitedIds the allocations whose memory counts, ordered by id
-     * @param lackingMemory the new allocations that do not fit beside them
+     * @param awaitedIds the allocations whose memory and device shares count, ordered by id
+     * @param lacking the new allocations that do not fit beside them
      */
     private record NodeShutdowns(
-            int ordinal, List<Allocation> rows, List<AllocationId> awaitedIds, Set<AllocationId> lackingMemory) {}
+            int ordinal, List<Allocation> rows, List<AllocationId> awaitedIds, Set<AllocationId> lacking) {}
+
+    private record SharedDevice(String group, List<String> instances) {
+        /** Thousandths. */
+        long shareOf(Allocation row) {
+            return row.held().devices().stream()
+                    .filter(device -> device.group().equals(group) && device.instances().equals(instances))
+                    .mapToLong(Held.Device::thousandths)
+                    .sum();
+        }
+    }
 
     public StartOrder(StateView view) {
         this.view = view;
@@ -79,7 +93,7 @@ public final class StartOrder {
 
     /**
      * The allocations, ordered by id, that {@code row} waits for now; empty if it may start, or its client has reported
-     * it already. If only memory is missing, they are all on its node, and the end of some may be enough.
+     * it already. For memory or a share of a device, they are all on its node, and the end of some may be enough.
      */
     public List<AllocationId> before(Allocation row) {
         NodeRow node = shuttingDownCount == 0 || row.isTerminal() || row.isReported() ? null : view.node(row.nodeId());
@@ -101,7 +115,7 @@ public final class StartOrder {
             addPredecessors(row, before);
         }
         addVolumeHolders(row, shutdowns.rows(), before);
-        return before.isEmpty() && shutdowns.lackingMemory().contains(row.id())
+        return before.isEmpty() && shutdowns.lacking().contains(row.id())
                 ? shutdowns.awaitedIds()
                 : List.copyOf(before);
     }
@@ -132,7 +146,8 @@ public final class StartOrder {
         } else if (previous == null || !hasRun(previous)) {
             Allocation.Slot slot = row.slot();
             index(slot.job());
-            Name name = new Name(slot.job(), slot.group(), slot.ordinal(), row.origin().canary());
+            Name name = new Name(
+                    slot.job(), slot.group(), slot.ordinal(), row.origin().canary());
             for (AllocationId id : shuttingDownByName.getOrDefault(name, Set.of())) {
                 if (isAwaited(view.allocation(id))) {
                     before.add(id);
@@ -161,8 +176,11 @@ public final class StartOrder {
     private void index(AllocationCursor row) {
         while (row.next()) {
             if (row.isShuttingDown()) {
-                Name name = new Name(row.job(), row.group(), row.ordinal(), row.origin().canary());
-                shuttingDownByName.computeIfAbsent(name, unused -> new TreeSet<>()).add(row.id());
+                Name name = new Name(
+                        row.job(), row.group(), row.ordinal(), row.origin().canary());
+                shuttingDownByName
+                        .computeIfAbsent(name, unused -> new TreeSet<>())
+                        .add(row.id());
             }
         }
     }
@@ -173,46 +191,69 @@ public final class StartOrder {
             List<Allocation> rows = view.shuttingDownOn(ordinal);
             List<Allocation> awaited = rows.stream().filter(this::isAwaited).toList();
             shutdowns = new NodeShutdowns(
-                    ordinal, rows, awaited.stream().map(Allocation::id).toList(), lackingMemory(ordinal, awaited));
+                    ordinal, rows, awaited.stream().map(Allocation::id).toList(), lacking(ordinal, awaited));
             lastNode = shutdowns;
         }
         return shutdowns;
     }
 
-    /**
-     * New allocations get the node's memory in the order of their placement. An earlier one counts even while it waits:
-     * it may start at any time, and the start of a later one is not known before its report. It shares its memory with
-     * its victims and its predecessor, beside which it never runs.
-     */
-    private Set<AllocationId> lackingMemory(int ordinal, List<Allocation> awaited) {
-        long spareMb = view.freeMemoryMb(ordinal) - memoryMb(awaited);
-        if (awaited.isEmpty() || spareMb >= 0) {
+    /** The new allocations whose memory or share of a device does not fit beside {@code awaited}. */
+    private Set<AllocationId> lacking(int ordinal, List<Allocation> awaited) {
+        ToLongFunction<Allocation> memoryMb = row -> row.resources().memoryMb();
+        long spareMb = view.freeMemoryMb(ordinal) - sum(awaited, memoryMb);
+        List<SharedDevice> devices = awaited.stream()
+                .flatMap(row -> row.held().devices().stream())
+                .filter(device -> device.thousandths() > 0)
+                .map(device -> new SharedDevice(device.group(), device.instances()))
+                .distinct()
+                .toList();
+        if (awaited.isEmpty() || (spareMb >= 0 && devices.isEmpty())) {
             return Set.of();
         }
-        Map<AllocationId, Integer> inheritedMb = new HashMap<>(); // look-up only
-        for (Allocation row : awaited) {
-            History history = row.history();
-            AllocationId heir = history.preemptedBy() == null ? history.next() : history.preemptedBy();
-            if (heir != null) {
-                inheritedMb.merge(heir, row.resources().memoryMb(), Integer::sum);
-            }
-        }
-        List<Allocation> unstarted = view.liveAllocationsOn(ordinal).stream()
-                .filter(row -> !row.isReported())
-                .toList();
-        spareMb += memoryMb(unstarted);
+        List<Allocation> live = view.liveAllocationsOn(ordinal);
+        List<Allocation> unstarted =
+                live.stream().filter(row -> !row.isReported()).toList();
         Set<AllocationId> lacking = new HashSet<>(); // look-up only
-        for (Allocation row : unstarted) {
-            spareMb -= Math.max(0, row.resources().memoryMb() - inheritedMb.getOrDefault(row.id(), 0));
-            if (spareMb < 0) {
-                lacking.add(row.id());
-            }
+        addLacking(unstarted, awaited, memoryMb, spareMb, lacking);
+        for (SharedDevice device : devices) {
+            long spare = WHOLE_DEVICE - sum(live, device::shareOf) - sum(awaited, device::shareOf);
+            addLacking(unstarted, awaited, device::shareOf, spare, lacking);
         }
         return lacking;
     }
 
-    private static long memoryMb(List<Allocation> rows) {
-        return rows.stream().mapToLong(row -> row.resources().memoryMb()).sum();
+    /**
+     * New allocations get a resource in the order of their placement. An earlier one counts even while it waits: it may
+     * start at any time, and the start of a later one is not known before its report. It shares its amount with its
+     * victims and its predecessor, beside which it never runs.
+     *
+     * @param spare what would be left if all of them ran at once; negative if that is too much
+     */
+    private static void addLacking(
+            List<Allocation> unstarted,
+            List<Allocation> awaited,
+            ToLongFunction<Allocation> amount,
+            long spare,
+            Set<AllocationId> lacking) {
+        Map<AllocationId, Long> inherited = new HashMap<>(); // look-up only
+        for (Allocation row : awaited) {
+            History history = row.history();
+            AllocationId heir = history.preemptedBy() == null ? history.next() : history.preemptedBy();
+            if (heir != null) {
+                inherited.merge(heir, amount.applyAsLong(row), Long::sum);
+            }
+        }
+        long left = spare + sum(unstarted, amount);
+        for (Allocation row : unstarted) {
+            left -= Math.max(0, amount.applyAsLong(row) - inherited.getOrDefault(row.id(), 0L));
+            if (left < 0 && amount.applyAsLong(row) > 0) {
+                lacking.add(row.id());
+            }
+        }
+    }
+
+    private static long sum(List<Allocation> rows, ToLongFunction<Allocation> amount) {
+        return rows.stream().mapToLong(amount).sum();
     }
 
     private void addVolumeHolders(Allocation row, List<Allocation> onNode, Set<AllocationId> before) {

@@ -106,8 +106,8 @@ final class NodeWatches {
                 note(row, clients.get(row.nodeId()));
             }
         }
+        view.journal().forEachNode(ordinal -> noteReturn(before, view.nodeAt(ordinal)));
         view.journal().forEachNode(ordinal -> {
-            noteReturn(before, view.nodeAt(ordinal));
             if (isSilent(view.nodeAt(ordinal))) {
                 view.shuttingDownOn(ordinal).forEach(row -> wakeSuccessors(row.id()));
             }

@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 
 /**
  * The clients of all nodes of a region. They start what the region lets them start, and run it until they are told that
- * it has ended. Two allocations that run at once must never have the same port, core, device or volume, and a node
- * must never run more than its memory.
+ * it has ended. Two allocations that run at once must never have the same port, core, device or volume, and a node must
+ * never run more than its memory.
  */
 final class CaseClients {
     private static final History.Tasks STARTED = new History.Tasks(0, false, 1);

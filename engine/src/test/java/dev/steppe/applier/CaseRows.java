@@ -92,11 +92,12 @@ final class CaseRows {
         TreeMap<String, String> env = new TreeMap<>();
         env.put("RELEASE", line.text("release", "a"));
         int coreCount = line.number("cores", 0);
+        int share = line.number("share", 0);
         TaskNeeds needs = new TaskNeeds(
                 coreCount,
                 line.number("memory-max", 0),
                 0,
-                line.has("gpu") ? List.of(new DeviceAsk("gpu", 1, 0, List.of(), List.of())) : List.of());
+                line.has("gpu") ? List.of(new DeviceAsk("gpu", share == 0 ? 1 : 0, share, List.of(), List.of())) : List.of());
         int amount = line.number("cpu", 500);
         Task task = Task.of("server", "exec", coreCount == 0 ? amount : 0, line.number("memory", amount))
                 .withEnv(env)

@@ -47,7 +47,9 @@ final class ShutdownCasesTest {
                 case "settle" -> planners.settle();
                 case "runs" -> nodes(line, row -> true);
                 case "waits" ->
-                    nodes(line, row -> !new StartOrder(region.view()).before(row).isEmpty());
+                    nodes(
+                            line,
+                            row -> !new StartOrder(region.view()).before(row).isEmpty());
                 case "rows" -> "" + region.view().allocationCountOf(JobKey.of(line.word(1)));
                 case "why" -> why(JobKey.of(line.word(1)));
                 default -> "";
@@ -81,7 +83,10 @@ final class ShutdownCasesTest {
                 case "ended" ->
                     clients.shuttingDown().stream()
                             .filter(row -> row.nodeId().equals(line.text("on", row.nodeId())))
-                            .filter(row -> row.slot().job().id().equals(line.text("of", row.slot().job().id())))
+                            .filter(row -> row.slot()
+                                    .job()
+                                    .id()
+                                    .equals(line.text("of", row.slot().job().id())))
                             .forEach(row -> clients.end(row, ClientStatus.COMPLETE));
                 case "gc" -> collect(JobKey.of(line.word(1)), region.view().index());
                 case "status-only" -> reportStatusOnly(JobKey.of(line.word(1)));

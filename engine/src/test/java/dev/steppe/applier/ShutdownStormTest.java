@@ -42,8 +42,8 @@ final class ShutdownStormTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
     void neverRunsTwoThatExcludeEachOther(long seed) {
         Random random = new Random(seed);
-        region.write(new Command.RegisterNodes(
-                CaseRows.nodes(CaseLine.of("nodes 0.." + (NODES - 1) + " cpu=10000 memory=3000 gpus=1 cores=2 plugin"))));
+        region.write(new Command.RegisterNodes(CaseRows.nodes(
+                CaseLine.of("nodes 0.." + (NODES - 1) + " cpu=10000 memory=3000 gpus=1 cores=2 plugin"))));
         region.write(new Command.PutVolume(new Volume(
                 "default", "disk", Volume.Kind.CSI, "disk", "csi", true, true, true, List.of(), List.of(), List.of())));
         region.write(new Command.SetSchedulerConfig(new SchedulerConfig(

@@ -176,8 +176,13 @@ final class StickyDiskTest {
         submit("Migrate", "a", "n1");
         String first = allocation(0);
         awaitOutput(first, "a a a");
-        agents.end(source);
+        agents.end(target);
         submit("Migrate", "b", "n2");
+        Eventually.equal(
+                "complete",
+                () -> read("/v1/allocation/" + first).path("ClientStatus").asText());
+        agents.end(source);
+        target = client("n2", "");
         awaitEvent(allocation(1), "Migrating the data");
         agents.end(target);
         target = client("n2", "");
@@ -187,9 +192,6 @@ final class StickyDiskTest {
         agents.end(target);
 
         String address = client("n1", "gc_max_allocs = 0").address();
-        Eventually.equal(
-                "complete",
-                () -> read("/v1/allocation/" + first).path("ClientStatus").asText());
         put("/v1/system/gc", "");
         put(
                 "/v1/client/gc?node_id="

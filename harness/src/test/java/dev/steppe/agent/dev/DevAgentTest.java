@@ -131,8 +131,8 @@ final class DevAgentTest {
         assertEquals("Env[VERSION]", group.at("/Tasks/0/Fields/0/Name").asText());
         assertEquals(2, group.at("/Updates").path("create/destroy update").asInt());
 
-        JsonNode renamed = client.write(
-                "/v1/job/plan/plan", ApiJobs.service("plan", 2, 1).replace("\"app\"", "\"web\""));
+        JsonNode renamed =
+                client.write("/v1/job/plan/plan", ApiJobs.service("plan", 2, 1).replace("\"app\"", "\"web\""));
         assertEquals(2, renamed.at("/Annotations/DesiredTGUpdates/app/Stop").asInt());
         assertEquals("{\"destroy\":2}", renamed.at("/Diff/TaskGroups/0/Updates").toString());
 

@@ -132,12 +132,14 @@ final class ChildRoutes {
         Command.LaunchPeriodic launch = new Command.LaunchPeriodic(call.job(), wallClock.getAsLong());
         JobKey child = launch.child();
         boolean canForce = call.region().access().view().follows(ApplyRule.JOB_COMMANDS_REFUSE_LESS);
-        return call.region().propose(canForce ? new Command.ForceLaunch(launch) : launch).thenApply(done -> {
-            if (done.version() < 0 && JobResponses.subject(child, done).createIndex() == 0) {
-                throw new RequestRefused(
-                        ERROR, "another child of " + call.job().id() + " runs, and it prohibits overlap");
-            }
-            return JobResponses.written(JobResponses.changed(child, done));
-        });
+        return call.region()
+                .propose(canForce ? new Command.ForceLaunch(launch) : launch)
+                .thenApply(done -> {
+                    if (done.version() < 0 && JobResponses.subject(child, done).createIndex() == 0) {
+                        throw new RequestRefused(
+                                ERROR, "another child of " + call.job().id() + " runs, and it prohibits overlap");
+                    }
+                    return JobResponses.written(JobResponses.changed(child, done));
+                });
     }
 }
