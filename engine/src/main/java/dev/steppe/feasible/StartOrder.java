@@ -61,7 +61,8 @@ public final class StartOrder {
         /** Thousandths. */
         long shareOf(Allocation row) {
             return row.held().devices().stream()
-                    .filter(device -> device.group().equals(group) && device.instances().equals(instances))
+                    .filter(device ->
+                            device.group().equals(group) && device.instances().equals(instances))
                     .mapToLong(Held.Device::thousandths)
                     .sum();
         }

@@ -97,7 +97,9 @@ final class CaseRows {
                 coreCount,
                 line.number("memory-max", 0),
                 0,
-                line.has("gpu") ? List.of(new DeviceAsk("gpu", share == 0 ? 1 : 0, share, List.of(), List.of())) : List.of());
+                line.has("gpu")
+                        ? List.of(new DeviceAsk("gpu", share == 0 ? 1 : 0, share, List.of(), List.of()))
+                        : List.of());
         int amount = line.number("cpu", 500);
         Task task = Task.of("server", "exec", coreCount == 0 ? amount : 0, line.number("memory", amount))
                 .withEnv(env)
