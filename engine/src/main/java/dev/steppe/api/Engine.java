@@ -228,7 +228,10 @@ public interface Engine extends AutoCloseable {
         return notSupported();
     }
 
-    /** Evaluates the job now; {@code forceReschedule} replaces every failed allocation that has no replacement yet. */
+    /**
+     * Evaluates the job now; {@code forceReschedule} replaces every allocation that has failed, or that a drain has
+     * stopped, and that has no replacement yet.
+     */
     CompletableFuture<EngineAnswer> evaluate(JobKey job, boolean forceReschedule);
 
     /**

@@ -1,6 +1,7 @@
 package dev.steppe.fsm;
 
 import dev.steppe.feasible.StartOrder;
+import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -44,6 +45,7 @@ public final class GarbageCollectionRules {
     private final Cutoffs cutoffs;
     private final long nowMs;
     private final Map<JobKey, JobSummary> summaries = new HashMap<>(); // look-up only, never iterated
+    private final Map<JobKey, Long> firstOfRuns = new HashMap<>(); // look-up only, never iterated
     /** Allocations that have claimed a host volume; null until first needed. Look-up only, never iterated. */
     private @Nullable Set<AllocationId> claiming;
 
@@ -78,7 +80,7 @@ public final class GarbageCollectionRules {
         }
         TaskGroup group = job.spec().group(row.slot().group()).orElse(null);
         if (group == null) {
-            return row.isServerTerminal(); // Otherwise a planner still has to stop it.
+            return row.isServerTerminal() || isOfEarlierRun(row, job); // Otherwise a planner still has to stop it.
         }
         boolean isDone =
                 runsToCompletion ? isObsolete(row, job) : isNeverRescheduled(row, group) && !isCountedCanary(row, job);
@@ -131,15 +133,16 @@ public final class GarbageCollectionRules {
         return known.contains(row.id());
     }
 
-    /**
-     * Whether a batch job no longer needs the row. Successful allocations of an earlier version are not run again, so
-     * their rows are kept.
-     */
-    private static boolean isObsolete(Allocation row, JobVersion job) {
-        boolean isSameIncarnation =
-                row.origin().jobCreateIndex() == job.indexes().createIndex();
-        boolean isCurrent = isSameIncarnation && row.origin().jobVersion() == job.version();
-        return !isSameIncarnation || (!isCurrent && row.status().client() != ClientStatus.COMPLETE);
+    /** Whether a batch job no longer needs the row. The successful allocations of its run must not run again. */
+    private boolean isObsolete(Allocation row, JobVersion job) {
+        return row.origin().jobCreateIndex() != job.indexes().createIndex()
+                || (!row.origin().isOf(job)
+                        && (row.status().client() != ClientStatus.COMPLETE || isOfEarlierRun(row, job)));
+    }
+
+    private boolean isOfEarlierRun(Allocation row, JobVersion job) {
+        return row.origin().jobVersion()
+                < firstOfRuns.computeIfAbsent(job.key(), unused -> BatchRun.firstVersion(state, job));
     }
 
     /** Whether a service will not reschedule it: it did not fail, was already replaced, or has no attempts left. */

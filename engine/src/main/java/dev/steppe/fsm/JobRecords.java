@@ -2,6 +2,7 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.keyvalue.ScalingEvent;
 import dev.steppe.keyvalue.ScalingHistory;
@@ -165,7 +166,7 @@ final class JobRecords {
         }
     }
 
-    /** Stores a version whose specification becomes the current one, and the indexes of its scaling policies. */
+    /** Stores a version whose specification becomes the current one, with its run and its scaling indexes. */
     static void putCurrent(EntryTx entry, JobVersion row) {
         StateTx state = entry.state();
         JobVersion before = state.follows(ApplyRule.KEEPS_SCALING_INDEXES) ? state.job(row.key()) : null;
@@ -177,6 +178,13 @@ final class JobRecords {
                 Opaque value = ScalingIndexes.TABLE.values().encode(next);
                 put(entry, ScalingIndexes.TABLE.storedKey(row.key()), value);
             }
+        }
+        long firstOfRun = BatchRun.firstVersionWith(state, row);
+        if (firstOfRun != BatchRun.UNRECORDED) {
+            put(
+                    entry,
+                    BatchRun.TABLE.storedKey(row.key()),
+                    BatchRun.TABLE.values().encode(new BatchRun(firstOfRun)));
         }
         state.putJob(row);
     }
@@ -198,6 +206,9 @@ final class JobRecords {
         }
         if (state.follows(ApplyRule.KEEPS_SCALING_INDEXES) && state.job(job) == null) {
             state.dropKeyValue(ScalingIndexes.TABLE.storedKey(job), entry.index());
+        }
+        if (state.follows(ApplyRule.BATCH_WORK_RUNS_AGAIN) && state.job(job) == null) {
+            state.dropKeyValue(BatchRun.TABLE.storedKey(job), entry.index());
         }
         if (ScalingHistory.storedFor(state, job) == null) {
             state.dropKeyValue(ScalingHistory.TABLE.storedKey(job), entry.index());

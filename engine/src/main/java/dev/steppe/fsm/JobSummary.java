@@ -38,7 +38,7 @@ final class JobSummary {
             isOver &= row.isTerminal()
                     && !GarbageCollectionRules.isStillRun(state, row.status(), row.isShuttingDown(), row.nodeId());
             lastIndex = Math.max(lastIndex, row.modifyIndex());
-            if (current != null && !row.isServerTerminal() && isOf(current, row.origin())) {
+            if (current != null && !row.isServerTerminal() && row.origin().isOf(current)) {
                 lastOfVersion.put(row.group(), id);
             }
             if (!row.isTerminal()) {
@@ -53,11 +53,6 @@ final class JobSummary {
             isOver &= row.status().isTerminal();
             lastIndex = Math.max(lastIndex, row.modifyIndex());
         }
-    }
-
-    private static boolean isOf(JobVersion job, Allocation.Origin origin) {
-        return origin.jobVersion() == job.version()
-                && origin.jobCreateIndex() == job.indexes().createIndex();
     }
 
     /** Whether the job has no live allocation, open evaluation or active deployment. */

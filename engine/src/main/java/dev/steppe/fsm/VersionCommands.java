@@ -18,6 +18,7 @@ import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.state.AllocationCursor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Commands for versions of an existing job: scale, revert, tag, mark as stable, evaluate. */
 final class VersionCommands {
     private static final int TAG_MAX_CHARS = JobRules.NAME_MAX_CHARS;
+    private static final Transition RESCHEDULE = new Transition(false, true, false, false);
 
     private final JobCommands jobs;
 
@@ -210,7 +212,7 @@ final class VersionCommands {
     }
 
     /**
-     * Creates an evaluation, and reschedules failed allocations if requested
+     * Creates an evaluation, and reschedules failed and drained allocations if requested
      * ({@code engine/docs/jobs/rescheduling.md#rescheduling-by-hand}).
      */
     static CommandOutcome evaluate(EntryTx entry, Command.EvaluateJob command) {
@@ -234,6 +236,11 @@ final class VersionCommands {
                             AllocationRows.named(entry, row.id()),
                             row.history().withTransition(forced));
                 }
+            }
+        }
+        if (command.forceReschedule() && entry.state().follows(ApplyRule.BATCH_WORK_RUNS_AGAIN)) {
+            for (Allocation row : entry.state().cursorOfJob(key).records(AllocationCursor::isLeftStopped)) {
+                AllocationRows.request(entry, AllocationRows.named(entry, row.id()), RESCHEDULE);
             }
         }
         return JobCommands.registered(entry, current, entry.createEvaluation(current, Trigger.JOB_REGISTER, 0, 0));

@@ -83,6 +83,7 @@ public final class Tables {
             TagDetails.TABLE,
             ScalingHistory.TABLE,
             ScalingIndexes.TABLE,
+            BatchRun.TABLE,
             AutopilotConfig.TABLE,
             SCHEDULER_CONFIGURED,
             SWEPT_SINCE,

@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
@@ -13,6 +14,7 @@ import dev.steppe.model.placement.JobState.Wait;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.reconcile.EndedAllocations;
 import dev.steppe.reconcile.ReconcileResult.Placement;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
@@ -20,6 +22,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +68,9 @@ final class JobWaits {
                             .anyMatch(failure ->
                                     failure.group().equals(placement.group()) && failure.quotaShortage() != null);
             add(lacksQuota ? Reason.QUOTA : Reason.CAPACITY, placement.group(), placement.count(), 0);
-            vacant.remove(new Name(placement.group(), placement.ordinal(), placement.onlyNodeId()));
+            for (int i = 0; i < placement.count() && !vacant.isEmpty(); i++) {
+                vacant.remove(new Name(placement.group(), placement.ordinal() + i, placement.onlyNodeId()));
+            }
             AllocationId previousId = vacant.isEmpty() ? null : placement.previous();
             AllocationCursor previous = previousId == null ? null : view.cursorAt(previousId);
             if (previous != null) {
@@ -138,27 +143,26 @@ final class JobWaits {
 
     private void addVacancy(Allocation last) {
         TaskGroup group = job.spec().group(last.slot().group()).orElse(null);
-        if (group == null || (last.isServerTerminal() && last.slot().ordinal() >= group.count())) {
+        boolean isBatch = job.spec().type() == JobType.BATCH;
+        if (group == null
+                || ((isBatch || last.isServerTerminal()) && last.slot().ordinal() >= group.count())) {
             return;
         }
         Evaluation followUp = followUpOf(last);
+        boolean isDelayed = followUp != null
+                && followUp.trigger() == Evaluation.Trigger.ALLOC_RESCHEDULE
+                && last.history().transition().migrate();
         if (followUp != null && followUp.trigger() == Evaluation.Trigger.ALLOC_FAILURE && last.isServerTerminal()) {
             add(Reason.CLIENT_STOP, group.name(), 1, followUp.waitUntilMs());
-        } else if (isDrained(last)) {
+        } else if (isBatch && EndedAllocations.isDrained(job, Objects.requireNonNull(view.cursorAt(last.id())))) {
             add(Reason.DRAINED, group.name(), 1, 0);
-        } else if (last.isServerTerminal() || !isWantedOn(last.nodeId())) {
+        } else if ((last.isServerTerminal() && !isDelayed) || !isWantedOn(last.nodeId())) {
             return;
         } else if (followUp != null && followUp.trigger() != Evaluation.Trigger.MAX_DISCONNECT_TIMEOUT) {
             add(Reason.RESCHEDULE_DELAY, group.name(), 1, followUp.waitUntilMs());
         } else if (!isLeftToDeployment(last)) {
             add(Reason.ATTEMPTS_USED_UP, group.name(), 1, 0);
         }
-    }
-
-    private boolean isDrained(Allocation last) {
-        return job.spec().type().runsToCompletion()
-                && last.history().transition().migrateDisablePlacement()
-                && !last.history().tasks().hasSucceeded();
     }
 
     private boolean isWantedOn(String nodeId) {

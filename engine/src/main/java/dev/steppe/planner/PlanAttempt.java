@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param isSure false if an allocation found no node while plans are in flight that may be refused; then nothing else
  *     is set
  * @param plan the changes; null if there are none
- * @param hasMore whether the changes exceed one plan, so that the evaluation must be planned again after this one is
- *     committed
+ * @param hasMore whether the evaluation must be planned again after this plan is committed: the changes exceed one
+ *     plan, or are a step of an update
  * @param failures one for each group with allocations that found no node, by name
  * @param waiting what the job waits for afterwards; NONE without failures
  * @param conclusion the status of the evaluation once the plan is committed in full: COMPLETE; BLOCKED if it was

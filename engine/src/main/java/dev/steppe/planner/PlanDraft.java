@@ -9,6 +9,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.PlanSize;
 import dev.steppe.model.placement.QuotaShortage;
@@ -54,7 +55,6 @@ final class PlanDraft {
     private String fullNodeId = "";
     private boolean hasMore;
     private boolean hasUnplaced;
-    private boolean hasReschedules;
     private long sizeBytes;
     private String lastGroup = "";
     private boolean needsLessThanRequested;
@@ -128,7 +128,8 @@ final class PlanDraft {
         int left = hasMore ? 0 : rowsLeft;
         long wantedCount = 0;
         for (int i = 0; i < wanted.size(); i++) {
-            wantedCount += wanted.get(i).count();
+            // The rest of a group that has begun mostly gets a few freed slots.
+            wantedCount += wanted.get(i).ordinal() == 0 ? wanted.get(i).count() : 1;
         }
         planVersion = version;
         expectedCount = (int) Math.max(0, Math.min(wantedCount, Math.min(left, EXPECTED_MAX)));
@@ -347,7 +348,10 @@ final class PlanDraft {
         hasUnplaced = true;
         needsLessThanRequested |= wanted.stop() != null;
         AllocationId previous = wanted.previous();
-        if (wanted.rescheduled() && previous != null && sizeBytes + PlanSize.ROW_BYTES <= limits.bytesMax()) {
+        if (wanted.rescheduled()
+                && previous != null
+                && existing(previous).history().tracker().last() != History.Last.FOUND_NO_NODE
+                && sizeBytes + PlanSize.ROW_BYTES <= limits.bytesMax()) {
             sizeBytes += PlanSize.ROW_BYTES;
             marks.add(new Plan.Mark(previous, Plan.MarkKind.FOUND_NO_NODE, 0));
         }
@@ -375,7 +379,6 @@ final class PlanDraft {
                 .previous(wanted.previous())
                 .held(choice.held())
                 .rescheduled(wanted.rescheduled());
-        hasReschedules |= wanted.rescheduled();
         search.place(placed, placed.count() - 1);
     }
 
@@ -472,7 +475,6 @@ final class PlanDraft {
             tallyOf(placements.kind(row).group()).droppedCount++;
         }
         placements = null;
-        hasReschedules = false;
         sizeBytes = 0;
         evictions.clear();
         tallies.values().forEach(tally -> tally.preemptedCount = 0);
@@ -528,11 +530,6 @@ final class PlanDraft {
 
     boolean hasMore() {
         return hasMore;
-    }
-
-    /** Whether some placements replace failed allocations. */
-    boolean hasReschedules() {
-        return hasReschedules;
     }
 
     /** Null if the plan places nothing. */

@@ -5,6 +5,7 @@ import dev.steppe.feasible.ConditionParser;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.feasible.PluginChecks;
+import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;
@@ -16,19 +17,18 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
-import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.PlanSize;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.rollout.Deployment;
-import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.planner.Explanation.Counts;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Scorer;
 import dev.steppe.rank.Wish;
 import dev.steppe.rank.preempt.PreemptionSearch;
 import dev.steppe.reconcile.AllocationColumns;
+import dev.steppe.reconcile.EndedAllocations;
 import dev.steppe.reconcile.ReconcileInput;
 import dev.steppe.reconcile.ReconcileResult;
 import dev.steppe.reconcile.Reconciler;
@@ -68,6 +68,7 @@ public final class Planner {
     private long visitedBefore; // by earlier searches
     private long copiedBefore;
     private final PlansInFlight inFlight = new PlansInFlight();
+    private final EndedAllocationsCache endedCache = new EndedAllocationsCache();
     private @Nullable ProposedState latest; // the state under the plan of the last attempt
     private @Nullable PlanPlacements latestPlacements; // of that plan
     private @Nullable ProposedState context; // the view plus all plans in flight, as known to the search
@@ -436,9 +437,7 @@ public final class Planner {
                     view.index(),
                     true,
                     plan.isEmpty() ? null : plan,
-                    draft.hasMore()
-                            || (job != null
-                                    && (exceedsCounts(job, draft) || (failures.isEmpty() && mayComplete(job, plan)))),
+                    draft.hasMore() || (job != null && !job.stopped() && isStepOfUpdate(plan)),
                     failures,
                     waits ? waiting(draft, fullNodeId) : Waiting.NONE,
                     staysBlocked ? Evaluation.Status.BLOCKED : Evaluation.Status.COMPLETE,
@@ -453,27 +452,24 @@ public final class Planner {
         }
 
         /**
-         * Whether the deployment lacked only updates in place, or allocations of groups that it does not watch. Its
-         * number of healthy allocations may not change and cause an evaluation, so the next attempt has to complete it.
+         * Such a plan changes the grounds of its own decisions: the policies of allocations, the room for an update in
+         * place, the health of the deployment. The evaluation ends only with a pass that changes nothing.
          */
-        private boolean mayComplete(JobVersion job, Plan plan) {
-            PlaceColumns places = PlaceColumns.of(plan.places());
-            boolean isUnwatched = places.isEmpty() ? !plan.updates().isEmpty() : !places.inDeployment(0);
-            if (plan.basis().deploymentId() == 0 || !isUnwatched) {
+        private boolean isStepOfUpdate(Plan plan) {
+            if (plan.isEmpty() || plan.deployment().complete() || view.allocationCountOf(plan.job()) == 0) {
                 return false;
             }
-            Deployment active = view.activeDeployment(job);
-            return active != null && active.status() == DeploymentStatus.RUNNING && active.isHealthy();
-        }
-
-        /** Whether rescheduled allocations exceed the count of their group; the next attempt stops the surplus. */
-        private boolean exceedsCounts(JobVersion job, PlanDraft draft) {
-            if (!draft.hasReschedules()) {
-                return false;
-            }
-            SortedMap<String, Integer> live = new TreeMap<>();
-            proposal.visitLive(job.key(), (group, origin, node, change) -> live.merge(group, change, Integer::sum));
-            return job.spec().groups().stream().anyMatch(group -> live.getOrDefault(group.name(), 0) > group.count());
+            Deployment active = view.deployment(plan.basis().deploymentId());
+            return (active != null
+                            && (active.isHealthy()
+                                    || !plan.stops().isEmpty()
+                                    || !plan.marks().isEmpty()))
+                    || !plan.deployment().create().isEmpty()
+                    || !plan.updates().isEmpty()
+                    || plan.stops().stream().anyMatch(stop -> stop.reason() == Plan.StopReason.UPDATED)
+                    || plan.places().stream()
+                            .anyMatch(
+                                    place -> place.jobVersion() != plan.basis().jobVersion());
         }
 
         /** The number of queued allocations of each group; empty if the job was purged. */
@@ -513,13 +509,16 @@ public final class Planner {
 
         private ReconcileInput reconcileInput(@Nullable JobVersion job) {
             JobKey key = evaluation.job();
+            long firstOfRun = job == null ? BatchRun.UNRECORDED : BatchRun.firstVersionWith(view, job);
+            EndedAllocations ended =
+                    submitted == null ? endedCache.of(job, firstOfRun, view) : new EndedAllocations(job, firstOfRun);
             return new ReconcileInput(
                     key,
                     job,
                     view.stableVersion(key),
                     evaluation,
                     nowMs,
-                    new AllocationColumns(view.cursorOfJob(key)),
+                    new AllocationColumns(view.cursorOfJob(key), ended),
                     view.deploymentsOfJob(key),
                     view::evaluation,
                     new KeptVersions(view, key, submitted),

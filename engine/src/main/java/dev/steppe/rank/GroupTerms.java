@@ -157,9 +157,8 @@ final class GroupTerms implements NodeSearch.Judge {
 
     private void countExisting(SpreadTerm shares) {
         StateView view = attempt.proposal().view();
-        for (AllocationCursor cursor = view.cursorOfJob(version.key()); cursor.next(); ) {
-            boolean counts =
-                    !cursor.isTerminal() && cursor.group().equals(group.name()) && isSpreadWith(cursor.origin());
+        for (AllocationCursor cursor = view.cursorOfJob(version.key()); cursor.nextLive(cursor.position() + 1); ) {
+            boolean counts = cursor.group().equals(group.name()) && isSpreadWith(cursor.origin());
             NodeRow node = counts ? view.node(cursor.nodeId()) : null;
             if (node != null) {
                 shares.addExisting(node.ordinal(), attempt.nodes().nodeClass(node.ordinal()));

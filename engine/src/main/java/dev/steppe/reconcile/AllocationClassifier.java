@@ -8,8 +8,8 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
-import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Plan.StopReason;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -41,8 +41,6 @@ final class AllocationClassifier {
         DISCONNECTING,
         /** Its node has reconnected. */
         RECONNECTING,
-        /** Nothing needs to be done, and it does not count for the group. */
-        IGNORED,
         /** Its node was disconnected for too long. */
         EXPIRING
     }
@@ -75,39 +73,40 @@ final class AllocationClassifier {
 
     /**
      * Whether the columns alone show that the allocation is untainted and is not rescheduled: nothing has happened to
-     * it, and it is live on a connected node or has done its work. False leaves that to {@link #of} and
-     * {@link RescheduleSplit}.
+     * it, and it is live on a connected node. False leaves that to {@link #of} and {@link RescheduleSplit}.
      */
-    boolean isSteady(int position, boolean isBatch) {
+    boolean isSteady(int position) {
         AllocationColumns allocations = reconcileInput.allocations();
-        if (!allocations.hasPlainHistory(position) || allocations.isServerTerminal(position)) {
+        if (!allocations.hasPlainHistory(position)
+                || allocations.isTerminal(position)
+                || allocations.status(position).client() == ClientStatus.UNKNOWN) {
             return false;
-        }
-        ClientStatus client = allocations.status(position).client();
-        if (client != ClientStatus.RUNNING && client != ClientStatus.PENDING) {
-            return isBatch && client == ClientStatus.COMPLETE;
         }
         NodeRow node = reconcileInput.nodes().node(allocations.nodeId(position));
         return node != null && node.status() != NodeStatus.DOWN && node.status() != NodeStatus.DISCONNECTED;
     }
 
-    /** Classifies an allocation; the first matching rule applies. */
+    /** Stops an allocation for {@code reason}, or as lost if its client can no longer report its end. */
+    void stop(int position, StopReason reason, ReconcileDraft draft) {
+        AllocationColumns allocations = reconcileInput.allocations();
+        boolean isLost = !isSteady(position)
+                && !allocations.isTerminal(position)
+                && (isGone(allocations.nodeId(position)) || of(allocations.record(position)) == Category.LOST);
+        draft.stop(allocations.id(position), isLost ? StopReason.LOST : reason, 0);
+    }
+
+    private boolean isGone(String nodeId) {
+        NodeRow node = reconcileInput.nodes().node(nodeId);
+        return node == null || node.status() == NodeStatus.DOWN;
+    }
+
+    /** Classifies an allocation that is not stopped; the first matching rule applies. */
     Category of(Allocation allocation) {
-        Allocation.Status status = allocation.status();
-        ClientStatus client = status.client();
+        ClientStatus client = allocation.status().client();
         boolean mayReconnect =
                 client == ClientStatus.UNKNOWN || client == ClientStatus.RUNNING || client == ClientStatus.FAILED;
         if (mayReconnect && DisconnectTimeouts.hasToReconnect(allocation)) {
-            if (client == ClientStatus.FAILED) {
-                return status.desired() == DesiredStatus.RUN ? Category.RECONNECTING : Category.IGNORED;
-            }
-            return ofLive(allocation, true);
-        }
-        if (allocation.isServerTerminal() && allocation.history().transition().migrateDisablePlacement()) {
-            return Category.UNTAINTED;
-        }
-        if (allocation.isServerTerminal()) {
-            return Category.IGNORED;
+            return client == ClientStatus.FAILED ? Category.RECONNECTING : ofLive(allocation, true);
         }
         if (client.isTerminal()) {
             boolean isLeaving = allocation.origin().canary()
@@ -127,7 +126,7 @@ final class AllocationClassifier {
             return ofDisconnected(allocation);
         }
         if (allocation.history().transition().migrate()) {
-            return Category.MIGRATING;
+            return isGone(allocation.nodeId()) ? Category.LOST : Category.MIGRATING;
         }
         if (node == null) {
             return Category.LOST;

@@ -2,7 +2,6 @@ package dev.steppe.reconcile;
 
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.model.placement.History;
 import dev.steppe.state.AllocationCursor;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,12 +13,15 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All allocations of one job by position, in the order of their ids; a set of them is a {@link BitSet} of positions.
- * Most allocations stay as they are, which a few columns show. A record is created only for the others, and only once.
- * Used by one thread.
+ * The allocations of one job by position, in the order of their ids and without the {@link EndedAllocations}; a set of
+ * them is a {@link BitSet} of positions. Most allocations stay as they are, which a few columns show. A record is
+ * created only for the others, and only once. Used by one thread.
  */
 public final class AllocationColumns {
+    final EndedAllocations ended;
+
     private final AllocationCursor cursor;
+    private final int[] cursorPositions;
     private final Allocation.Origin[] origins;
     private final Allocation.Status[] statuses;
     private final int[] ordinals;
@@ -29,9 +31,11 @@ public final class AllocationColumns {
     private final SortedMap<String, BitSet> byGroup = new TreeMap<>();
 
     /** Reads the columns of {@code cursor}, which must have no other user from now on. */
-    public AllocationColumns(AllocationCursor cursor) {
+    public AllocationColumns(AllocationCursor cursor, EndedAllocations ended) {
         this.cursor = cursor;
-        int count = cursor.count();
+        this.ended = ended;
+        cursorPositions = ended.update(cursor);
+        int count = cursorPositions.length;
         origins = new Allocation.Origin[count];
         statuses = new Allocation.Status[count];
         ordinals = new int[count];
@@ -41,8 +45,7 @@ public final class AllocationColumns {
         String group = null;
         BitSet members = null;
         for (int position = 0; position < count; position++) {
-            cursor.moveTo(position);
-            origins[position] = cursor.origin();
+            origins[position] = row(position).origin();
             statuses[position] = cursor.status();
             ordinals[position] = cursor.ordinal();
             nodeIds[position] = cursor.nodeId();
@@ -64,14 +67,20 @@ public final class AllocationColumns {
         return new TreeMap<>(byGroup);
     }
 
-    /** Negative if the job has no such allocation. */
+    /** Negative if it is not among these allocations. */
     int positionOf(AllocationId id) {
-        return cursor.positionOf(id);
+        int found = cursor.positionOf(id);
+        return count() == cursor.count() ? found : Arrays.binarySearch(cursorPositions, found);
+    }
+
+    /** The one cursor, at this allocation. */
+    AllocationCursor row(int position) {
+        cursor.moveTo(cursorPositions[position]);
+        return cursor;
     }
 
     AllocationId id(int position) {
-        cursor.moveTo(position);
-        return cursor.id();
+        return row(position).id();
     }
 
     Allocation.Origin origin(int position) {
@@ -96,11 +105,6 @@ public final class AllocationColumns {
         return plain.get(position);
     }
 
-    History.Transition transition(int position) {
-        cursor.moveTo(position);
-        return cursor.transition();
-    }
-
     /** See {@link Allocation#isServerTerminal()}. */
     boolean isServerTerminal(int position) {
         return statuses[position].desired() != Allocation.DesiredStatus.RUN;
@@ -114,8 +118,7 @@ public final class AllocationColumns {
     Allocation record(int position) {
         Allocation record = records[position];
         if (record == null) {
-            cursor.moveTo(position);
-            record = cursor.record();
+            record = row(position).record();
             records[position] = record;
         }
         return record;

@@ -1,7 +1,7 @@
 package dev.steppe.reconcile;
 
-import java.util.Arrays;
 import java.util.BitSet;
+import org.agrona.collections.Int2IntCounterMap;
 
 /**
  * The name ordinals of one group and their number of holders; see {@code engine/docs/internals/reconciliation.md},
@@ -10,21 +10,36 @@ import java.util.BitSet;
 final class AllocationSlots {
     private final int count;
     private final BitSet canaries = new BitSet();
-    private int[] holders;
+    private final BitSet held;
+    private final Int2IntCounterMap furtherHolders = new Int2IntCounterMap(0); // never iterated
     private int lowestFree;
 
-    /** All ordinals are free; the group wants {@code count} of them. */
-    AllocationSlots(int count) {
+    /** The group wants {@code count} ordinals, of which ended allocations keep those in {@code kept}. */
+    AllocationSlots(int count, BitSet kept) {
         this.count = count;
-        holders = new int[count + 1];
+        held = new BitSet(count);
+        held.or(kept);
     }
 
     /** Adds a holder. */
     void take(int ordinal) {
-        if (ordinal >= holders.length) {
-            holders = Arrays.copyOf(holders, Math.max(ordinal + 1, holders.length * 2));
+        if (held.get(ordinal)) {
+            furtherHolders.incrementAndGet(ordinal);
         }
-        holders[ordinal]++;
+        held.set(ordinal);
+    }
+
+    /** Takes the free ordinals that directly follow {@code ordinal} and are below {@code end}; returns their number. */
+    int takeAfter(int ordinal, int end) {
+        int from = ordinal + 1;
+        int to = firstOf(canaries, from, firstOf(held, from, Math.max(from, Math.min(end, count))));
+        held.set(from, to);
+        return to - from;
+    }
+
+    private static int firstOf(BitSet ordinals, int from, int end) {
+        int first = ordinals.nextSetBit(from);
+        return first < 0 ? end : Math.min(first, end);
     }
 
     /** Adds a canary as a holder. */
@@ -34,29 +49,29 @@ final class AllocationSlots {
 
     /** Removes a holder, if there is any. */
     void release(int ordinal) {
-        if (ordinal < holders.length && holders[ordinal] > 0) {
-            holders[ordinal]--;
+        if (isShared(ordinal)) {
+            furtherHolders.decrementAndGet(ordinal);
+        } else {
+            held.clear(ordinal);
             lowestFree = Math.min(lowestFree, ordinal);
         }
     }
 
-    /** Whether it has no holder. */
-    boolean isFree(int ordinal) {
-        return !canaries.get(ordinal) && (ordinal >= holders.length || holders[ordinal] == 0);
+    /** Whether it has a holder, not counting a canary. */
+    boolean isHeld(int ordinal) {
+        return held.get(ordinal);
     }
 
     /** Whether it has several holders, not counting a canary. */
     boolean isShared(int ordinal) {
-        return ordinal < holders.length && holders[ordinal] > 1;
+        return furtherHolders.get(ordinal) > 0;
     }
 
     /** The number of free ordinals below the count. */
     int freeCount() {
-        int freeCount = 0;
-        for (int ordinal = lowestFree; ordinal < count; ordinal++) {
-            freeCount += isFree(ordinal) ? 1 : 0;
-        }
-        return freeCount;
+        BitSet taken = held.get(0, count);
+        taken.or(canaries.get(0, count));
+        return count - taken.cardinality();
     }
 
     /** Takes the lowest free ordinal below the count; if there is none, the lowest ordinal with the fewest holders. */
@@ -75,13 +90,13 @@ final class AllocationSlots {
      */
     int nextBeyond(int otherCount) {
         for (int ordinal = count; ordinal < otherCount; ordinal++) {
-            if (isFree(ordinal)) {
+            if (!held.get(ordinal) && !canaries.get(ordinal)) {
                 take(ordinal);
                 return ordinal;
             }
         }
         for (int ordinal = 0; nextFree() < 0 && ordinal < otherCount; ordinal++) {
-            if (ordinal >= holders.length || holders[ordinal] == 0) {
+            if (!held.get(ordinal)) {
                 take(ordinal); // A canary has this name, and may share it.
                 return ordinal;
             }
@@ -121,10 +136,7 @@ final class AllocationSlots {
             ordinal = nextFree();
         }
         if (ordinal < 0) {
-            ordinal = count;
-            while (canaries.get(ordinal)) {
-                ordinal++;
-            }
+            ordinal = canaries.nextClearBit(count);
         }
         canaries.set(ordinal);
         return ordinal;
@@ -132,16 +144,20 @@ final class AllocationSlots {
 
     /** The lowest free ordinal below the count; -1 if there is none. */
     private int nextFree() {
-        while (lowestFree < count && !isFree(lowestFree)) {
-            lowestFree++;
+        lowestFree = held.nextClearBit(lowestFree);
+        while (canaries.get(lowestFree)) {
+            lowestFree = held.nextClearBit(lowestFree + 1);
         }
         return lowestFree < count ? lowestFree : -1;
     }
 
     private int fewest() {
+        if (held.nextClearBit(0) < count) {
+            return held.nextClearBit(0);
+        }
         int best = 0;
         for (int ordinal = 1; ordinal < count; ordinal++) {
-            best = holders[ordinal] < holders[best] ? ordinal : best;
+            best = furtherHolders.get(ordinal) < furtherHolders.get(best) ? ordinal : best;
         }
         return best;
     }

@@ -69,7 +69,7 @@ record DeploymentContext(
 
     /**
      * Whether the group specifies canaries, and they are not promoted yet. A running deployment that began without the
-     * group could neither count nor promote them.
+     * group could neither count nor promote them, and a version that has been deployed is not tried again.
      */
     boolean allowsCanaries(TaskGroup group) {
         if (group.update().isNone() || group.update().canary() == 0) {
@@ -77,7 +77,7 @@ record DeploymentContext(
         }
         Deployment.GroupState state = groupState(group.name());
         return state == null
-                ? active() == null || isPaused()
+                ? (current == null ? !isDeployed : active() == null || isPaused())
                 : !state.canaries().promoted();
     }
 

@@ -19,7 +19,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +49,11 @@ final class GroupAllocations {
     final Map<AllocationId, Integer> followUps = new LinkedHashMap<>(); // never iterated
 
     final DesiredUpdateCounts counts = new DesiredUpdateCounts();
+    /** The names that ended allocations of a batch job keep; these have no positions. */
+    final BitSet endedNames;
+
     final AllocationSlots slots;
+    final AllocationClassifier allocationClassifier;
     final LostWaits lostWaits;
     /** Whether there are, or were, allocations of the current version. */
     boolean hasCurrent;
@@ -59,7 +65,6 @@ final class GroupAllocations {
     private final ReconcileDraft reconcileDraft;
     private final AllocationColumns allocations;
     private final BitSet members;
-    private final AllocationClassifier allocationClassifier;
     private final boolean isBatch;
     private final boolean isCanarying;
     private final Map<AllocationId, Allocation> reconnecting = new LinkedHashMap<>();
@@ -85,21 +90,23 @@ final class GroupAllocations {
         isBatch = job.spec().type().runsToCompletion();
         Deployment.GroupState state = deploymentContext.groupState(group.name());
         isCanarying = state != null && state.canaries().isWaiting();
-        slots = new AllocationSlots(group.count());
         allocations = reconcileInput.allocations();
+        endedNames = allocations.ended.of(group.name()).names;
+        counts.ignore = allocations.ended.of(group.name()).allocationCount;
+        slots = new AllocationSlots(group.count(), endedNames);
         this.members = members;
     }
 
     /** Classifies all allocations of the group. */
     void classify() {
-        BitSet relevant = AllocationColumns.where(members, this::isRelevant);
+        BitSet relevant = new BitSet();
+        members.stream().forEach(position -> sortOut(position, relevant));
         stopOldCanaries(relevant);
-        counts.stop += UnstartableAllocations.stop(relevant, reconcileInput, allocationClassifier, reconcileDraft);
         findCanaries(relevant);
         List<Allocation> connected = new ArrayList<>();
         for (int position = relevant.nextSetBit(0); position >= 0; position = relevant.nextSetBit(position + 1)) {
-            hasCurrent |= isCurrent(allocations.origin(position));
-            if (allocationClassifier.isSteady(position, isBatch)) {
+            hasCurrent |= allocations.origin(position).isOf(job);
+            if (allocationClassifier.isSteady(position)) {
                 untainted.set(position);
             } else {
                 sort(allocations.record(position), connected);
@@ -113,9 +120,9 @@ final class GroupAllocations {
         }
         disconnect(active);
         followUps.putAll(lostWaits.begin(lost.values()));
-        scheduleLater();
         takeNames();
         stopSurplus();
+        scheduleLater();
         leaveUnknownSurplus();
     }
 
@@ -139,35 +146,24 @@ final class GroupAllocations {
         return known;
     }
 
-    boolean isCurrent(Allocation.Origin origin) {
-        return origin.jobVersion() == job.version() && isSameIncarnation(origin);
+    /** Stopped allocations do not count, unless a drain has stopped them for good. */
+    private void sortOut(int position, BitSet relevant) {
+        boolean isBeyondCount = allocations.ended.isBeyondCount(group, allocations.ordinal(position));
+        if (allocations.isServerTerminal(position)) {
+            boolean isDrained = isBatch && !isBeyondCount && EndedAllocations.isDrained(job, allocations.row(position));
+            untainted.set(position, isDrained);
+            counts.ignore += isBatch && !isDrained ? 1 : 0;
+        } else if (isBeyondCount || isUnstartable(position)) {
+            stop(allocations.record(position), StopReason.NOT_NEEDED);
+        } else {
+            relevant.set(position);
+        }
     }
 
-    private boolean isSameIncarnation(Allocation.Origin origin) {
-        return origin.jobCreateIndex() == job.indexes().createIndex();
-    }
-
-    /**
-     * Filters out stopped allocations. For batch jobs, those that ended under another version stay only if they
-     * succeeded, so that they are not run again.
-     */
-    private boolean isRelevant(int position) {
-        if (!isBatch) {
-            return !allocations.isServerTerminal(position);
-        }
-        if (allocations.isServerTerminal(position)
-                && allocations.transition(position).reschedule()) {
-            return false;
-        }
-        Allocation.Origin origin = allocations.origin(position);
-        boolean isOver = allocations.isTerminal(position) && !isCurrent(origin);
-        boolean hasSucceeded =
-                isSameIncarnation(origin) && allocations.status(position).client() == ClientStatus.COMPLETE;
-        if (isOver && !hasSucceeded) {
-            counts.ignore++;
-            return false;
-        }
-        return true;
+    private boolean isUnstartable(int position) {
+        ClientStatus client = allocations.status(position).client();
+        return UnstartableAllocations.includes(client, allocations.origin(position), reconcileInput)
+                && allocationClassifier.of(allocations.record(position)) == AllocationClassifier.Category.UNTAINTED;
     }
 
     /** Stops the canaries of a failed version, and those of a version that was replaced before it was promoted. */
@@ -185,8 +181,7 @@ final class GroupAllocations {
                 if (!state.canaries().promoted() && contains(relevant, id)) {
                     int position = allocations.positionOf(id);
                     relevant.clear(position);
-                    reconcileDraft.stop(allocations.record(position), StopReason.CANARY, 0);
-                    counts.stop++;
+                    stop(allocations.record(position), StopReason.CANARY);
                 }
             }
         }
@@ -234,14 +229,12 @@ final class GroupAllocations {
             case LOST, EXPIRING -> lost.put(allocation.id(), allocation);
             case DISCONNECTING -> disconnecting.put(allocation.id(), allocation);
             case RECONNECTING -> reconnecting.put(allocation.id(), allocation);
-            case IGNORED -> counts.ignore++;
         }
     }
 
     private void migrate(Allocation allocation) {
         if (isReplaced(allocation)) {
-            reconcileDraft.stop(allocation, StopReason.NOT_NEEDED, 0);
-            counts.stop++;
+            stop(allocation, StopReason.NOT_NEEDED);
         } else {
             migrating.put(allocation.id(), allocation);
         }
@@ -274,18 +267,7 @@ final class GroupAllocations {
         Map<AllocationId, Allocation> everything = new LinkedHashMap<>();
         allocations.records(members).forEach(allocation -> everything.put(allocation.id(), allocation));
         Reconnection response = new Reconnection(everything, job, allocationClassifier).add(reconnecting.values());
-        response.stopped.forEach((id, reason) -> {
-            Allocation allocation = everything.get(id);
-            if (allocation != null) {
-                reconcileDraft.stop(allocation, reason, 0);
-                counts.stop++;
-                untainted.clear(allocations.positionOf(id));
-            }
-            for (Map<AllocationId, ?> set :
-                    List.of(migrating, lost, disconnecting, rescheduledNow, rescheduledLater, canaries)) {
-                set.remove(id);
-            }
-        });
+        response.stopped.forEach((id, reason) -> stop(Objects.requireNonNull(everything.get(id)), reason));
         Deployment.GroupState state = deploymentContext.groupState(group.name());
         response.reconnected.forEach((id, allocation) -> {
             untainted.set(allocations.positionOf(id));
@@ -399,22 +381,17 @@ final class GroupAllocations {
             reconcileDraft.stop(allocation, StopReason.LOST, followUps.getOrDefault(allocation.id(), 0));
             counts.stop++;
         }
-        if (untainted.cardinality() + migrating.size() + rescheduledNow.size() > group.count()) {
-            stopBeyondCount(allocations.records(AllocationColumns.where(untainted, this::isWorking)));
-            stopFailedBeyondCount();
+        if (untainted.cardinality() + migrating.size() + rescheduledNow.size() > openCount()) {
+            BitSet holders = untaintedAnd(List.of(migrating, rescheduledNow));
+            stopBeyondCount(allocations.records(AllocationColumns.where(
+                    holders,
+                    position -> untainted.get(position) ? isWorking(position) : !(isCanarying && isCanary(position)))));
         }
     }
 
-    /** Rescheduling beyond the count would give a deployment a goal that it can never reach. */
-    private void stopFailedBeyondCount() {
-        List<Allocation> failed = new ArrayList<>(rescheduledNow.values());
-        failed.removeIf(
-                allocation -> migrating.containsKey(allocation.id()) || disconnecting.containsKey(allocation.id()));
-        int workingCount = AllocationColumns.where(untainted, this::isWorking).cardinality();
-        int surplus = workingCount + migrating.size() + failed.size() - group.count();
-        if (surplus > 0 && !group.update().isNone() && !triesCanaries()) {
-            stopHighest(failed, surplus);
-        }
+    /** The part of the count that is left for the allocations with positions. */
+    private int openCount() {
+        return group.count() - endedNames.cardinality();
     }
 
     /** Whether an untainted allocation counts towards the surplus. */
@@ -431,28 +408,26 @@ final class GroupAllocations {
         return awaited;
     }
 
-    private void stopBeyondCount(List<Allocation> working) {
+    private void stopBeyondCount(List<Allocation> holders) {
         if (!isCanarying && !canaries.isEmpty()) {
-            stopReplacedByCanaries(working);
+            stopReplacedByCanaries(holders);
         }
-        int surplus = working.size() + migrating.size() - group.count();
+        int surplus = holders.size() - openCount();
         if (surplus <= 0) {
             return;
         }
-        working.removeIf(Allocation::isServerTerminal);
+        holders.removeIf(Allocation::isServerTerminal);
         int stayingCount =
                 triesCanaries() ? Math.min(surplus, Math.max(0, serving().count() - group.count())) : 0;
-        surplus -= stayingCount;
-        surplus = stopHighest(new ArrayList<>(migrating.values()), surplus);
-        List<Allocation> failed = new ArrayList<>(working);
-        failed.removeIf(allocation -> allocation.status().client() != ClientStatus.FAILED);
-        surplus = stopHighest(failed, surplus);
-        working.removeIf(allocation -> allocation.status().client() == ClientStatus.FAILED);
-        surplus = stopHighest(namesakes(working), surplus);
-        working.removeIf(allocation -> !contains(untainted, allocation.id()));
-        stopHighest(working, surplus);
-        working.removeIf(allocation -> !contains(untainted, allocation.id()));
-        keepUntilPromotion(working, stayingCount);
+        surplus = stopHighest(holders, allocation -> migrating.containsKey(allocation.id()), surplus - stayingCount);
+        surplus = stopHighest(holders, this::isFailing, surplus);
+        surplus = stopHighest(holders, new HashSet<>(namesakes(holders))::contains, surplus);
+        stopHighest(holders, allocation -> true, surplus);
+        keepUntilPromotion(holders, stayingCount);
+    }
+
+    private boolean isFailing(Allocation allocation) {
+        return allocation.status().client() == ClientStatus.FAILED || rescheduledNow.containsKey(allocation.id());
     }
 
     /**
@@ -474,8 +449,8 @@ final class GroupAllocations {
         List<Allocation> misnamed = namesakes(running);
         boolean mustWait = !misnamed.isEmpty()
                 && members.stream()
-                        .anyMatch(position -> allocations.status(position).client() == ClientStatus.LOST
-                                && lostWaits.continues(allocations.record(position)));
+                        .anyMatch(position ->
+                                !untainted.get(position) && lostWaits.holdsName(allocations.record(position)));
         return misnamed.subList(0, mustWait ? 0 : Math.min(freeCount, misnamed.size()));
     }
 
@@ -485,7 +460,7 @@ final class GroupAllocations {
         sorted.removeIf(allocation -> !slots.isShared(allocation.slot().ordinal()));
         sorted.sort(Comparator.comparing(
                 (Allocation allocation) -> difference().of(allocation) == SpecDifference.Verdict.DESTRUCTIVE));
-        BitSet kept = new BitSet();
+        BitSet kept = (BitSet) endedNames.clone();
         List<Allocation> namesakes = new ArrayList<>();
         for (Allocation allocation : sorted) {
             if (kept.get(allocation.slot().ordinal())) {
@@ -498,11 +473,11 @@ final class GroupAllocations {
 
     /** An update of an unknown allocation beyond the count would set a goal that the deployment can never reach. */
     private void leaveUnknownSurplus() {
-        if (untainted.cardinality() + migrating.size() <= group.count()) {
+        if (untainted.cardinality() + migrating.size() <= openCount()) {
             return;
         }
         int knownCount = AllocationColumns.where(untainted, this::isWorking).cardinality();
-        int roomCount = group.count() - migrating.size() - knownCount;
+        int roomCount = openCount() - migrating.size() - knownCount;
         List<Allocation> unknown = awaited();
         unknown.sort(BY_ORDINAL);
         for (int i = Math.max(0, roomCount); i < unknown.size(); i++) {
@@ -511,16 +486,14 @@ final class GroupAllocations {
     }
 
     /**
-     * Keeps the {@code count} highest names of {@code working} until the canaries are promoted; stops them now if they
+     * Keeps the {@code count} highest names of {@code holders} until the canaries are promoted; stops them now if they
      * were the only reason for canaries.
      */
-    private void keepUntilPromotion(List<Allocation> working, int count) {
-        working.sort(BY_ORDINAL.reversed());
-        List<Allocation> kept = new ArrayList<>(working.subList(0, Math.min(count, working.size())));
-        kept.forEach(allocation -> leaving.add(allocation.id()));
-        if (!kept.isEmpty() && !triesCanaries()) {
+    private void keepUntilPromotion(List<Allocation> holders, int count) {
+        holders.stream().sorted(BY_ORDINAL.reversed()).limit(count).forEach(allocation -> leaving.add(allocation.id()));
+        if (count > 0 && !triesCanaries()) {
             leaving.clear();
-            stopHighest(kept, kept.size());
+            stopHighest(holders, allocation -> true, count);
         }
     }
 
@@ -538,40 +511,42 @@ final class GroupAllocations {
     }
 
     /**
-     * Stops old allocations whose canaries were promoted, as far as the group has too many. Allocations that are
-     * rescheduled now count as well: otherwise a successor would get the name of a canary, and be stopped at once. So
-     * do unknown allocations that keep their names, or the old allocation would be updated under its canary's name.
+     * Stops old allocations whose canaries were promoted, as far as the group has too many. Unknown allocations that
+     * keep their names count as well, or the old allocation would be updated under its canary's name.
      */
-    private void stopReplacedByCanaries(List<Allocation> working) {
-        List<Allocation> namesakes = new ArrayList<>(working);
-        for (Allocation allocation : rescheduledNow.values()) {
-            if (!migrating.containsKey(allocation.id()) && !disconnecting.containsKey(allocation.id())) {
-                namesakes.add(allocation);
-            }
-        }
-        int surplus = namesakes.size() + migrating.size() + awaited().size() - group.count();
+    private void stopReplacedByCanaries(List<Allocation> holders) {
         BitSet promoted = new BitSet();
         canaries.values().forEach(allocation -> promoted.set(allocation.slot().ordinal()));
-        namesakes.removeIf(allocation -> allocation.isServerTerminal()
-                || canaries.containsKey(allocation.id())
-                || !promoted.get(allocation.slot().ordinal()));
-        stopHighest(namesakes, Math.max(0, surplus));
-        working.removeIf(allocation -> !contains(untainted, allocation.id()));
+        stopHighest(
+                holders,
+                allocation -> !canaries.containsKey(allocation.id())
+                        && promoted.get(allocation.slot().ordinal()),
+                Math.max(0, holders.size() + awaited().size() - group.count()));
     }
 
-    /** Stops up to {@code surplus} candidates, the highest names first; returns the remaining surplus. */
-    private int stopHighest(List<Allocation> candidates, int surplus) {
-        candidates.sort(BY_ORDINAL.reversed());
-        int count = Math.min(surplus, candidates.size());
-        for (Allocation allocation : candidates.subList(0, count)) {
-            reconcileDraft.stop(allocation, StopReason.NOT_NEEDED, followUps.getOrDefault(allocation.id(), 0));
-            counts.stop++;
-            untainted.clear(allocations.positionOf(allocation.id()));
-            migrating.remove(allocation.id());
-            canaries.remove(allocation.id());
-            counts.rescheduleNow -= rescheduledNow.remove(allocation.id()) == null ? 0 : 1;
+    /** Stops and removes up to {@code surplus} holders of a kind, the highest names first; returns the rest of it. */
+    private int stopHighest(List<Allocation> holders, Predicate<Allocation> kind, int surplus) {
+        List<Allocation> stopped = holders.stream()
+                .filter(kind)
+                .sorted(BY_ORDINAL.reversed())
+                .limit(surplus)
+                .toList();
+        for (Allocation allocation : stopped) {
+            stop(allocation, StopReason.NOT_NEEDED);
             slots.release(allocation.slot().ordinal());
         }
-        return surplus - count;
+        holders.removeIf(allocation -> reconcileDraft.isStopped(allocation.id()));
+        return surplus - stopped.size();
+    }
+
+    private void stop(Allocation allocation, StopReason reason) {
+        int position = allocations.positionOf(allocation.id());
+        allocationClassifier.stop(position, reason, reconcileDraft);
+        counts.stop++;
+        untainted.clear(position);
+        for (Map<AllocationId, ?> set :
+                List.of(migrating, lost, disconnecting, rescheduledNow, rescheduledLater, canaries)) {
+            set.remove(allocation.id());
+        }
     }
 }

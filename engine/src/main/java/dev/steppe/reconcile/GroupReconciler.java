@@ -17,7 +17,10 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.agrona.collections.Int2IntHashMap;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupReconciler {
     private static final int[] NO_NAMES = {};
-    private static final int NO_HOLDER = -1;
 
     private final ReconcileInput reconcileInput;
     private final JobVersion job;
@@ -47,16 +49,20 @@ final class GroupReconciler {
 
     private enum Cause {
         FRESH,
+        /** Its predecessor was lost, or has migrated in an earlier plan. */
         LOST,
         RESCHEDULED,
         MIGRATED,
         CANARY
     }
 
-    /** An allocation to place; {@code isServing}: with the serving version, even while canaries are being tried. */
-    private record Item(int ordinal, @Nullable Allocation previous, Cause cause, boolean isServing) {
+    /**
+     * Allocations to place under {@code count} names from {@code ordinal} on; {@code isServing}: with the serving
+     * version, even while canaries are being tried.
+     */
+    private record Item(int ordinal, int count, @Nullable Allocation previous, Cause cause, boolean isServing) {
         Item(int ordinal, @Nullable Allocation previous, Cause cause) {
-            this(ordinal, previous, cause, false);
+            this(ordinal, 1, previous, cause, false);
         }
     }
 
@@ -91,7 +97,8 @@ final class GroupReconciler {
         int[] canaryNames = canaryNames(missingCanaries);
         boolean isReady = update.isRolling();
         collectItems();
-        if (isReady && groupAllocations.lostWaits.begunCount() == 0) {
+        if (isReady) {
+            replaceRevived();
             if (mayRename()) {
                 groupAllocations.misnamed(destructive).forEach(this::replace);
             }
@@ -107,7 +114,6 @@ final class GroupReconciler {
         }
         updateDestructively(isReady && !destructive.isEmpty() ? Math.max(0, limit() - placeableCount()) : 0);
         migrate(places);
-        truncate(places);
         placeCanaries(canaryNames, places); // last, so that the serving version gets scarce capacity first
         reconcileDraft.places.addAll(places);
         inPlace.stream()
@@ -127,9 +133,13 @@ final class GroupReconciler {
 
     /** Missing allocations that wait for their quota must not stall the update, which may be what makes room. */
     private int placeableCount() {
-        int freshCount =
-                (int) items.stream().filter(item -> item.cause() == Cause.FRESH).count();
-        return items.size() - freshCount + reconcileInput.nodes().admittedByQuota(job, group, freshCount);
+        int freshCount = countOf(item -> item.cause() == Cause.FRESH);
+        return countOf(item -> item.cause() != Cause.FRESH)
+                + reconcileInput.nodes().admittedByQuota(job, group, freshCount);
+    }
+
+    private int countOf(Predicate<Item> kind) {
+        return items.stream().filter(kind).mapToInt(Item::count).sum();
     }
 
     private void removeCanaries(BitSet positions) {
@@ -163,6 +173,26 @@ final class GroupReconciler {
         counts.ignore -= inPlace.get(position) ? 0 : 1;
         inPlace.clear(position);
         destructive.set(position);
+    }
+
+    /** Replaces the failed allocations that their own version does not reschedule, but the current one would. */
+    private void replaceRevived() {
+        BitSet outdated = AllocationColumns.where(
+                groupAllocations.untainted,
+                position -> allocations.status(position).client() == ClientStatus.FAILED
+                        && !allocations.origin(position).isOf(job)
+                        && !destructive.get(position));
+        for (Allocation failed : allocations.records(outdated)) {
+            if (Rescheduling.isLastAttempt(
+                            groupAllocations
+                                    .allocationClassifier
+                                    .policiesOf(failed)
+                                    .reschedule(),
+                            failed)
+                    && !Rescheduling.isLastAttempt(group.policies().reschedule(), failed)) {
+                replace(failed);
+            }
+        }
     }
 
     /**
@@ -230,13 +260,13 @@ final class GroupReconciler {
         if (update.isCanarying()) {
             removeCanaries(held);
         }
-        int heldCount = held.cardinality();
+        held.andNot(AllocationColumns.where(held, groupAllocations::isDoubled));
+        int keptCount = held.cardinality() + groupAllocations.endedNames.cardinality();
+        int heldCount = keptCount;
         List<Allocation> lost = new ArrayList<>();
         for (Allocation allocation : sorted(groupAllocations.lost)) {
-            if (groupAllocations.lostWaits.hasBegun(allocation)) {
-                continue; // The allocation keeps its name and its share of the count until its follow-up.
-            }
-            if (allocation.history().next() == null && heldCount < countMax(allocation)) {
+            boolean waits = groupAllocations.lostWaits.hasBegun(allocation);
+            if (allocation.history().next() == null && !waits && heldCount < countMax(allocation)) {
                 heldCount++;
                 lost.add(allocation);
             } else if (allocation.history().next() == null) {
@@ -250,8 +280,8 @@ final class GroupReconciler {
         for (Allocation allocation : lost) {
             items.add(new Item(nameOf(allocation), allocation, Cause.LOST));
         }
-        extraCount = Math.max(0, heldCount - Math.max(held.cardinality(), group.count()));
-        addMissing(heldCount + groupAllocations.lostWaits.begunCount());
+        extraCount = Math.max(0, heldCount - Math.max(keptCount, group.count()));
+        addMissing(heldCount);
     }
 
     /**
@@ -265,8 +295,8 @@ final class GroupReconciler {
     }
 
     /**
-     * Adds items until the current and the serving version reach their counts. The name of an allocation that was lost
-     * earlier and not replaced then is replaced now, unless it was a canary.
+     * Adds items until the current and the serving version reach their counts. Consecutive names without a predecessor
+     * share an item, so the cost does not depend on how many are missing.
      */
     private void addMissing(int heldCount) {
         boolean isBeside = update.isCanarying()
@@ -277,51 +307,69 @@ final class GroupReconciler {
         if (heldCount >= wantedCount) {
             return;
         }
-        Int2IntHashMap lastHolders = lastHolders();
-        for (int count = heldCount; count < wantedCount; count++) {
+        NavigableMap<Integer, Allocation> predecessors = predecessors();
+        int waitingCount = 0;
+        for (Allocation predecessor : predecessors.values()) {
+            if (groupAllocations.lostWaits.holdsName(predecessor)) {
+                groupAllocations.slots.take(predecessor.slot().ordinal());
+                waitingCount++;
+            }
+        }
+        for (int count = heldCount + waitingCount; count < wantedCount; count++) {
             boolean isExtra = count >= group.count();
             int ordinal = isExtra ? groupAllocations.slots.nextBeyond(servingCount) : groupAllocations.slots.next();
-            int position = lastHolders.get(ordinal);
-            Allocation last = position == NO_HOLDER ? null : allocations.record(position);
-            boolean isLost = last != null && isLeftLost(last);
-            if (last != null && isLost && groupAllocations.lostWaits.continues(last)) {
-                continue;
-            }
-            boolean isReplaced =
-                    last != null && last.history().next() == null && (isLost || reconcileDraft.isStopped(last.id()));
-            Allocation previous = isReplaced ? last : null;
+            Allocation previous = predecessors.remove(ordinal);
+            boolean isLost = previous != null && isLeftUnreplaced(previous);
             boolean isServing =
                     count < servingCount && groupAllocations.serving().hasVersionFor(previous);
+            int furtherCount = 0;
+            if (previous == null && !isExtra) {
+                int alikeCount = (isServing ? Math.min(servingCount, group.count()) : group.count()) - count;
+                int end = Objects.requireNonNullElse(predecessors.higherKey(ordinal), Integer.MAX_VALUE);
+                furtherCount = groupAllocations.slots.takeAfter(ordinal, Math.min(end, ordinal + alikeCount));
+            }
             if (isServing || !isExtra) {
-                items.add(new Item(ordinal, previous, isLost ? Cause.LOST : Cause.FRESH, isServing));
+                items.add(new Item(ordinal, 1 + furtherCount, previous, isLost ? Cause.LOST : Cause.FRESH, isServing));
                 extraCount += isExtra ? 1 : 0;
             }
+            count += furtherCount;
         }
     }
 
-    private static boolean isLeftLost(Allocation allocation) {
+    /** Whether an earlier plan stopped it as lost or migrating, and wanted a replacement. */
+    private static boolean isLeftUnreplaced(Allocation allocation) {
+        String reason = allocation.status().description();
         return allocation.isServerTerminal()
-                && allocation.status().client() == ClientStatus.LOST
-                && !allocation.status().description().equals(StopReason.NOT_NEEDED.text())
-                && !allocation.origin().canary();
+                && (allocation.status().client() == ClientStatus.LOST
+                        ? !reason.equals(StopReason.NOT_NEEDED.text())
+                        : reason.equals(StopReason.MIGRATING.text()));
     }
 
     /**
-     * The position of the last allocation of each name, without those that an item replaces already, perhaps under
-     * another name.
+     * By free name, its last holder if that awaits a replacement which no item provides. A canary only shared the name,
+     * and its version is not the one to place.
      */
-    private Int2IntHashMap lastHolders() {
-        Int2IntHashMap last = new Int2IntHashMap(NO_HOLDER); // never iterated
+    private NavigableMap<Integer, Allocation> predecessors() {
+        Int2IntHashMap last = new Int2IntHashMap(-1); // its order has no effect
         for (int position = members.nextSetBit(0); position >= 0; position = members.nextSetBit(position + 1)) {
-            last.put(allocations.ordinal(position), position);
-        }
-        for (Item item : items) {
-            Allocation previous = item.previous();
-            if (previous != null && last.get(previous.slot().ordinal()) == allocations.positionOf(previous.id())) {
-                last.remove(previous.slot().ordinal());
+            if (!groupAllocations.slots.isHeld(allocations.ordinal(position))
+                    && !allocations.origin(position).canary()) {
+                last.put(allocations.ordinal(position), position);
             }
         }
-        return last;
+        NavigableMap<Integer, Allocation> predecessors = new TreeMap<>();
+        last.forEachInt((ordinal, position) -> {
+            Allocation holder = allocations.record(position);
+            if (holder.history().next() == null
+                    && (isLeftUnreplaced(holder) || reconcileDraft.isStopped(holder.id()))) {
+                predecessors.put(ordinal, holder);
+            }
+        });
+        for (Item item : items) {
+            Allocation previous = Objects.requireNonNull(item.previous());
+            predecessors.remove(previous.slot().ordinal(), previous);
+        }
+        return predecessors;
     }
 
     private int nameOf(Allocation allocation) {
@@ -339,9 +387,11 @@ final class GroupReconciler {
 
     /** Adds the group's goal if it needs a new deployment. */
     private void beginDeployment() {
-        int desiredTotal = destructive.cardinality() + inPlace.cardinality() + items.size() - extraCount;
+        int desiredTotal = destructive.cardinality() + inPlace.cardinality() + countOf(item -> true) - extraCount;
         boolean isUpdating = !destructive.isEmpty() || !inPlace.isEmpty();
-        if (update.mayBegin() && desiredTotal != 0 && (isUpdating || !groupAllocations.hasCurrent)) {
+        if (update.mayBegin()
+                && desiredTotal != 0
+                && (isUpdating || !(groupAllocations.hasCurrent || deploymentContext.isDeployed()))) {
             update.begin(desiredTotal, reconcileDraft);
         }
     }
@@ -393,7 +443,7 @@ final class GroupReconciler {
             counts.stop++;
         }
         places.add(wanted(item, stop));
-        counts.place++;
+        counts.place += item.count();
     }
 
     /**
@@ -415,7 +465,7 @@ final class GroupReconciler {
         for (int position : count == 0 ? List.<Integer>of() : firstOf(allocations.byOrdinal(destructive), count)) {
             AllocationId id = allocations.id(position);
             int ordinal = groupAllocations.slots.forReplacement(allocations.ordinal(position));
-            boolean isCurrent = groupAllocations.isCurrent(allocations.origin(position));
+            boolean isCurrent = allocations.origin(position).isOf(job);
             Plan.Stop stop = new Plan.Stop(id, false, isCurrent ? StopReason.NOT_NEEDED : StopReason.UPDATED);
             reconcileDraft.destructive.add(new ReconcileResult.Placement(
                     group.name(), ordinal, job, update.isCounted(), id, stop, false, false, ""));
@@ -435,59 +485,22 @@ final class GroupReconciler {
         return first;
     }
 
-    /** Stops migrating allocations, and replaces them unless they should only be stopped. */
+    /** Stops migrating allocations, and replaces them unless they are rescheduled, or a drain only stops them. */
     private void migrate(List<ReconcileResult.Placement> places) {
         for (Allocation allocation : sorted(groupAllocations.migrating)) {
             reconcileDraft.stop(
                     allocation, StopReason.MIGRATING, groupAllocations.followUps.getOrDefault(allocation.id(), 0));
-            boolean isOnlyStopped = job.spec().type().runsToCompletion()
-                    && (allocation.history().transition().reschedule()
-                            || allocation.history().transition().migrateDisablePlacement());
-            if (!isOnlyStopped) {
+            boolean isRescheduled = groupAllocations.rescheduledNow.containsKey(allocation.id())
+                    || groupAllocations.rescheduledLater.containsKey(allocation.id());
+            boolean isDrained = job.spec().type().runsToCompletion()
+                    && allocation.origin().isOf(job)
+                    && allocation.history().transition().migrateDisablePlacement()
+                    && !allocation.history().transition().reschedule();
+            if (!isRescheduled && !isDrained) {
                 places.add(wanted(new Item(nameOf(allocation), allocation, Cause.MIGRATED), null));
             }
         }
         counts.migrate = groupAllocations.migrating.size();
-    }
-
-    /**
-     * Removes placements beyond the maximum count, not counting canaries. Placements that replace an allocation are
-     * removed last.
-     */
-    private void truncate(List<ReconcileResult.Placement> places) {
-        int surplus = -countMax(null);
-        for (ReconcileResult.Placement placement : places) {
-            surplus += placement.canary() ? 0 : 1;
-        }
-        if (surplus > 0) {
-            surplus = removeLast(places, surplus, placement -> placement.previous() == null);
-            surplus = removeLast(places, surplus, placement -> placement.stop() != null);
-            removeLast(places, surplus, placement -> true);
-        }
-    }
-
-    /**
-     * Removes up to {@code surplus} placements of a kind, the last first; returns the remaining surplus. The
-     * allocations that they would have stopped are surplus too, and are stopped.
-     */
-    private int removeLast(
-            List<ReconcileResult.Placement> places, int surplus, Predicate<ReconcileResult.Placement> kind) {
-        int left = surplus;
-        for (int i = places.size() - 1; i >= 0 && left > 0; i--) {
-            ReconcileResult.Placement placement = places.get(i);
-            if (!placement.canary() && kind.test(placement)) {
-                places.remove(i);
-                left--;
-                AllocationId replaced = placement.previous();
-                counts.place -= replaced != null && groupAllocations.migrating.containsKey(replaced) ? 0 : 1;
-                Plan.Stop stop = placement.stop();
-                Allocation previous = stop == null ? null : groupAllocations.rescheduledNow.get(stop.id());
-                if (previous != null) {
-                    reconcileDraft.stop(previous, StopReason.RESCHEDULED, 0);
-                }
-            }
-        }
-        return left;
     }
 
     private ReconcileResult.Placement wanted(Item item, Plan.@Nullable Stop stop) {
@@ -508,7 +521,8 @@ final class GroupReconciler {
                 stop,
                 isCanary && update.isCounted(),
                 item.cause() == Cause.RESCHEDULED,
-                "");
+                "",
+                item.count());
     }
 
     /** Whether nothing is left to update, to migrate or to place, apart from canaries. */
@@ -518,7 +532,6 @@ final class GroupReconciler {
                 && groupAllocations.migrating.isEmpty()
                 && groupAllocations.rescheduledNow.isEmpty()
                 && groupAllocations.rescheduledLater.isEmpty()
-                && items.isEmpty()
-                && groupAllocations.lostWaits.begunCount() == 0;
+                && items.isEmpty();
     }
 }

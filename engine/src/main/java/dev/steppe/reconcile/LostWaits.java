@@ -51,25 +51,27 @@ final class LostWaits {
         return begun.containsKey(allocation.id());
     }
 
-    int begunCount() {
-        return begun.size();
-    }
-
     /**
-     * Whether it was lost earlier and its client may still run it. An open follow-up has the time until which that is
-     * possible. One that came early or was deleted is noted for {@link #renew()}, unless the version that the
-     * allocation ran, and with it that time, is gone.
+     * Whether it is lost and its client may still run it, or was stopped to be rescheduled after a delay. An open
+     * follow-up has the time. One that came early or was deleted is noted for {@link #renew()}, unless the version that
+     * the allocation ran, and with it that time, is gone.
      */
-    boolean continues(Allocation allocation) {
+    boolean holdsName(Allocation allocation) {
+        if (!allocation.isServerTerminal()) {
+            return hasBegun(allocation);
+        }
         if (allocation.history().followUpEvalId() == 0 || allocationClassifier.isFollowUpOf(allocation)) {
             return false;
         }
         Evaluation followUp = reconcileInput.followUpOf(allocation);
         if (followUp != null && !followUp.status().isTerminal()) {
-            return followUp.trigger() == Trigger.ALLOC_FAILURE && followUp.waitUntilMs() > reconcileInput.nowMs();
+            return followUp.trigger() != Trigger.MAX_DISCONNECT_TIMEOUT
+                    && followUp.waitUntilMs() > reconcileInput.nowMs();
         }
         long endedByMs = endedByMs(allocation);
-        if (reconcileInput.versionOf(allocation.origin()) == null || endedByMs <= reconcileInput.nowMs()) {
+        if (allocation.status().client() != Allocation.ClientStatus.LOST
+                || reconcileInput.versionOf(allocation.origin()) == null
+                || endedByMs <= reconcileInput.nowMs()) {
             return false;
         }
         renewals.add(new Due(allocation, endedByMs));

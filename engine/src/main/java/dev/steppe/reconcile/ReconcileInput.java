@@ -8,7 +8,6 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
-import dev.steppe.state.AllocationCursor;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -43,32 +42,6 @@ public record ReconcileInput(
     /** Takes an ordered copy. */
     public ReconcileInput {
         deployments = List.copyOf(deployments);
-    }
-
-    /** Input for a region at the newest apply level; {@code allocations} are ordered by id. */
-    public ReconcileInput(
-            JobKey key,
-            @Nullable JobVersion job,
-            @Nullable JobVersion stable,
-            Evaluation evaluation,
-            long nowMs,
-            List<Allocation> allocations,
-            List<Deployment> deployments,
-            LongFunction<@Nullable Evaluation> evaluations,
-            Versions versions,
-            NodeState nodes) {
-        this(
-                key,
-                job,
-                stable,
-                evaluation,
-                nowMs,
-                new AllocationColumns(AllocationCursor.of(List.copyOf(allocations))),
-                deployments,
-                evaluations,
-                versions,
-                nodes,
-                unused -> true);
     }
 
     /** The version that allocations of this origin run; null if it is not stored. */

@@ -59,7 +59,7 @@ public record ReconcileResult(
      * @param canary whether it runs beside the old version until it is promoted
      * @param rescheduled whether it replaces a failed allocation, so that the attempt is counted
      * @param onlyNodeId the only node where it may be placed; empty = any
-     * @param count how many, with ordinals from {@code ordinal} on; 1 unless the job has no allocations
+     * @param count how many, with ordinals from {@code ordinal} on; 1 if it replaces an allocation
      */
     public record Placement(
             String group,

@@ -3,8 +3,6 @@ package dev.steppe.reconcile;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
-import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.rollout.Deployment;
@@ -81,8 +79,10 @@ public final class Reconciler {
                 byGroup.remove(group.name());
             }
         }
-        boolean isBatch = job.spec().type().runsToCompletion();
-        byGroup.forEach((group, members) -> stopGroup(group, kept(members, isBatch), StopReason.NOT_NEEDED));
+        byGroup.forEach((group, members) -> stopGroup(
+                group,
+                AllocationColumns.where(members, position -> !allocations.isServerTerminal(position)),
+                StopReason.NOT_NEEDED));
         return reconcileDraft.result(deploymentContext, isComplete);
     }
 
@@ -111,36 +111,10 @@ public final class Reconciler {
                 group, AllocationColumns.where(members, position -> !allocations.isTerminal(position)), reason));
     }
 
-    /**
-     * The allocations to stop if the group is no longer wanted; batch jobs include those that were stopped already,
-     * unless they were stopped to be rescheduled.
-     */
-    private BitSet kept(BitSet members, boolean isBatch) {
-        return AllocationColumns.where(
-                members,
-                position -> !allocations.isServerTerminal(position)
-                        || (isBatch && !allocations.transition(position).reschedule()));
-    }
-
     /** Stops the allocations of a group that is no longer wanted. */
     private void stopGroup(String group, BitSet unwanted, StopReason reason) {
         AllocationClassifier allocationClassifier = new AllocationClassifier(reconcileInput, group);
-        for (int position = unwanted.nextSetBit(0); position >= 0; position = unwanted.nextSetBit(position + 1)) {
-            if (allocationClassifier.isSteady(position, false)) {
-                reconcileDraft.stop(allocations.id(position), reason, 0);
-                continue;
-            }
-            Allocation allocation = allocations.record(position);
-            switch (allocationClassifier.of(allocation)) {
-                case UNTAINTED, MIGRATING, DISCONNECTING, RECONNECTING -> reconcileDraft.stop(allocation, reason, 0);
-                case LOST -> reconcileDraft.stop(allocation, StopReason.LOST, 0);
-                case IGNORED, EXPIRING -> {
-                    if (allocation.status().client() == ClientStatus.UNKNOWN) {
-                        reconcileDraft.stop(allocation, reason, 0);
-                    }
-                }
-            }
-        }
+        unwanted.stream().forEach(position -> allocationClassifier.stop(position, reason, reconcileDraft));
         DesiredUpdateCounts counts = new DesiredUpdateCounts();
         counts.stop = unwanted.cardinality();
         reconcileDraft.desiredUpdates.put(group, counts.total());

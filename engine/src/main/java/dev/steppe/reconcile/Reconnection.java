@@ -4,7 +4,6 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
-import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan.StopReason;
@@ -39,7 +38,7 @@ final class Reconnection {
             if (stopped.containsKey(allocation.id())) {
                 continue; // It is a replacement itself, and has lost to its predecessor.
             }
-            if (allocation.status().client() == ClientStatus.FAILED && !allocation.isServerTerminal()) {
+            if (allocation.status().client() == ClientStatus.FAILED) {
                 stopped.put(allocation.id(), StopReason.RESCHEDULED);
             } else if (isUnwanted(allocation)) {
                 stopped.put(allocation.id(), StopReason.NOT_NEEDED);
@@ -52,12 +51,10 @@ final class Reconnection {
 
     private boolean isUnwanted(Allocation allocation) {
         History.Transition transition = allocation.history().transition();
-        return allocation.status().desired() != DesiredStatus.RUN
-                || transition.migrate()
+        return transition.migrate()
                 || transition.reschedule()
                 || transition.forceReschedule()
-                || allocation.origin().jobCreateIndex() != job.indexes().createIndex()
-                || allocation.origin().jobVersion() != job.version();
+                || !allocation.origin().isOf(job);
     }
 
     private void compareWithSuccessors(Allocation original) {

@@ -3,7 +3,6 @@ package dev.steppe.reconcile;
 import dev.steppe.model.job.policy.GroupPolicies;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
-import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.rollout.Deployment;
@@ -35,12 +34,6 @@ final class RescheduleSplit {
     /** An allocation with the time of its follow-up. */
     record Due(Allocation allocation, long atMs) {}
 
-    private enum Choice {
-        KEEP,
-        DROP,
-        CONSIDER
-    }
-
     /**
      * @param active the active deployment of the current version, which decides itself when its allocations are
      *     rescheduled
@@ -56,60 +49,18 @@ final class RescheduleSplit {
     /** Splits the allocations; {@code disconnecting}: their nodes have just disconnected. */
     RescheduleSplit add(Collection<Allocation> allocations, boolean disconnecting) {
         for (Allocation allocation : allocations) {
-            if (disconnecting && allocation.status().client() == ClientStatus.UNKNOWN) {
-                continue;
-            }
-            if (allocation.history().next() != null
-                    && allocation.isTerminal()
-                    && !isDoneAfterReconnecting(allocation)) {
-                continue;
-            }
-            Choice choice = isBatch ? ofBatch(allocation) : ofService(allocation);
-            if (choice == Choice.CONSIDER || (choice == Choice.KEEP && disconnecting)) {
+            ClientStatus client = allocation.status().client();
+            boolean isDone = isBatch && client == ClientStatus.COMPLETE;
+            // If it has reconnected, its replacement was stopped then.
+            boolean isReplaced = allocation.history().next() != null
+                    && client.isTerminal()
+                    && !(isDone && DisconnectTimeouts.hasReconnected(allocation));
+            boolean hasExited = client.isTerminal() && client != ClientStatus.FAILED && !isDone;
+            if (!isReplaced && !hasExited) {
                 consider(allocation, disconnecting);
-            } else if (choice == Choice.KEEP) {
-                untainted.add(allocation);
             }
         }
         return this;
-    }
-
-    /** Its replacement was stopped when it reconnected, so it keeps its name like any successful batch allocation. */
-    private boolean isDoneAfterReconnecting(Allocation allocation) {
-        return isBatch
-                && allocation.history().tasks().hasSucceeded()
-                && !allocation.isServerTerminal()
-                && DisconnectTimeouts.hasReconnected(allocation);
-    }
-
-    private static Choice ofBatch(Allocation allocation) {
-        History.Transition transition = allocation.history().transition();
-        if (transition.migrateDisablePlacement()) {
-            return Choice.KEEP;
-        }
-        if (transition.reschedule()) {
-            return Choice.CONSIDER;
-        }
-        if (allocation.status().desired() == DesiredStatus.STOP) {
-            return allocation.history().tasks().hasSucceeded() ? Choice.KEEP : ofRefused(allocation);
-        }
-        if (allocation.status().desired() == DesiredStatus.EVICT) {
-            return Choice.DROP;
-        }
-        return allocation.status().client() == ClientStatus.FAILED ? Choice.CONSIDER : Choice.KEEP;
-    }
-
-    private static Choice ofService(Allocation allocation) {
-        if (allocation.isServerTerminal()) {
-            return ofRefused(allocation);
-        }
-        ClientStatus client = allocation.status().client();
-        return client == ClientStatus.COMPLETE || client == ClientStatus.LOST ? Choice.DROP : Choice.CONSIDER;
-    }
-
-    /** A stopped allocation is rescheduled only if no node was found for its replacement. */
-    private static Choice ofRefused(Allocation allocation) {
-        return allocation.history().tracker().last() == History.Last.FOUND_NO_NODE ? Choice.CONSIDER : Choice.DROP;
     }
 
     private void consider(Allocation allocation, boolean disconnecting) {
@@ -138,16 +89,16 @@ final class RescheduleSplit {
         }
         GroupPolicies policies = allocationClassifier.policiesOf(allocation);
         List<History.Attempt> attempts = allocation.history().tracker().attempts();
-        if (disconnecting) {
+        boolean isUnknown = allocation.status().client() == ClientStatus.UNKNOWN;
+        if (isUnknown && allocation.history().next() != null) {
+            return Rescheduling.NEVER; // it was replaced when its node disconnected, and may still reconnect
+        }
+        if (disconnecting || (isUnknown && allocation.history().tracker().last() == History.Last.FOUND_NO_NODE)) {
             boolean isReplaced = policies.disconnect().replace()
                     && Rescheduling.hasAttemptLeft(policies.reschedule(), attempts, nowMs);
             return isReplaced ? nowMs : Rescheduling.NEVER;
         }
-        if (allocation.status().client() == ClientStatus.UNKNOWN
-                && allocation.history().next() != null) {
-            return Rescheduling.NEVER; // it was replaced when its node disconnected, and may still reconnect
-        }
-        if (allocation.status().client() == ClientStatus.UNKNOWN && allocationClassifier.isFollowUpOf(allocation)) {
+        if (isUnknown && allocationClassifier.isFollowUpOf(allocation)) {
             return policies.disconnect().replace()
                     ? Rescheduling.dueMs(policies.reschedule(), attempts, DisconnectTimeouts.sinceMs(allocation))
                     : Rescheduling.NEVER;

@@ -8,7 +8,7 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.DesiredStatus;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -78,8 +78,20 @@ public final class SpecDifference {
     }
 
     private Verdict bySpec(Allocation.Origin origin, Allocation.Status status) {
-        if (job.spec().type() == JobType.BATCH && status.client() == ClientStatus.COMPLETE) {
-            return Verdict.NONE;
+        boolean hasEnded =
+                status.desired() != DesiredStatus.RUN || status.client().isTerminal();
+        if (hasEnded && job.spec().type() == JobType.BATCH) {
+            return Verdict.NONE; // Those of other runs are not compared.
+        }
+        if (hasEnded
+                && job.spec().type() == JobType.SYSBATCH
+                && origin.jobCreateIndex() == job.indexes().createIndex()) {
+            long firstOfRun = reconcileInput.allocations().ended.firstOfRun;
+            JobVersion beforeRun = reconcileInput.versions().version(firstOfRun - 1);
+            // After a stop the versions may be equal; a version that is gone can be judged only by its run.
+            if ((beforeRun != null && beforeRun.stopped()) || reconcileInput.versionOf(origin) == null) {
+                return origin.jobVersion() < firstOfRun ? Verdict.DESTRUCTIVE : Verdict.NONE;
+            }
         }
         if (!origin.equals(lastOrigin)) {
             lastOrigin = origin;
@@ -89,8 +101,7 @@ public final class SpecDifference {
     }
 
     private Verdict compare(Allocation.Origin origin) {
-        boolean isSameIncarnation = origin.jobCreateIndex() == job.indexes().createIndex();
-        if (isSameIncarnation && origin.jobVersion() == job.version()) {
+        if (origin.isOf(job)) {
             return Verdict.NONE;
         }
         JobVersion old = reconcileInput.versionOf(origin);
@@ -101,7 +112,7 @@ public final class SpecDifference {
             return Verdict.NONE;
         }
         if (old.specHash() == job.specHash()) {
-            return isSameIncarnation ? Verdict.IN_PLACE : Verdict.NONE;
+            return origin.jobCreateIndex() == job.indexes().createIndex() ? Verdict.IN_PLACE : Verdict.NONE;
         }
         return isDestructive(old.spec(), job.spec(), group.name()) ? Verdict.DESTRUCTIVE : Verdict.IN_PLACE;
     }

@@ -6,6 +6,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.Plan.StopReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -32,7 +33,21 @@ public interface AllocationCursor {
     /** Moves to the allocation at {@code position}, from 0 and below {@link #count()}. */
     void moveTo(int position);
 
-    /** The current position, from 0. */
+    /**
+     * Moves to the first live allocation at position {@code from} or later; false if there is none. Stored allocations
+     * that have ended are skipped without being read.
+     */
+    default boolean nextLive(int from) {
+        for (int position = from; position < count(); position++) {
+            moveTo(position);
+            if (!isTerminal()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The current position, from 0; -1 before the first allocation. */
     int position();
 
     /**
@@ -92,6 +107,15 @@ public interface AllocationCursor {
         return hasPlainHistory() ? History.Transition.NONE : history().transition();
     }
 
+    /** Whether a drain has stopped it without a replacement, and nobody has requested one since. */
+    default boolean isLeftStopped() {
+        return isServerTerminal()
+                && transition().migrateDisablePlacement()
+                && !transition().reschedule()
+                && !status().description().equals(StopReason.LOST.text())
+                && history().next() == null;
+    }
+
     /** See {@link Allocation#isTerminal()}. */
     boolean isTerminal();
 
@@ -100,6 +124,15 @@ public interface AllocationCursor {
 
     /** The whole allocation; allocates about 200 bytes. Records of one allocation are equal, but not identical. */
     Allocation record();
+
+    /** Moves to the last live allocation, and returns those on the way. The caller owns the list. */
+    default List<Allocation> liveRecords() {
+        List<Allocation> records = new ArrayList<>();
+        while (nextLive(position() + 1)) {
+            records.add(record());
+        }
+        return records;
+    }
 
     /** Moves to the end, and returns the allocations on the way that {@code filter} accepts. */
     default List<Allocation> records(Predicate<AllocationCursor> filter) {

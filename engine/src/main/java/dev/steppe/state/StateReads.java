@@ -302,8 +302,7 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
      * {@code toIndex}].
      */
     public final boolean isPlacedBetween(JobKey key, long afterIndex, long toIndex) {
-        JobRow job = jobRow(key);
-        OrdinalRun run = job == null ? OrdinalRun.EMPTY : job.allocations();
+        OrdinalRun run = allocationRunOf(key);
         AllocationRow row = new AllocationRow(allocations());
         int from = 0;
         int to = run.rowCount(); // ids ascend with the log index
@@ -388,14 +387,18 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
 
     @Override
     public final List<Allocation> allocationsOfJob(JobKey key) {
-        JobRow job = jobRow(key);
-        return job == null ? List.of() : records(job.allocations());
+        OrdinalRun run = allocationRunOf(key);
+        return run.rowCount() == 0 ? List.of() : records(run);
     }
 
     @Override
     public final AllocationCursor cursorOfJob(JobKey key) {
+        return new StoredCursor(allocations(), allocationRunOf(key));
+    }
+
+    final OrdinalRun allocationRunOf(JobKey key) {
         JobRow job = jobRow(key);
-        return new StoredCursor(allocations(), job == null ? OrdinalRun.EMPTY : job.allocations());
+        return job == null ? OrdinalRun.EMPTY : job.allocations();
     }
 
     @Override

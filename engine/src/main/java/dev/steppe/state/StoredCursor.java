@@ -32,6 +32,15 @@ class StoredCursor extends AllocationRow implements AllocationCursor {
     }
 
     @Override
+    public boolean nextLive(int from) {
+        int found = rows().nextOpenPlace(ordinals, from);
+        if (found != Rows.ABSENT) {
+            moveTo(found);
+        }
+        return found != Rows.ABSENT;
+    }
+
+    @Override
     public void moveTo(int newPosition) {
         position = newPosition;
         seek(ordinals.at(newPosition));

@@ -303,9 +303,8 @@ final class PlanContext {
 
     private void countLive() {
         AllocationCursor row = allocations.rows();
-        for (int position = 0; position < row.count(); position++) {
-            row.moveTo(position);
-            if (!row.isTerminal() && allocations.stopReason() == null && !allocations.isDisconnected()) {
+        for (int from = 0; row.nextLive(from); from = row.position() + 1) {
+            if (allocations.stopReason() == null && !allocations.isDisconnected()) {
                 countOf(row.group()).add(row.origin().canary());
             }
         }

@@ -93,7 +93,7 @@ final class ProposedAllocations implements ProposedRows {
 
     @Override
     public List<Allocation> liveOf(JobKey job) {
-        List<Allocation> live = rest(view.allocationsOfJob(job));
+        List<Allocation> live = rest(view.cursorOfJob(job).liveRecords());
         for (Allocation allocation : placed) {
             if (allocation.slot().job().equals(job)) {
                 live.add(allocation);

@@ -1,13 +1,12 @@
 package dev.steppe.reconcile;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.BitSet;
 import org.junit.jupiter.api.Test;
 
 final class AllocationSlotsTest {
-    private final AllocationSlots slots = new AllocationSlots(4);
+    private final AllocationSlots slots = new AllocationSlots(4, new BitSet());
 
     @Test
     void choosesTheLowestFreeNameBeforeSharingNames() {
@@ -23,7 +22,7 @@ final class AllocationSlotsTest {
 
     @Test
     void givesTheServingVersionTheNameOfACanaryBeforeANameThatItHolds() {
-        AllocationSlots single = new AllocationSlots(1);
+        AllocationSlots single = new AllocationSlots(1, new BitSet());
         single.takeForCanary(0);
         single.takeForCanary(1);
         assertEquals(0, single.next());
@@ -54,7 +53,7 @@ final class AllocationSlotsTest {
         slots.take(2);
         slots.take(3);
         slots.takeForCanary(0);
-        assertFalse(slots.isFree(0));
+        assertEquals(1, slots.freeCount());
         BitSet replaced = new BitSet();
         replaced.set(0);
         replaced.set(2);

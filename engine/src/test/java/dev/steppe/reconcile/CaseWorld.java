@@ -24,6 +24,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.Plan;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * job 10 mp=4 canary=2 release=b   a new version; a change of release is destructive, one of priority is not
  *     batch stopped purged stable multiregion manual life=2 api=5 api-at-once renamed
+ *     run=1                        the version that began the run of a batch job; by default not recorded
  *     retry=never|2/10m/5s|unlimited/30s/1h lost-after=5m stop-after=1m keep-running keep=keep_original
  * deployment v1 running total=10 healthy=4 canaries=2 promoted api staged
  * alloc 0..3,7 v0 failed down       by default of the current version, and running on a node of its own
@@ -60,6 +62,7 @@ final class CaseWorld {
     private final TreeMap<AllocationId, Allocation> allocations = new TreeMap<>();
     private final TreeMap<String, NodeRow> nodes = new TreeMap<>();
     private boolean isPurged;
+    private long firstOfRun = -1;
     private long waitUntilMs;
     private @Nullable Evaluation other = followUp(CaseLine.of("follow-up due=1m"));
 
@@ -98,11 +101,12 @@ final class CaseWorld {
                 stable,
                 evaluation(EVALUATION_ID, Evaluation.Trigger.JOB_REGISTER, waitUntilMs),
                 NOW_MS,
-                List.copyOf(allocations.values()),
+                JobFixture.columns(allocations.values(), isPurged ? null : current(), firstOfRun),
                 List.copyOf(deployments.values()),
                 unused -> other,
                 new Kept(),
-                new Seen());
+                new Seen(),
+                unused -> true);
     }
 
     static Evaluation evaluation(long id, Evaluation.Trigger trigger, long waitUntilMs) {
@@ -183,6 +187,7 @@ final class CaseWorld {
                 .count();
         long index = life + version;
         isPurged = line.has("purged");
+        firstOfRun = line.number("run", -1);
         versions.add(new JobVersion(
                 job,
                 version,
@@ -279,7 +284,7 @@ final class CaseWorld {
                 line.has("stop") ? DesiredStatus.STOP : line.has("evict") ? DesiredStatus.EVICT : DesiredStatus.RUN,
                 line.oneOf(ClientStatus.class, ClientStatus.RUNNING),
                 line.oneOf(Health.class, Health.UNKNOWN),
-                "");
+                line.has("stop") && line.has("migrate") ? Plan.StopReason.MIGRATING.text() : "");
         int score = line.number("score", 0) * 10_000;
         History history = history(line);
         String node = line.anyOf("down", "gone", "disconnected", "draining", "initializing", "draining-down");

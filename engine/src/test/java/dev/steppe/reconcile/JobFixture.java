@@ -8,8 +8,14 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.reconcile.ReconcileResult.Placement;
+import dev.steppe.state.AllocationCursor;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Jobs with one group {@code web} of one task unless specified otherwise. */
 public final class JobFixture {
@@ -46,6 +52,40 @@ public final class JobFixture {
                 List.of(groups),
                 null,
                 Opaque.NONE);
+    }
+
+    /** The columns of allocations that are ordered by id; see {@link EndedAllocations} for the other parameters. */
+    static AllocationColumns columns(Collection<Allocation> allocations, @Nullable JobVersion job, long firstOfRun) {
+        return new AllocationColumns(
+                AllocationCursor.of(List.copyOf(allocations)), new EndedAllocations(job, firstOfRun));
+    }
+
+    /** The result with a placement for each allocation. */
+    static ReconcileResult oneByOne(ReconcileResult result) {
+        List<Placement> placements = new ArrayList<>();
+        for (Placement all : result.placements()) {
+            for (int i = 0; i < all.count(); i++) {
+                placements.add(new Placement(
+                        all.group(),
+                        all.ordinal() + i,
+                        all.version(),
+                        all.inDeployment(),
+                        all.previous(),
+                        all.stop(),
+                        all.canary(),
+                        all.rescheduled(),
+                        all.onlyNodeId()));
+            }
+        }
+        return new ReconcileResult(
+                placements,
+                result.stops(),
+                result.updates(),
+                result.marks(),
+                result.followUps(),
+                result.deployment(),
+                result.active(),
+                result.desiredUpdates());
     }
 
     /** Version {@code version} of a job that was created at index 10 and last written at 10 + version. */

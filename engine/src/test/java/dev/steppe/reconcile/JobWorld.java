@@ -66,7 +66,7 @@ final class JobWorld {
                 .map(look -> look.getKey())
                 .findFirst()
                 .orElse(1L);
-        return Reconciler.reconcile(reconcileInput(due, disguise));
+        return JobFixture.oneByOne(Reconciler.reconcile(reconcileInput(due, disguise)));
     }
 
     private ReconcileInput reconcileInput(long evaluationId, UnaryOperator<Allocation> disguise) {
@@ -88,7 +88,7 @@ final class JobWorld {
                 null,
                 evaluation,
                 nowMs,
-                allocations.values().stream().map(disguise).toList(),
+                JobFixture.columns(allocations.values().stream().map(disguise).toList(), current(), -1),
                 List.copyOf(deployments.values()),
                 this::followUp,
                 versions::get,
@@ -103,7 +103,8 @@ final class JobWorld {
                     public boolean canUpdateInPlace(Allocation allocation, JobVersion version, TaskGroup group) {
                         return true;
                     }
-                });
+                },
+                unused -> true);
     }
 
     /** Commits a result, without the placements that {@code finds} rejects and their stops. */

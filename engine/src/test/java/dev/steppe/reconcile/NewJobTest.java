@@ -11,8 +11,6 @@ import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.reconcile.ReconcileResult.Placement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -48,13 +46,14 @@ final class NewJobTest {
                 null,
                 evaluation,
                 0,
-                List.of(),
+                JobFixture.columns(List.of(), job, -1),
                 List.of(),
                 unused -> null,
                 unused -> job,
-                new NoNodes()));
+                new NoNodes(),
+                unused -> true));
 
-        assertEquals(oneByOne(expected), oneByOne(Reconciler.ofNewJob(job)));
+        assertEquals(withoutCounts(expected), Reconciler.ofNewJob(job));
     }
 
     private static JobVersion randomJob(SplittableRandom random) {
@@ -67,25 +66,9 @@ final class NewJobTest {
         return new JobVersion(spec, random.nextInt(3), 0, 1, false, false, 0, new JobVersion.Indexes(1, 1, 1, 1));
     }
 
-    /** With a placement for each allocation, and without the numbers for operators. */
-    private static ReconcileResult oneByOne(ReconcileResult result) {
-        List<Placement> placements = new ArrayList<>();
-        for (Placement all : result.placements()) {
-            for (int i = 0; i < all.count(); i++) {
-                placements.add(new Placement(
-                        all.group(),
-                        all.ordinal() + i,
-                        all.version(),
-                        all.inDeployment(),
-                        all.previous(),
-                        all.stop(),
-                        all.canary(),
-                        all.rescheduled(),
-                        all.onlyNodeId()));
-            }
-        }
+    private static ReconcileResult withoutCounts(ReconcileResult result) {
         return new ReconcileResult(
-                placements,
+                result.placements(),
                 result.stops(),
                 result.updates(),
                 result.marks(),

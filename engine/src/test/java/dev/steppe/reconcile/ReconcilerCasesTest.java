@@ -32,7 +32,7 @@ final class ReconcilerCasesTest {
     private static void play(List<CaseLine> lines) {
         CaseWorld world = new CaseWorld();
         lines.stream().filter(line -> !line.isExpectation()).forEach(world::read);
-        ReconcileResult result = Reconciler.reconcile(world.reconcileInput());
+        ReconcileResult result = JobFixture.oneByOne(Reconciler.reconcile(world.reconcileInput()));
         List<String> expected = lines.stream()
                 .filter(CaseLine::isExpectation)
                 .map(CaseLine::expected)

@@ -57,11 +57,12 @@ final class SystemWorld implements SystemNodes, NodeCheck, ReconcileInput.NodeSt
                 versions.get(0L),
                 evaluation,
                 nowMs,
-                List.copyOf(allocations.values()),
+                JobFixture.columns(allocations.values(), job, -1),
                 List.copyOf(deployments.values()),
                 unused -> null,
                 versions::get,
-                this);
+                this,
+                unused -> true);
     }
 
     @Override

@@ -270,6 +270,11 @@ public enum ApplyRule {
     DECIDES_DEPENDENT_WRITES(3),
     /** The indexes of scaling policies are stored. Before, they follow only from the versions that are kept. */
     KEEPS_SCALING_INDEXES(3),
+    /**
+     * The version that began the run of a batch or sysbatch job is stored, and a forced reschedule includes the work
+     * that a drain has stopped. Before, all versions are one run, and only failed allocations are marked.
+     */
+    BATCH_WORK_RUNS_AGAIN(3),
     /** The last launch of a periodic job follows a clock that was set back. Before, its time only grows. */
     LAUNCHES_FOLLOW_THE_CLOCK(3),
     /**

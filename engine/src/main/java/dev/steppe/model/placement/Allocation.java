@@ -1,6 +1,7 @@
 package dev.steppe.model.placement;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,6 +86,12 @@ public record Allocation(
         /** Not a canary. */
         public Origin(long jobCreateIndex, long jobVersion, long deploymentId) {
             this(jobCreateIndex, jobVersion, deploymentId, false);
+        }
+
+        /** Whether this is that version, of the same incarnation. */
+        public boolean isOf(JobVersion job) {
+            return jobVersion == job.version()
+                    && jobCreateIndex == job.indexes().createIndex();
         }
     }
 

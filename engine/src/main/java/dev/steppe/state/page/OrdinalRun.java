@@ -60,6 +60,11 @@ public final class OrdinalRun {
         return place < 0 ? -place - 1 : place;
     }
 
+    /** The first position after {@code place} whose row is in another page; {@link #rowCount()} if there is none. */
+    public int endOfPage(int place) {
+        return placeFrom((Page.pageOf(at(place)) + 1) << Page.SHIFT);
+    }
+
     /** The position of {@code ordinal}, or {@link Rows#ABSENT}. O(log n). */
     public int placeOf(int ordinal) {
         int place = placeFrom(ordinal);

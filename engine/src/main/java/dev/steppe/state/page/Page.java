@@ -60,6 +60,11 @@ public abstract class Page<P extends Page<P>> {
         return ordinal & MASK;
     }
 
+    /** An object that no other page or copy has, and that does not keep the rows alive. */
+    final Object mark() {
+        return written;
+    }
+
     final boolean isOf(long otherBatch) {
         return batch == otherBatch;
     }

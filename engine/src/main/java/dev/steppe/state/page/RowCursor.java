@@ -56,6 +56,10 @@ public abstract class RowCursor<T> {
         return rows.find(idHigh, idLow);
     }
 
+    protected final Rows<T> rows() {
+        return rows;
+    }
+
     protected final long high() {
         return high;
     }

@@ -70,6 +70,17 @@ final class RowPage<T> extends Page<RowPage<T>> {
         return new RowPage<>(newBatch, this);
     }
 
+    /** The first place from {@code from} on with an open row; {@link #ROWS} if there is none. */
+    int nextOpen(int from) {
+        for (int place = from; place < ROWS; place = (place | (Long.SIZE - 1)) + 1) {
+            long rest = open[place >> 6] >>> place;
+            if (rest != 0) {
+                return place + Long.numberOfTrailingZeros(rest);
+            }
+        }
+        return ROWS;
+    }
+
     /** The row in a slot that has one. */
     @SuppressWarnings("unchecked") // only put() brings rows, and it accepts only rows of type T
     @Nullable

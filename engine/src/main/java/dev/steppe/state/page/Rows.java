@@ -79,6 +79,30 @@ public final class Rows<T> {
         return page != null && (page.open[place >> 6] & (1L << place)) != 0;
     }
 
+    /**
+     * The first position of {@code run} from {@code from} on whose row is open, or {@link #ABSENT}. Skips a page
+     * without open rows after four reads.
+     */
+    public int nextOpenPlace(OrdinalRun run, int from) {
+        int place = from;
+        while (place < run.rowCount()) {
+            int ordinal = run.at(place);
+            int open = tree.page(Page.pageOf(ordinal)).nextOpen(Page.placeOf(ordinal));
+            int gap = open - Page.placeOf(ordinal);
+            if (gap == 0) {
+                return place;
+            }
+            boolean isNextBeyond = place + 1 == run.rowCount() || run.at(place + 1) >= ordinal + gap;
+            place = isNextBeyond ? place + 1 : run.placeFrom(ordinal + gap);
+        }
+        return ABSENT;
+    }
+
+    /** An object that is another one as soon as a row in the page of {@code ordinal}, which must exist, is written. */
+    public Object pageMarkAt(int ordinal) {
+        return tree.page(Page.pageOf(ordinal)).mark();
+    }
+
     /** The row at {@code ordinal}, which must exist. */
     public T at(int ordinal) {
         T row = orNull(ordinal);

@@ -237,8 +237,8 @@ public final class ProposedState implements ProposedRows {
 
     @Override
     public void visitLive(JobKey job, LiveVisitor visitor) {
-        for (AllocationCursor cursor = view.cursorOfJob(job); cursor.next(); ) {
-            NodeRow node = cursor.isTerminal() || isStopped(cursor) ? null : view.node(cursor.nodeId());
+        for (AllocationCursor cursor = view.cursorOfJob(job); cursor.nextLive(cursor.position() + 1); ) {
+            NodeRow node = isStopped(cursor) ? null : view.node(cursor.nodeId());
             if (node != null) {
                 visitor.visit(cursor.group(), cursor.origin(), node, 1);
             }

@@ -75,7 +75,7 @@ public final class RecordCache {
     /** The live allocations of the job, ordered by id; the list must not be modified. */
     List<Allocation> liveOf(JobKey job, StateView view) {
         show(view);
-        return byJob.computeIfAbsent(job, unused -> view.cursorOfJob(job).records(row -> !row.isTerminal()));
+        return byJob.computeIfAbsent(job, unused -> view.cursorOfJob(job).liveRecords());
     }
 
     @SuppressWarnings("ReferenceEquality") // Another object only costs another comparison.

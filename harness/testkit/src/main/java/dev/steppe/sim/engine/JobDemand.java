@@ -1,5 +1,6 @@
 package dev.steppe.sim.engine;
 
+import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -10,6 +11,7 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.History;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.state.StateView;
@@ -131,15 +133,25 @@ final class JobDemand {
     }
 
     private boolean keepsItsName(Allocation row, TaskGroup group) {
-        boolean isBatch = job != null && job.spec().type().runsToCompletion();
-        boolean isDone = row.history().tasks().hasSucceeded()
-                || row.history().transition().migrateDisablePlacement();
+        History history = row.history();
         boolean hasFailedForGood = row.status().client() == ClientStatus.FAILED
                 && !row.isServerTerminal()
+                && history.next() == null
                 && !group.policies().reschedule().unlimited();
+        if (job == null || !job.spec().type().runsToCompletion()) {
+            return hasFailedForGood;
+        }
+        long firstOfRun = BatchRun.firstVersion(view, job);
         // An allocation that has reconnected still names the replacement that it has outlasted.
-        boolean hasSucceeded = isBatch && row.history().tasks().hasSucceeded() && !row.isServerTerminal();
-        return hasSucceeded || (row.history().next() == null && ((isBatch && isDone) || hasFailedForGood));
+        boolean isDone = row.status().client() == ClientStatus.COMPLETE
+                && !row.isServerTerminal()
+                && row.origin().jobCreateIndex() == job.indexes().createIndex()
+                && row.origin().jobVersion() >= firstOfRun;
+        boolean isDrained = history.transition().migrateDisablePlacement()
+                && !history.transition().reschedule()
+                && history.next() == null;
+        return (row.slot().ordinal() < group.count() || firstOfRun == BatchRun.UNRECORDED)
+                && (isDone || (row.origin().isOf(job) && (isDrained || hasFailedForGood)));
     }
 
     /** A node on which an allocation would fit that is due at log time {@code nowMs}; null if there is none. */

@@ -1,0 +1,131 @@
+package dev.steppe.reconcile;
+
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.History;
+import dev.steppe.state.AllocationCursor;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import org.agrona.collections.IntHashSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ended allocations of a batch job that need no further decision, reduced to the names that they keep; see
+ * {@code engine/docs/internals/reconciliation.md}, Batch jobs. Empty for other jobs. It may be used again while the job
+ * and these allocations are unchanged and keep their positions, which spares reading them. Used by one thread.
+ */
+public final class EndedAllocations {
+    final long firstOfRun;
+
+    private final @Nullable JobVersion job;
+    private final BitSet positions = new BitSet();
+    private final Map<String, Group> groups = new HashMap<>(); // never iterated
+
+    /** The ended allocations of one group. */
+    static final class Group {
+        /** The names that get no other allocation. */
+        final BitSet names = new BitSet();
+
+        int allocationCount;
+    }
+
+    /**
+     * @param job null if it was purged
+     * @param firstOfRun the version that began the job's run; negative if that is not recorded
+     */
+    public EndedAllocations(@Nullable JobVersion job, long firstOfRun) {
+        this.job = job != null && !job.stopped() && job.spec().type() == JobType.BATCH ? job : null;
+        this.firstOfRun = firstOfRun;
+    }
+
+    /** Whether a drain has stopped this allocation of {@code job}, and its work is left undone. */
+    public static boolean isDrained(JobVersion job, AllocationCursor row) {
+        return row.origin().isOf(job) && row.isLeftStopped();
+    }
+
+    /** Whether it has the allocation at this position among those of the job. */
+    public boolean contains(int position) {
+        return positions.get(position);
+    }
+
+    Group of(String group) {
+        return groups.computeIfAbsent(group, unused -> new Group());
+    }
+
+    /** Whether the group has no use for this name. In an unrecorded run, any name may stand in for a lower one. */
+    boolean isBeyondCount(TaskGroup group, int ordinal) {
+        return job != null && firstOfRun >= 0 && ordinal >= group.count();
+    }
+
+    /** Adds the allocations that have ended meanwhile; returns the positions of the remaining ones. */
+    int[] update(AllocationCursor row) {
+        IntHashSet successors = new IntHashSet(); // a reconnection compares them with their predecessors
+        for (int at = positions.nextClearBit(0); job != null && at < row.count(); at = positions.nextClearBit(at + 1)) {
+            row.moveTo(at);
+            if (row.status().client().isTerminal() && add(job, row, successors.contains(at))) {
+                positions.set(at);
+                of(row.group()).allocationCount++;
+                continue;
+            }
+            AllocationId next = row.hasPlainHistory() ? null : row.history().next();
+            if (next != null) {
+                successors.add(row.positionOf(next));
+            }
+        }
+        int[] remaining = new int[row.count() - positions.cardinality()];
+        for (int i = 0; i < remaining.length; i++) {
+            remaining[i] = positions.nextClearBit(i == 0 ? 0 : remaining[i - 1] + 1);
+        }
+        return remaining;
+    }
+
+    /** Notes the name that the allocation keeps, if any; false if the reconciler has to see the allocation. */
+    private boolean add(JobVersion current, AllocationCursor row, boolean isSuccessor) {
+        TaskGroup group = current.spec().group(row.group()).orElse(null);
+        if (group == null || isBeyondCount(group, row.ordinal())) {
+            return row.isServerTerminal() || firstOfRun >= 0;
+        }
+        Allocation.Origin origin = row.origin();
+        boolean isComplete = row.status().client() == ClientStatus.COMPLETE;
+        boolean isDoneInRun = isComplete
+                && origin.jobCreateIndex() == current.indexes().createIndex()
+                && origin.jobVersion() >= firstOfRun;
+        History history = row.hasPlainHistory() ? History.NONE : row.history();
+        if (row.isServerTerminal()) {
+            if (row.isLeftStopped() && (origin.isOf(current) || (isDoneInRun && firstOfRun < 0))) {
+                return keepName(group, row);
+            }
+            boolean isPredecessor = row.status().client() == ClientStatus.LOST
+                    || history.transition().migrate();
+            return !isSuccessor && (history.next() != null || !isPredecessor);
+        }
+        if (!origin.isOf(current) && !isDoneInRun) {
+            return true;
+        }
+        boolean isUndecided = isSuccessor
+                || history.next() != null
+                || history.transition().reschedule()
+                || history.transition().forceReschedule();
+        return !isUndecided && (isComplete || hasFailedForGood(group, row.record())) && keepName(group, row);
+    }
+
+    private static boolean hasFailedForGood(TaskGroup group, Allocation allocation) {
+        return !DisconnectTimeouts.hasToReconnect(allocation)
+                && Rescheduling.isLastAttempt(group.policies().reschedule(), allocation);
+    }
+
+    /** Names beyond the count and second holders may be surplus. */
+    private boolean keepName(TaskGroup group, AllocationCursor row) {
+        BitSet names = of(group.name()).names;
+        boolean isFree = row.ordinal() < group.count() && !names.get(row.ordinal());
+        if (isFree) {
+            names.set(row.ordinal());
+        }
+        return isFree;
+    }
+}

@@ -1,0 +1,274 @@
+package dev.steppe.planner;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.base.OperatingFault;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.fsm.SubmissionPreview;
+import dev.steppe.keyvalue.BatchRun;
+import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Lineage;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.DrainSpec;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.Plan;
+import dev.steppe.model.retention.Cutoffs;
+import dev.steppe.reconcile.EndedAllocations;
+import dev.steppe.reconcile.JobFixture;
+import dev.steppe.server.SteppedRegion;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When finished batch work runs again, and when it does not. */
+final class BatchRunTest {
+    private SteppedRegion region;
+    private JobKey key = JobKey.of("report");
+    private History.Tasks tasks = History.Tasks.UNHEARD;
+
+    @BeforeEach
+    void open() throws OperatingFault {
+        region = SteppedRegion.builder().open();
+        write(new Command.RegisterNodes(List.of(EngineWorld.node("a", 2_000), EngineWorld.node("b", 2_000))));
+    }
+
+    @AfterEach
+    void close() {
+        region.close();
+    }
+
+    private static Job job(JobType type, int count, String release) {
+        return JobFixture.job("report", JobFixture.group("work", count, Update.NONE, release))
+                .withType(type);
+    }
+
+    private static Job batch(int count, String release) {
+        return job(JobType.BATCH, count, release);
+    }
+
+    private CommandOutcome write(Command command) {
+        CommandOutcome outcome = region.write(command);
+        assertTrue(!(outcome instanceof CommandOutcome.Refused), outcome::toString);
+        region.settle();
+        return outcome;
+    }
+
+    private void submit(Job job) {
+        write(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+    }
+
+    private void scale(int count) {
+        write(new Command.ScaleGroup(key, "work", count, Command.ANY_INDEX, 0));
+    }
+
+    private void revert(long version) {
+        write(new Command.RevertJob(key, version, Command.ANY_INDEX, 0));
+    }
+
+    private List<Allocation> live() {
+        return region.view().cursorOfJob(key).liveRecords();
+    }
+
+    private List<Integer> liveNames() {
+        return live().stream().map(row -> row.slot().ordinal()).sorted().toList();
+    }
+
+    private void report(List<Allocation> rows, ClientStatus client) {
+        for (Allocation row : rows) {
+            write(new Command.ReportAllocations(
+                    row.nodeId(), List.of(new Report(row.id(), client, Health.UNKNOWN, tasks))));
+        }
+    }
+
+    /** Completes all live allocations, and returns their names. */
+    private List<Integer> finish() {
+        List<Integer> names = liveNames();
+        report(live(), ClientStatus.COMPLETE);
+        return names;
+    }
+
+    private void collect() {
+        long now = region.view().index();
+        write(new Command.Collect(
+                new Cutoffs(now, now, 0, now, 0),
+                List.of(),
+                region.view().allocationsOfJob(key).stream().map(Allocation::id).toList(),
+                List.of(),
+                List.of(),
+                List.of()));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BATCH", "SYSBATCH"})
+    void runsAgainAfterAChangeARevertOrAStop(JobType type) {
+        submit(job(type, 1, "monday"));
+        List<Integer> all = finish();
+        assertEquals(type == JobType.BATCH ? List.of(0) : List.of(0, 0), all);
+        submit(job(type, 1, "monday"));
+        assertEquals(List.of(), finish(), "unchanged");
+
+        submit(job(type, 1, "tuesday"));
+        assertEquals(all, finish(), "other tasks");
+        revert(0);
+        assertEquals(all, finish(), "the earlier tasks");
+        write(new Command.StopJob(key));
+        submit(job(type, 1, "monday"));
+        assertEquals(all, finish(), "stopped and run again");
+        submit(job(type, 1, "monday")
+                .withConstraints(List.of(new Constraint("${node.datacenter}", Constraint.Operator.EQUAL, "dc1"))));
+        assertEquals(type == JobType.BATCH ? all : List.of(), finish(), "another constraint");
+
+        collect();
+        assertEquals(all.size(), region.view().allocationCountOf(key), "earlier runs are collected");
+        write(new Command.EvaluateJob(key, true));
+        assertEquals(List.of(), finish());
+        write(new Command.PurgeJob(key, 0));
+        assertNull(BatchRun.TABLE.stored(region.view(), key));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BATCH", "SYSBATCH"})
+    void priorityRepeatsNothingAfterTheVersionOfTheWorkIsGone(JobType type) {
+        submit(job(type, 1, "monday"));
+        submit(job(type, 1, "tuesday"));
+        finish();
+        for (int priority = 60; priority < 70; priority++) {
+            submit(job(type, 1, "tuesday").withPriority(priority));
+            collect();
+            assertEquals(List.of(), liveNames());
+        }
+        assertNull(region.view().jobVersion(key, 1));
+        submit(job(type, 1, "friday"));
+        assertTrue(!live().isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void eachNameRunsOnceHoweverTheCountChanges(boolean reportsTasks) {
+        tasks = reportsTasks ? new History.Tasks(1, true, 0) : History.Tasks.UNHEARD;
+        submit(batch(3, "monday"));
+        assertEquals(List.of(0, 1, 2), finish());
+        scale(1);
+        collect();
+        scale(0);
+        collect();
+        revert(0);
+        assertEquals(List.of(), finish());
+        submit(batch(5, "monday"));
+        assertEquals(List.of(3, 4), finish());
+    }
+
+    @Test
+    void finishedWorkBeyondTheCountStandsInForNoOther() {
+        submit(batch(4, "monday"));
+        List<Allocation> rows = live();
+        report(rows, ClientStatus.RUNNING);
+        report(rows.subList(3, 4), ClientStatus.COMPLETE);
+        scale(2);
+        assertEquals(List.of(0, 1), liveNames());
+
+        report(rows.subList(2, 3), ClientStatus.COMPLETE); // It was killed.
+        scale(4);
+        assertEquals(List.of(0, 1, 2), liveNames());
+    }
+
+    @Test
+    void childHasARunOfItsOwn() {
+        Lineage.Parameterized rule = new Lineage.Parameterized(Lineage.PayloadRule.OPTIONAL, List.of(), List.of());
+        Lineage lineage = new Lineage(null, rule, "", false);
+        submit(batch(2, "monday").withLineage(lineage));
+        write(new Command.DispatchJob(key, new TreeMap<>(), Opaque.NONE, 0));
+        key = region.view().childrenOf(key).get(0).key();
+        assertEquals(List.of(0, 1), finish());
+
+        submit(batch(2, "tuesday").withLineage(lineage));
+        scale(1);
+        scale(3);
+        assertEquals(List.of(2), finish());
+    }
+
+    @Test
+    void dryRunForetellsANewRun() {
+        submit(batch(2, "monday"));
+        finish();
+        Evaluation evaluation = region.view().evaluationsOfJob(key).get(0);
+        for (String release : List.of("monday", "tuesday")) {
+            Explanation explanation = new Planner(PlannerConfig.DEFAULT)
+                    .explain(
+                            evaluation,
+                            region.view(),
+                            SubmissionPreview.version(region.view(), batch(3, release)),
+                            Claims.NONE,
+                            QueuePosition.LAST);
+            assertEquals(
+                    release.equals("monday") ? 1 : 3,
+                    explanation.attempt().plan().places().size());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FAILED", "COMPLETE"})
+    void forcedRescheduleRunsWhatADrainHasKilled(ClientStatus reported) {
+        submit(batch(4, "monday"));
+        List<Allocation> rows = live();
+        report(rows, ClientStatus.RUNNING);
+        write(new Command.DrainNodes(List.of(rows.get(0).nodeId()), DrainSpec.atOnce()));
+        region.advance(5_000);
+        List<Allocation> killed = region.view().cursorOfJob(key).records(row -> row.isShuttingDown());
+        report(killed, reported);
+        write(new Command.EvaluateJob(key, false));
+        assertTrue(!killed.isEmpty() && live().size() == 4 - killed.size());
+        assertEquals(killed.size(), drainedCount());
+
+        write(new Command.EvaluateJob(key, true));
+        assertEquals(List.of(0, 1, 2, 3), liveNames());
+        assertEquals(0, drainedCount());
+        killed.forEach(row ->
+                assertNotNull(region.view().allocation(row.id()).history().next()));
+    }
+
+    private int drainedCount() {
+        return region.view()
+                .countOfJob(key, row -> EndedAllocations.isDrained(region.view().job(key), row));
+    }
+
+    @Test
+    void upgradeStartsNoVersionThatWasLeftDone() {
+        EngineWorld world = EngineWorld.atLevel0();
+        Planner planner = new Planner(PlannerConfig.DEFAULT);
+        world.nodes(EngineWorld.node("a", 2_000));
+        world.commit(
+                planner.attempt(world.submit(batch(2, "monday")), world.view()).plan());
+        world.live(key).forEach(row -> world.report(row, ClientStatus.COMPLETE, Health.UNKNOWN));
+        Evaluation evaluation = world.submit(batch(2, "tuesday"));
+
+        assertInstanceOf(CommandOutcome.Done.class, world.apply(new Command.RaiseLevel(ApplyRule.NEWEST_LEVEL)));
+        assertNull(planner.attempt(evaluation, world.view()).plan());
+        Plan scaled =
+                planner.attempt(world.submit(batch(3, "tuesday")), world.view()).plan();
+        assertEquals(1, scaled.places().size());
+        Plan changed =
+                planner.attempt(world.submit(batch(3, "friday")), world.view()).plan();
+        assertEquals(3, changed.places().size());
+    }
+}
