@@ -117,6 +117,8 @@
     <steppe.test.timeout>10m</steppe.test.timeout>
     <!-- That time-out reaches neither jqwik's properties nor a thread that ignores interrupts: this one ends the JVM. -->
     <steppe.test.fork.seconds>1800</steppe.test.fork.seconds>
+    <!-- The longest pause between two probes of a test that waits for a value. -->
+    <steppe.test.poll.max.ms>5</steppe.test.poll.max.ms>
     <!-- Some classes run after the others, in a JVM of their own. Tests chosen by -Dtest would run there again. -->
     <skipTests>false</skipTests>
     <steppe.test.apart.skip>${skipTests}</steppe.test.apart.skip>
@@ -698,6 +700,7 @@
             </environmentVariables>
             <systemPropertyVariables>
               <jqwik.database>target/jqwik-${surefire.forkNumber}.db</jqwik.database>
+              <steppe.test.poll.max.ms>${steppe.test.poll.max.ms}</steppe.test.poll.max.ms>
               <junit.jupiter.execution.timeout.default>${steppe.test.timeout}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
             </systemPropertyVariables>

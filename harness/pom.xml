@@ -16,6 +16,8 @@
 
   <properties>
     <steppe.main.class>dev.steppe.cli.SteppeMain</steppe.main.class>
+    <!-- Most probes are HTTP requests, which would keep a processor busy while a test waits. -->
+    <steppe.test.poll.max.ms>40</steppe.test.poll.max.ms>
     <!-- The version that cron-utils uses. -->
     <slf4j.version>2.0.7</slf4j.version>
     <nomad-sdk.version>0.11.3.0</nomad-sdk.version>

@@ -18,13 +18,16 @@ public final class Eventually {
     private static final Duration DEADLINE = Duration.ofSeconds(50);
 
     private static final Duration SLOW_DEADLINE = Duration.ofMinutes(2);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+    private static final long POLL_MS = 5;
+
+    /** Up to this the pauses between probes of a value grow, in a module whose probes are costly. */
+    private static final long POLL_MAX_MS = Long.getLong("steppe.test.poll.max.ms", POLL_MS);
 
     private Eventually() {}
 
     /** The first value of {@code probe} that is wanted. */
     public static <T> T value(Callable<T> probe, Predicate<? super T> isWanted) {
-        return polling().until(probe, isWanted);
+        return backingOff().until(probe, isWanted);
     }
 
     /** Waits until {@code probe} returns {@code expected}. */
@@ -34,7 +37,7 @@ public final class Eventually {
 
     /** Repeats {@code assertions} until none of them fails. */
     public static void passes(ThrowingRunnable assertions) {
-        polling().untilAsserted(assertions);
+        backingOff().untilAsserted(assertions);
     }
 
     /** Waits for a condition that has no value worth showing; {@code description} names it in the failure. */
@@ -47,12 +50,18 @@ public final class Eventually {
         polling().atMost(SLOW_DEADLINE).alias(description).until(condition);
     }
 
+    /** Not for {@link #holds}, whose conditions may run the duty cycles that they wait for. */
+    private static ConditionFactory backingOff() {
+        return polling()
+                .pollInterval((pollCount, last) -> Duration.ofMillis(Math.min(POLL_MS + pollCount / 2, POLL_MAX_MS)));
+    }
+
     private static ConditionFactory polling() {
         return Awaitility.await()
                 .pollInSameThread()
                 .dontCatchUncaughtExceptions()
                 .pollDelay(Duration.ZERO)
-                .pollInterval(POLL_INTERVAL)
+                .pollInterval(Duration.ofMillis(POLL_MS))
                 .atMost(DEADLINE);
     }
 }
