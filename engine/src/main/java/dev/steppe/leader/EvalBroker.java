@@ -243,11 +243,6 @@ public final class EvalBroker {
         return queue.size();
     }
 
-    /** See {@link JobQueue#visitedCount}. */
-    public long queueVisitedCount() {
-        return queue.visitedCount();
-    }
-
     /** Number of open evaluations, in any phase. */
     public int trackedCount() {
         return byId.size();

@@ -20,6 +20,7 @@ import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
+import dev.steppe.queue.QueueView;
 import dev.steppe.raft.api.ProposalListener;
 import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.storage.memory.MemoryDisk;
@@ -212,6 +213,11 @@ public final class SteppedRegion implements AutoCloseable {
     /** In the order of one duty cycle, for an owner that runs them itself. */
     public List<Agent> agents() {
         return server.parts().agents();
+    }
+
+    /** The claims of waiting jobs on a committed view; null if no job waits. */
+    public @Nullable QueueView queueView() {
+        return server.queueView();
     }
 
     /** The current planners; an agent replaces its planner after the state has shrunk. */

@@ -128,7 +128,7 @@ final class QueueActions {
     }
 
     static Arbitrary<Transformer<QueueWorld>> interleavings() {
-        return of(0, 1, 2).array(int[].class).ofMinSize(1).ofMaxSize(7).map(QueueActions::step);
+        return of(0, 1, 2, 3).array(int[].class).ofMinSize(1).ofMaxSize(7).map(QueueActions::step);
     }
 
     private static Arbitrary<Transformer<QueueWorld>> registrations() {

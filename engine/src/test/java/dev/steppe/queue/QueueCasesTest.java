@@ -9,6 +9,7 @@ import dev.steppe.command.Command;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.quota.QuotaLimit;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -40,9 +41,8 @@ final class QueueCasesTest {
         world.run(batch("first", 1, 1));
         int attemptCount = world.attemptCount();
         world.submit(batch("second", 1, 1));
-        while (world.attemptCount() == attemptCount) {
-            world.step(1);
-        }
+        List.of(QueueWorld.LEADER, QueueWorld.LEADER, 1, 2).forEach(world::step);
+        assertEquals(attemptCount + 1, world.attemptCount());
         world.finish("first");
         assertEquals(Set.of("second"), world.running());
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
@@ -91,7 +92,7 @@ final class QueueOrderTest {
         int attemptCount = world.attemptCount();
         world.end(world.live("first").get(0));
         for (int i = 0; i < 100; i++) {
-            world.step(world.leaseCount() == 2 ? 2 : 0); // The planner of the first lease hangs.
+            world.step(i % 2 == 0 ? QueueWorld.LEADER : 2); // The planner of the first lease hangs.
         }
         assertEquals(1, world.attemptCount() - attemptCount);
         world.settle();
@@ -182,7 +183,7 @@ final class QueueOrderTest {
         world.run(batch("first", 1, 1), batch("waiting", 1, 1));
         world.end(world.live("first").get(0));
         world.submit(batch("arrival", 1, 1).withPriority(60));
-        List.of(0, 0, 2, 2).forEach(world::step);
+        List.of(0, 1, 1, 3).forEach(world::step);
         world.settle();
         assertEquals(Set.of("arrival"), world.running());
     }
@@ -190,12 +191,13 @@ final class QueueOrderTest {
     /** Half of the shapes need much CPU and half much memory, so the least amounts of both together fit anywhere. */
     @Test
     void searchesAsLittleAmongManyShapesAsAmongFew() {
-        long few = visitsForOneEnd(20);
-        long many = visitsForOneEnd(2_000);
+        long few = visitsForOneOffer(20);
+        long many = visitsForOneOffer(2_000);
         assertTrue(many <= 3 * few, () -> many + " entries visited, and " + few + " in the short queue");
     }
 
-    private static long visitsForOneEnd(int shapeCount) {
+    /** A queue of its own takes over from the leader's, and offers the only node. */
+    private static long visitsForOneOffer(int shapeCount) {
         QueueWorld world = new QueueWorld();
         world.register(Node.of("n", "dc1", new Resources(10_000, 10_000, 100_000)));
         world.run(sized("large", 9_000, 9_000), sized("small", 1_000, 1_000));
@@ -203,10 +205,15 @@ final class QueueOrderTest {
             world.run(i % 2 == 0 ? sized("w" + i, 2_000 + i, 100) : sized("w" + i, 100, 2_000 + i));
         }
         world.run(sized("last", 1_000, 1_000));
-        long visitedCount = world.broker.queueVisitedCount();
-        world.finish("small");
-        assertEquals(Set.of("large", "last"), world.running());
-        return world.broker.queueVisitedCount() - visitedCount;
+        world.end(world.live("small").get(0));
+        List<JobKey> woken = new ArrayList<>();
+        JobQueue queue =
+                new JobQueue(id -> woken.add(world.view().evaluation(id).job()), PluginChecks.installed());
+        queue.reset(world.view());
+        world.blocked().forEach(row -> queue.add(row, null, null, 0));
+        queue.dispatch(0);
+        assertEquals(List.of(JobKey.of("last")), woken);
+        return queue.visitedCount();
     }
 
     private static Job sized(String id, int cpuMhz, int memoryMb) {

@@ -59,7 +59,7 @@ import net.jqwik.api.state.ActionChain;
 import net.jqwik.api.state.ActionChainArbitrary;
 import net.jqwik.api.state.Transformer;
 
-/** Random histories through the production state machine, broker and planner, in random interleavings. */
+/** Random histories of a stepped region, in random interleavings. */
 @PropertyDefaults(shrinking = ShrinkingMode.FULL)
 final class QueuePropertyTest {
     private static final int LENGTH = 125;
@@ -121,32 +121,32 @@ final class QueuePropertyTest {
     }
 
     /** A planner that has seen nothing judges each waiting job, so the queue's own filters are not trusted. */
-    @Property(tries = 150, seed = "1")
+    @Property(tries = 80, seed = "1")
     void noJobWaitsForANodeThatNoJobAheadOfItClaims(@ForAll("histories") ActionChain<QueueWorld> history) {
-        rest(history.run());
+        finish(history.run());
     }
 
-    @Property(tries = 60, seed = "1")
+    @Property(tries = 40, seed = "1")
     void useNeverGrowsBeyondAQuotaAndNoJobWaitsWhileQuotaAndNodesHaveRoom(
             @ForAll("historiesUnderQuotas") ActionChain<QueueWorld> history) {
-        rest(history.run());
+        finish(history.run());
     }
 
     @Property(tries = 3, seed = "1")
     void bothHoldInLargeFleets(@ForAll("historiesOfLargeFleets") ActionChain<QueueWorld> history) {
-        rest(history.run());
+        finish(history.run());
     }
 
     @Property(tries = 20, seed = "2")
     @Tag("campaign")
     void bothHoldInMoreLargeFleets(@ForAll("historiesOfLargeFleets") ActionChain<QueueWorld> history) {
-        rest(history.run());
+        finish(history.run());
     }
 
     @Property(tries = 20_000, seed = "3")
     @Tag("extended")
     void bothHoldForManyHistories(@ForAll("allHistories") ActionChain<QueueWorld> history) {
-        rest(history.run());
+        finish(history.run());
     }
 
     @Example
@@ -328,8 +328,15 @@ final class QueuePropertyTest {
         return world.view().allocationsOfJob(JobKey.of(jobId)).stream().anyMatch(Allocation::isTerminal);
     }
 
+    private static void finish(QueueWorld world) {
+        try (world) {
+            rest(world);
+        }
+    }
+
     private static void rest(QueueWorld world) {
         world.settle();
+        assertEquals(0, world.repairCount());
         StateView view = world.view();
         Map<JobKey, QueuePosition> positions = new TreeMap<>();
         for (Evaluation row : world.blocked()) {

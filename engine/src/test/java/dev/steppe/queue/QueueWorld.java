@@ -1,18 +1,13 @@
 package dev.steppe.queue;
 
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
-import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.fsm.EngineFsm;
 import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.leader.BrokerConfig;
-import dev.steppe.leader.BrokerOutput;
-import dev.steppe.leader.EvalBroker;
-import dev.steppe.leader.Lease;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -30,72 +25,52 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Evaluation;
-import dev.steppe.model.placement.Plan;
 import dev.steppe.planner.Claims;
-import dev.steppe.planner.EvaluationRun;
-import dev.steppe.planner.EvaluationRun.PlanOutcome;
-import dev.steppe.planner.EvaluationRun.Step;
 import dev.steppe.planner.NodeClaim;
-import dev.steppe.planner.Planner;
-import dev.steppe.planner.PlannerConfig;
-import dev.steppe.raft.api.machine.EntryPosition;
-import dev.steppe.state.StateStore;
+import dev.steppe.server.SteppedRegion;
+import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.StateView;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
+import org.agrona.concurrent.Agent;
 
 /**
- * A region of the production state machine, broker and planner on one thread. Views, attempts, plans and conclusions
- * each wait for a step of their own, so a test can interleave them in any order.
+ * A stepped region with two planners, whose agents a test can interleave in any order. It begins without reservations.
  */
-final class QueueWorld implements BrokerOutput {
+final class QueueWorld implements ServerWatch, AutoCloseable {
+    /** The choices of {@link #step} besides the planners 1 and 2. */
+    static final int LEADER = 0;
+
+    static final int COMMIT = 3;
+
     private static final int STEPS_MAX = 5_000;
+    /** Shorter than a lease. */
+    private static final long HANG_MAX_MS = 40_000;
 
-    final EvalBroker broker = new EvalBroker(BrokerConfig.DEFAULT, this);
+    private final SteppedRegion region;
+    /** The agents of the log come first, then the leader, the planners and the applier. */
+    private final int logAgentCount;
 
-    private final ArrayDeque<StateView> unseen = new ArrayDeque<>();
-    private final EngineFsm fsm = new EngineFsm(this::published);
-    private final EntryPosition position = new EntryPosition();
-    private final Planner planner = new Planner(PlannerConfig.DEFAULT);
-    private final Map<JobKey, StateView> plannedOn = new TreeMap<>();
-    private final List<Work> works = new ArrayList<>();
-    private final ArrayDeque<Command> proposals = new ArrayDeque<>();
-    private StateView view = new StateStore().view();
-    private @Nullable QueueView shown;
+    private final Map<JobKey, StateView> leasedOn = new TreeMap<>();
+    private StateView view;
     private BiConsumer<StateView, StateView> check = (before, after) -> {};
-    private long term = 1;
-    private long sequence;
-    private long nowMs;
     private int attemptCount;
-
-    /** A lease with a planner. */
-    private final class Work {
-        private final Lease lease;
-        private final EvaluationRun run;
-        private Step step;
-        private Claims claims = Claims.NONE;
-        private boolean hasPlaced;
-
-        Work(Lease lease) {
-            this.lease = lease;
-            run = new EvaluationRun(planner, lease.evaluation(), lease.waitIndex());
-            step = new Step.Await(lease.waitIndex());
-        }
-    }
+    private long hungMs;
 
     QueueWorld() {
-        apply(new Command.BeginEpoch(1_000_000, 1));
-        changeLeader();
+        region = assertDoesNotThrow(
+                () -> SteppedRegion.builder().planners(2).watch(this).open());
+        logAgentCount = region.agents().stream().map(Agent::roleName).toList().indexOf("leader");
+        view = region.view();
+        reserve(ReservationConfig.OFF);
+        settle();
     }
 
     /** A batch job of one group, whose allocations need this many cores each. */
@@ -143,13 +118,9 @@ final class QueueWorld implements BrokerOutput {
         return view;
     }
 
-    /** {@code newCheck} sees the views before and after each entry. */
+    /** {@code newCheck} sees the views before and after each commit. */
     void onEachView(BiConsumer<StateView, StateView> newCheck) {
         check = newCheck;
-    }
-
-    long nowMs() {
-        return nowMs;
     }
 
     /** How often a planner has planned. */
@@ -157,14 +128,9 @@ final class QueueWorld implements BrokerOutput {
         return attemptCount;
     }
 
-    /** How many leases are with planners. */
-    int leaseCount() {
-        return works.size();
-    }
-
     /** Whether a node has changed, or has more free CPU, since a planner last tried the job. */
     boolean hasGainedSinceAttempt(JobKey job) {
-        StateView tried = plannedOn.get(job);
+        StateView tried = leasedOn.get(job);
         return tried == null
                 || IntStream.range(0, view.nodeCount()).anyMatch(ordinal -> {
                     NodeRow before = tried.node(view.nodeAt(ordinal).node().id());
@@ -174,6 +140,7 @@ final class QueueWorld implements BrokerOutput {
     }
 
     Claims claims() {
+        QueueView shown = region.queueView();
         return shown == null ? Claims.NONE : shown.claims();
     }
 
@@ -193,15 +160,20 @@ final class QueueWorld implements BrokerOutput {
         return holders;
     }
 
-    CommandOutcome apply(Command command) {
-        long index = view.index() + 1;
-        CommandOutcome outcome = fsm.apply(position.at(index, term, nowMs), command);
-        fsm.applied(index, nowMs);
-        return outcome;
+    /** Commits the command, of which the leader and the planners see nothing before their next steps. */
+    void apply(Command command) {
+        commit();
+        region.append(command);
+        commit();
+    }
+
+    /** Lets all agents work until the command is applied. */
+    CommandOutcome outcomeOf(Command command) {
+        return region.write(command);
     }
 
     void write(Write write) {
-        assertInstanceOf(CommandOutcome.Done.class, apply(new Command.WriteKeyValues(List.of(write))));
+        apply(new Command.WriteKeyValues(List.of(write)));
     }
 
     void reserve(ReservationConfig config) {
@@ -213,7 +185,8 @@ final class QueueWorld implements BrokerOutput {
     }
 
     void submit(Job job) {
-        assertInstanceOf(CommandOutcome.JobRegistered.class, apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0)));
+        apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+        assertEquals(job.groups(), view.job(job.key()).spec().groups());
     }
 
     /** Submits the jobs one after the other, each until it is placed or waits. */
@@ -265,107 +238,69 @@ final class QueueWorld implements BrokerOutput {
     }
 
     void pass(long ms) {
-        nowMs += ms;
+        if (hungMs + ms > HANG_MAX_MS) {
+            settle();
+        }
+        hungMs += ms;
+        region.moveClock(ms);
+        commit();
     }
 
-    /** Everything that was not committed is lost. */
+    /** Everything that was not committed is lost, as is the time since the last entry. */
     void changeLeader() {
-        term++;
-        unseen.clear();
-        works.clear();
-        proposals.clear();
-        broker.lead(view, nowMs);
-        shown = broker.dispatch(nowMs);
+        assertDoesNotThrow(region::restart);
+        commit();
     }
 
-    /** Makes one step, of the leader if {@code choice} is 0 and else of a planner; false if there was none to make. */
-    boolean step(int choice) {
-        return (choice == 0 || works.isEmpty()) ? lead() : work(works.get((choice - 1) % works.size()));
+    /** One duty cycle of the leader, of a planner, or of the applier, whose entries are committed at once. */
+    int step(int choice) {
+        return work(logAgentCount + choice) + (choice == COMMIT ? commit() : 0);
     }
 
     /** Makes steps until nothing is left to do. */
     void settle() {
-        for (int stepCount = 0; ; stepCount++) {
+        for (int idleCount = 0, stepCount = 0; idleCount < 2; stepCount++) {
             assertTrue(stepCount < STEPS_MAX, "the queue does not come to rest");
-            boolean hasWorked = lead();
-            for (Work work : List.copyOf(works)) {
-                hasWorked |= work(work);
-            }
-            if (!hasWorked && works.isEmpty()) {
-                return;
-            }
+            idleCount = step(LEADER) + step(1) + step(2) + step(COMMIT) == 0 ? idleCount + 1 : 0;
         }
+        hungMs = 0;
     }
 
-    /** One duty cycle of the leader, which sees at most one more view. */
-    private boolean lead() {
-        boolean hasWorked = !unseen.isEmpty() || !proposals.isEmpty();
-        if (!unseen.isEmpty()) {
-            broker.onView(unseen.poll(), nowMs);
-        } else if (!proposals.isEmpty()) {
-            apply(proposals.poll());
-        }
-        works.forEach(work -> broker.extend(work.lease.evaluation().id(), work.lease.token(), nowMs));
-        broker.advance(nowMs);
-        QueueView before = shown;
-        shown = broker.dispatch(nowMs);
-        for (Lease lease = broker.lease(nowMs); lease != null; lease = broker.lease(nowMs)) {
-            works.add(new Work(lease));
-        }
-        return hasWorked || !Objects.equals(before, shown) || !proposals.isEmpty();
+    /** How often the sweep has found a job that nothing else would have evaluated. */
+    long repairCount() {
+        return region.server().meter().repairCount();
     }
 
-    private boolean work(Work work) {
-        if (work.step instanceof Step.Submit submit) {
-            work.hasPlaced |= !submit.plan().places().isEmpty();
-            work.step = work.run.answered(commit(submit.plan()), view.index());
-        } else if (work.step instanceof Step.Conclude end) {
-            works.remove(work);
-            Conclusion conclusion = new Conclusion(
-                    work.lease.evaluation().id(), end.status(), end.snapshotIndex(), end.failures(), end.waiting());
-            if (broker.response(
-                    conclusion, work.lease.token(), end.shortfall(), work.hasPlaced ? null : work.claims, nowMs)) {
-                proposals.add(new Command.ConcludeEvaluations(term, List.of(conclusion)));
+    /** Runs the agents of the log until they are idle. */
+    private int commit() {
+        int sum = 0;
+        for (int before = -1; before < sum; ) {
+            before = sum;
+            for (int i = 0; i < logAgentCount; i++) {
+                sum += work(i);
             }
-        } else {
-            StateView planned = shown == null ? view : shown.view();
-            if (!work.run.isNewEnough(planned)) {
-                return false;
-            }
-            attemptCount++;
-            plannedOn.put(work.lease.evaluation().job(), planned);
-            work.claims = claims();
-            work.step = work.run.plan(planned, work.claims, work.lease.position());
         }
-        return true;
+        if (view.index() != region.view().index()) {
+            check.accept(view, region.view());
+            view = region.view();
+        }
+        return sum;
     }
 
-    private PlanOutcome commit(Plan plan) {
-        CommandOutcome outcome =
-                apply(new Command.CommitPlans(term, List.of(new Command.CommitPlans.Numbered(++sequence, plan))));
-        CommandOutcome.PlanOutcome verdict = assertInstanceOf(CommandOutcome.PlansJudged.class, outcome)
-                .plans()
-                .get(0);
-        if (verdict.isFull()) {
-            return PlanOutcome.FULL;
-        }
-        return verdict.placedCount() > 0 ? PlanOutcome.PARTIAL : PlanOutcome.REFUSED;
-    }
-
-    private void published(StateView newView) {
-        check.accept(view, newView);
-        view = newView;
-        unseen.add(newView);
+    private int work(int position) {
+        return assertDoesNotThrow(region.agents().get(position)::doWork);
     }
 
     @Override
-    public void conclude(Evaluation evaluation, Evaluation.Status status) {
-        Conclusion conclusion = new Conclusion(evaluation.id(), status, evaluation.snapshotIndex(), List.of());
-        proposals.add(new Command.ConcludeEvaluations(term, List.of(conclusion)));
+    public void reached(Station station, JobKey job) {
+        attemptCount += station == Station.PLANNED ? 1 : 0;
+        if (station == Station.LEASED) {
+            leasedOn.put(job, view);
+        }
     }
 
     @Override
-    public void followUp(JobKey job, Evaluation.Trigger trigger, long waitUntilMs) {
-        throw new AssertionError("an evaluation of " + job + " was given up");
+    public void close() {
+        region.close();
     }
 }

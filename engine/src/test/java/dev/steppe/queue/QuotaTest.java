@@ -66,7 +66,7 @@ final class QuotaTest {
         world.submit(batch("second", 2, 1).toBuilder()
                 .key(new JobKey("other", "second"))
                 .build());
-        IntStream.of(0, 0, 1, 2, 1, 2).forEach(world::step); // Both are planned before either is committed.
+        IntStream.of(0, 1, 2, 1, 2, 3).forEach(world::step); // Both are planned before either is committed.
         assertEquals(2, world.attemptCount());
         assertEquals(3, world.live().size());
         world.settle();
@@ -84,7 +84,7 @@ final class QuotaTest {
         world.finish("w0");
         assertEquals(Set.of("w1"), world.running());
         assertEquals(attemptCount + 1, world.attemptCount());
-        assertEquals(index + 3, world.view().index(), "the report, the plan and its conclusion");
+        assertEquals(index + 2, world.view().index(), "the report and the plan");
     }
 
     @Test
@@ -107,7 +107,7 @@ final class QuotaTest {
         world.run(batch("running", 1, 1), batch("waiting", 1, 1));
         world.end(world.live("running").get(0));
         world.submit(batch("arrival", 1, 1));
-        IntStream.of(0, 0, 2, 2).forEach(world::step); // The arrival is planned first.
+        IntStream.of(0, 2, 2, 3).forEach(world::step); // The arrival is planned first.
         world.settle();
         assertEquals(Set.of("waiting"), world.running());
     }
@@ -232,7 +232,7 @@ final class QuotaTest {
     void refusesToDeleteAQuotaInUseAndToAssignAMissingOne() {
         for (Command.WriteKeyValues.Write write : List.of(
                 Quota.TABLE.delete("q", Command.ANY_INDEX), Quota.ASSIGNMENTS.put("b", "missing", Command.ANY_INDEX))) {
-            assertInstanceOf(CommandOutcome.Refused.class, world.apply(new Command.WriteKeyValues(List.of(write))));
+            assertInstanceOf(CommandOutcome.Refused.class, world.outcomeOf(new Command.WriteKeyValues(List.of(write))));
         }
         world.write(Quota.ASSIGNMENTS.delete("default", Command.ANY_INDEX));
         world.write(Quota.TABLE.delete("q", Command.ANY_INDEX));

@@ -128,6 +128,7 @@ final class ReservationTest {
         world.register(node("n", 2));
         world.run(batch("first", 1, 1), batch("large", 1, 2));
         world.pass(MINUTE_MS - 1);
+        world.register(node("tiny", 0.5));
         world.changeLeader();
         world.settle();
         assertEquals(Map.of(), world.reservations());
