@@ -83,7 +83,8 @@ public final class EnumCodec<E extends Enum<E>> implements ValueCodec<E> {
             Plan.StopReason.RESCHEDULED,
             Plan.StopReason.CANARY,
             Plan.StopReason.RECONNECTED,
-            Plan.StopReason.PURGED));
+            Plan.StopReason.PURGED,
+            Plan.StopReason.MEMBER_LOST));
 
     public static final EnumCodec<Allocation.DesiredStatus> DESIRED_STATUS = new EnumCodec<>(
             List.of(Allocation.DesiredStatus.RUN, Allocation.DesiredStatus.STOP, Allocation.DesiredStatus.EVICT));

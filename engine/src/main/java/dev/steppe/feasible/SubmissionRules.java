@@ -7,6 +7,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobProblem;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.Lineage;
+import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.StrategyFields;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rules for submitted jobs: {@link JobRules}, each condition must be satisfiable, this JDK must know the time zone, and
- * a strategy in the meta must be valid. Apply checks only {@link JobRules}, so stored jobs stay valid.
+ * the options in the meta must be valid. Apply checks only {@link JobRules}, so stored jobs stay valid.
  */
 public final class SubmissionRules {
     private static final String TIME_ZONE = "Periodic.TimeZone";
@@ -44,11 +45,46 @@ public final class SubmissionRules {
         if (!problems.isEmpty() && stored != null) {
             problems = withTimeZone(JobRules.check(job, new Kept(stored)), job, timeZoneOf(stored));
         }
-        return problems.isEmpty() ? checkStrategy(job) : problems;
+        return problems.isEmpty() ? checkMeta(job) : problems;
     }
 
-    /** The rules that an otherwise valid job violates by the strategy in its meta. */
-    public static List<JobProblem> checkStrategy(Job job) {
+    /** The rules that an otherwise valid job violates by the options in its meta. */
+    public static List<JobProblem> checkMeta(Job job) {
+        String violation = memberLossViolation(job);
+        return violation.isEmpty()
+                ? checkStrategy(job)
+                : List.of(new JobProblem("Meta", "Meta sets " + MemberLoss.META_KEY + violation));
+    }
+
+    private static String memberLossViolation(Job job) {
+        for (int i = 0; i < job.groups().size(); i++) {
+            TaskGroup group = job.groups().get(i);
+            if (setsMemberLoss(group)) {
+                return " in group " + group.name() + ", but it concerns all groups; set it in the meta of the job";
+            }
+        }
+        String text = job.meta().get(MemberLoss.META_KEY);
+        if (text == null) {
+            return "";
+        }
+        if (!text.equals(MemberLoss.REPLACE.text()) && !text.equals(MemberLoss.RESTART.text())) {
+            return " to an unknown value; write replace or restart";
+        }
+        if (job.type().isOnEveryNode()) {
+            return ", which is for jobs of type service and batch only; remove it";
+        }
+        return job.allAtOnce() ? "" : ", which needs AllAtOnce; set all_at_once = true, or remove it";
+    }
+
+    private static boolean setsMemberLoss(TaskGroup group) {
+        boolean isSet = group.meta().containsKey(MemberLoss.META_KEY);
+        for (int i = 0; i < group.tasks().size(); i++) {
+            isSet |= group.tasks().get(i).meta().containsKey(MemberLoss.META_KEY);
+        }
+        return isSet;
+    }
+
+    private static List<JobProblem> checkStrategy(Job job) {
         if (job.multiregion() == null) {
             return List.of();
         }

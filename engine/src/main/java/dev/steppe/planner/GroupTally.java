@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link PlanDraft} notes about a group that lacked a node or preempted allocations. */
+/** What a {@link PlanDraft} notes about a group that lacked a node. */
 final class GroupTally {
     /** The versions that found no node. Never iterated. */
     final Set<Long> failedVersions = new HashSet<>();
@@ -18,8 +18,6 @@ final class GroupTally {
 
     /** Known to find no node before any was tried. */
     int expectedCount;
-
-    int preemptedCount;
 
     /** Null until an allocation has found no node. */
     @Nullable

@@ -4,9 +4,9 @@ import dev.steppe.base.Invariant;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.History;
@@ -15,6 +15,7 @@ import dev.steppe.model.placement.PlanSize;
 import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.model.rollout.Deployment;
 import dev.steppe.rank.PlacementChoice;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Wish;
@@ -45,9 +46,9 @@ final class PlanDraft {
     private final boolean isGuess;
     private final List<Plan.Stop> stops = new ArrayList<>();
     private final List<Plan.Mark> marks = new ArrayList<>();
-    private final List<Plan.Eviction> evictions = new ArrayList<>();
     private final SortedMap<String, GroupTally> tallies = new TreeMap<>(); // by group; empty for most plans
     private @Nullable PlanPlacements placements; // null while there are none
+    private @Nullable Evictions evictions; // null while there are none
     private PlanPlacements.@Nullable Kind lastKind;
     private @Nullable GroupContext lastTerms;
     private long planVersion;
@@ -195,7 +196,8 @@ final class PlanDraft {
                     freed != null && freed.resources().covers(now.group().resources());
             claims.replace(freed != null && isNoLarger ? proposal.view().node(freed.nodeId()) : null);
         }
-        Wish request = now.request(ordinal, where(wanted, stopped, now), false, wanted.canary());
+        Wish request =
+                now.request(ordinal, NodePreference.of(wanted, stopped, now, proposal.view()), false, wanted.canary());
         QuotaFilter quota = now.quota();
         PlacementChoice choice = null;
         if (stopped == null || !hasSiblingFailed(wanted) || mayFitInPlaceOf(stopped, request, now)) {
@@ -204,7 +206,7 @@ final class PlanDraft {
         if (choice == null) {
             fail(wanted, now, request);
         } else if (reserveBytes(wanted, choice)) {
-            take(wanted, ordinal, choice);
+            take(wanted, request, now, choice);
             if (claims != null) {
                 claims.placed(choice.nodeOrdinal());
             }
@@ -238,6 +240,13 @@ final class PlanDraft {
                 budget.take(needed);
                 return choice;
             }
+        }
+        PlacementChoice evicting = shortage == null
+                ? null
+                : QuotaEviction.choose(search, quota, request, now, terms -> choose(request, terms));
+        if (evicting != null) {
+            budget.take(Usage.of(evicting.resources(), evicting.held()));
+            return evicting;
         }
         budget.take(released);
         if (shortage != null && !lacksQuota(now.group().name())) {
@@ -357,7 +366,7 @@ final class PlanDraft {
         }
     }
 
-    private void take(Placement wanted, int ordinal, PlacementChoice choice) {
+    private void take(Placement wanted, Wish request, GroupContext now, PlacementChoice choice) {
         if (placements == null) {
             placements = new PlanPlacements(proposal.view(), planVersion, expectedCount);
         }
@@ -366,20 +375,28 @@ final class PlanDraft {
         if (stop != null) {
             stops.add(stop);
         }
-        for (int i = 0; i < choice.victims().size(); i++) {
-            Allocation victim = choice.victims().get(i);
-            search.stop(victim);
-            evictions.add(new Plan.Eviction(victim.id(), placed.count()));
-            tallyOf(wanted.group()).preemptedCount++;
-        }
         int node = choice.nodeOrdinal();
         PlanPlacements.Kind kind = kindOf(wanted, choice.resources());
-        placed.add(kind, node, ordinal, search.nodeId(node), search.nodeSpecIndex(node), choice.score())
+        placed.add(kind, node, request.ordinal(), search.nodeId(node), search.nodeSpecIndex(node), choice.score())
                 .inDeployment(wanted.inDeployment())
                 .previous(wanted.previous())
                 .held(choice.held())
                 .rescheduled(wanted.rescheduled());
-        search.place(placed, placed.count() - 1);
+        if (evictions == null && !choice.victims().isEmpty()) {
+            evictions = new Evictions(proposal, search, now.quota(), placed.count() - 1);
+        }
+        if (evictions == null) {
+            search.place(placed, placed.count() - 1);
+        } else {
+            evictions.place(placed, request, now, choice);
+        }
+    }
+
+    /** Takes back the evictions that later ones have made needless. Placements may move, and so become longer. */
+    void spareVictims() {
+        if (evictions != null && placements != null && sizeBytes <= limits.bytesMax() / 2) {
+            placements = evictions.spare(placements, planVersion, !stops.isEmpty());
+        }
     }
 
     private PlanPlacements.Kind kindOf(Placement wanted, Resources resources) {
@@ -394,51 +411,6 @@ final class PlanDraft {
             lastKind = last;
         }
         return last;
-    }
-
-    /**
-     * The nodes that are treated specially for this allocation; see {@code engine/docs/jobs/rescheduling.md}, Choosing
-     * a node.
-     */
-    private Wish.Where where(Placement wanted, @Nullable Allocation stopped, GroupContext now) {
-        if (!wanted.onlyNodeId().isEmpty()) {
-            return Wish.Where.only(wanted.onlyNodeId());
-        }
-        AllocationId id = wanted.previous();
-        if (id == null) {
-            return Wish.Where.ANYWHERE;
-        }
-        Allocation previous = stopped != null && stopped.id().equals(id)
-                ? stopped
-                : proposal.view().allocation(id);
-        if (previous == null) {
-            return Wish.Where.ANYWHERE;
-        }
-        Set<String> penalised = new HashSet<>(); // never iterated
-        if (previous.status().client() == ClientStatus.FAILED) {
-            penalised.add(previous.nodeId());
-        }
-        previous.history().tracker().attempts().forEach(attempt -> penalised.add(attempt.previousNodeId()));
-        return new Wish.Where("", preferred(previous, now), penalised);
-    }
-
-    /**
-     * The node with the predecessor's data, if the group wants to keep the data and the job its datacenters and pool.
-     */
-    private String preferred(Allocation previous, GroupContext now) {
-        if (!now.group().needs().stickyDisk() && !now.group().needs().migrateDisk()) {
-            return "";
-        }
-        NodeRow node = proposal.view().node(previous.nodeId());
-        JobVersion old = proposal.view()
-                .jobVersion(
-                        previous.slot().job(),
-                        previous.origin().jobCreateIndex(),
-                        previous.origin().jobVersion());
-        boolean isSamePlace = old != null
-                && old.spec().nodePool().equals(now.version().spec().nodePool())
-                && old.spec().datacenters().equals(now.version().spec().datacenters());
-        return isSamePlace && node != null && node.isReady() ? previous.nodeId() : "";
     }
 
     private GroupContext termsOf(Placement wanted) {
@@ -476,8 +448,7 @@ final class PlanDraft {
         }
         placements = null;
         sizeBytes = 0;
-        evictions.clear();
-        tallies.values().forEach(tally -> tally.preemptedCount = 0);
+        evictions = null;
         stops.retainAll(new HashSet<>(permanentStops));
     }
 
@@ -532,6 +503,21 @@ final class PlanDraft {
         return hasMore;
     }
 
+    /** What the plan has read of its job; {@code reconciled} is the active deployment that the reconciler names. */
+    Plan.Basis basis(@Nullable JobVersion job, @Nullable Deployment reconciled) {
+        if (job == null) {
+            return new Plan.Basis(0, 0, 0, 0, 0);
+        }
+        // The reconciler cancels the deployment of a stopped job; the plan has still read it.
+        Deployment active = job.stopped() ? proposal.view().activeDeployment(job) : reconciled;
+        return new Plan.Basis(
+                job.indexes().createIndex(),
+                job.version(),
+                job.indexes().placementIndex(),
+                active == null ? 0 : active.id(),
+                active == null ? 0 : active.modifyIndex());
+    }
+
     /** Null if the plan places nothing. */
     @Nullable
     PlanPlacements placements() {
@@ -557,23 +543,24 @@ final class PlanDraft {
     }
 
     List<Plan.Eviction> evictions() {
-        return evictions.isEmpty() ? List.of() : evictions;
+        return evictions == null ? List.of() : evictions.forPlan();
     }
 
-    /** How many allocations of the group have no node, or had one that {@link #dropPlaces} removed. */
-    int queued(String group) {
-        GroupTally tally = tallies.get(group);
-        return tally == null ? 0 : tally.unplacedCount + tally.droppedCount;
+    /**
+     * How many allocations of each group have no node, or had one that {@link #dropPlaces} removed; empty if the job
+     * was purged.
+     */
+    SortedMap<String, Integer> queued(@Nullable JobVersion job) {
+        SortedMap<String, Integer> queued = new TreeMap<>();
+        for (TaskGroup group : job == null ? List.<TaskGroup>of() : job.spec().groups()) {
+            GroupTally tally = tallies.get(group.name());
+            queued.put(group.name(), tally == null ? 0 : tally.unplacedCount + tally.droppedCount);
+        }
+        return queued;
     }
 
     /** The number of preempted allocations, for each group that has any. */
     SortedMap<String, Integer> preemptions() {
-        SortedMap<String, Integer> counts = new TreeMap<>();
-        tallies.forEach((group, tally) -> {
-            if (tally.preemptedCount > 0) {
-                counts.put(group, tally.preemptedCount);
-            }
-        });
-        return counts;
+        return evictions == null ? new TreeMap<>() : evictions.countsByGroup();
     }
 }

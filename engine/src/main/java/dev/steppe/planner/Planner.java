@@ -12,6 +12,7 @@ import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -34,6 +35,7 @@ import dev.steppe.reconcile.ReconcileResult;
 import dev.steppe.reconcile.Reconciler;
 import dev.steppe.reconcile.SystemReconcileResult;
 import dev.steppe.reconcile.SystemReconciler;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.PlanPlacements;
 import dev.steppe.state.proposal.ProposedState;
@@ -143,8 +145,8 @@ public final class Planner {
         changesParser(view);
         Attempt attempt = new Attempt(evaluation, new ProposedState(view));
         return job.spec().type().isOnEveryNode()
-                ? attempt.onEveryNode(attempt.reconcileInput(job)).reconcileResult()
-                : Reconciler.reconcile(attempt.reconcileInput(job));
+                ? attempt.onEveryNode(job).reconcileResult()
+                : GangReconciler.reconcile(job, evaluation, view, rows -> attempt.reconcileInput(job, rows));
     }
 
     /** A check that refuses a chosen node tells the nodes of a family apart, although it has not declared that. */
@@ -254,7 +256,7 @@ public final class Planner {
     private final class Attempt implements ReconcileInput.NodeState, PlanDraft.TermsSource {
         private final Evaluation evaluation;
         private final StateView view;
-        private final ProposedState proposal;
+        private ProposedState proposal;
         private SortedMap<String, List<NodeVerdict>> nodes = Collections.emptySortedMap();
         private SortedMap<String, Remedy> remedies = Collections.emptySortedMap();
         private Counts counts = Counts.NONE;
@@ -262,7 +264,10 @@ public final class Planner {
         private boolean isAccount; // whether to count the changes of each group
         private boolean explains; // whether to collect the verdicts of the nodes as well
         private @Nullable JobVersion submitted; // takes the place of the current version
+        private Claims allClaims = Claims.NONE;
+        private QueuePosition position = QueuePosition.LAST;
         private @Nullable ClaimFilter claims;
+        private @Nullable GroupOrder groupOrder; // null unless the job is a gang
         private @Nullable QuotaBudget quota;
         private @Nullable GroupContext inPlaceTerms; // of the last allocation that was checked for an update in place
 
@@ -272,12 +277,18 @@ public final class Planner {
             this.proposal = proposal;
             view = proposal.view();
             nowMs = view.logTimeMs();
+            readQuota();
+        }
+
+        private void readQuota() {
             QuotaBudget budget = Quota.budgetOf(view, evaluation.job().namespace());
             quota = budget == null ? null : budget.after(inFlight.usageUnder(budget.quota(), view));
         }
 
         /** Leaves to the jobs ahead in the queue their nodes and their part of the quota. */
         private void yieldTo(Claims all, @Nullable JobVersion job, QueuePosition position) {
+            allClaims = all;
+            this.position = position;
             claims = ClaimFilter.of(all, job, position, search, proposal);
             all.ended().forEach(search::stop);
             if (quota != null) {
@@ -305,25 +316,28 @@ public final class Planner {
             JobVersion job = submitted == null ? view.job(evaluation.job()) : submitted;
             JobType type = job == null ? evaluation.type() : job.spec().type();
             if (type.isOnEveryNode()) {
-                SystemReconcileResult result = onEveryNode(reconcileInput(job));
+                SystemReconcileResult result = onEveryNode(job);
                 return plan(job, result.reconcileResult(), draft -> noteFailures(job, result, draft), result);
             }
-            ReconcileResult wanted = job != null && !isAccount && isNew(job)
+            ReconcileResult wanted = job != null && !isAccount && !job.stopped() && view.isUnplaced(job.key())
                     ? Reconciler.ofNewJob(job)
-                    : Reconciler.reconcile(reconcileInput(job));
+                    : GangReconciler.reconcile(job, evaluation, view, rows -> reconcileInput(job, rows));
+            groupOrder = job != null && job.spec().isGang() ? new GroupOrder(wanted.placements(), this) : null;
             return plan(job, wanted, unused -> {}, null);
         }
 
-        /** Whether there is nothing to reconcile. */
-        private boolean isNew(JobVersion job) {
-            return !job.stopped() && view.isUnplaced(job.key());
+        /** Forgets the draft, and plans the gang again in the new order of its groups. */
+        private PlanAttempt planAgain(@Nullable JobVersion job, ReconcileResult wanted) {
+            proposal = proposalOn(view);
+            readQuota();
+            yieldTo(allClaims, job, position);
+            return plan(job, wanted, unused -> {}, null);
         }
 
         /** The reconciler needs to know which nodes have capacity: {@code engine/docs/jobs/system-jobs.md}. */
-        private SystemReconcileResult onEveryNode(ReconcileInput reconcileInput) {
-            JobVersion job = reconcileInput.job();
+        private SystemReconcileResult onEveryNode(@Nullable JobVersion job) {
             return SystemReconciler.reconcile(
-                    reconcileInput,
+                    reconcileInput(job, view.cursorOfJob(evaluation.job())),
                     new FleetNodes(view, proposal, job, this),
                     new SystemNodeCheck(proposal, search(), job, this));
         }
@@ -378,9 +392,13 @@ public final class Planner {
             }
             before.accept(draft);
             int rowsLeft = limits.rowsMax() - draft.stops().size() - updates.size();
-            draft.place(wanted.placements(), job == null ? 0 : job.version(), rowsLeft);
+            var ordered = groupOrder == null ? wanted.placements() : groupOrder.placements();
+            draft.place(ordered, job == null ? 0 : job.version(), rowsLeft);
             if (!draft.isSure()) {
                 return PlanAttempt.unsure(view.index());
+            }
+            if (groupOrder != null && groupOrder.promote(draft.failedTerms().keySet())) {
+                return planAgain(job, wanted);
             }
             if (explains) {
                 explainFailures(draft);
@@ -391,19 +409,19 @@ public final class Planner {
                 updates = List.of();
                 change = new Plan.DeploymentChange(List.of(), change.cancelId(), false);
             }
+            draft.spareVictims();
             if (draft.sizeBytes() > bytesMax) {
                 return FaultReport.tooLong(evaluation, view, draft.sizeBytes(), bytesMax, allAtOnce);
             }
             if (isAccount) {
-                counts = new Counts(wanted.desiredUpdates(), queued(job, draft), draft.preemptions());
+                counts = new Counts(wanted.desiredUpdates(), draft.queued(job), draft.preemptions());
             }
             PlanPlacements placed = draft.placements();
             latestPlacements = placed;
             Plan plan = new Plan(
                     evaluation.id(),
                     evaluation.job(),
-                    // The reconciler cancels the deployment of a stopped job; the plan has still read it.
-                    basis(job, job != null && job.stopped() ? view.activeDeployment(job) : wanted.active()),
+                    draft.basis(job, wanted.active()),
                     allAtOnce,
                     placed == null ? List.of() : placed.places(),
                     draft.stops(),
@@ -472,15 +490,6 @@ public final class Planner {
                                     place -> place.jobVersion() != plan.basis().jobVersion());
         }
 
-        /** The number of queued allocations of each group; empty if the job was purged. */
-        private SortedMap<String, Integer> queued(@Nullable JobVersion job, PlanDraft draft) {
-            SortedMap<String, Integer> queued = new TreeMap<>();
-            if (job != null) {
-                job.spec().groups().forEach(group -> queued.put(group.name(), draft.queued(group.name())));
-            }
-            return queued;
-        }
-
         /** Collects the verdicts of the nodes before anything is placed. */
         private void checkNodes(JobVersion job) {
             for (TaskGroup group : job.spec().groups()) {
@@ -507,18 +516,19 @@ public final class Planner {
             });
         }
 
-        private ReconcileInput reconcileInput(@Nullable JobVersion job) {
+        private ReconcileInput reconcileInput(@Nullable JobVersion job, AllocationCursor allocations) {
             JobKey key = evaluation.job();
             long firstOfRun = job == null ? BatchRun.UNRECORDED : BatchRun.firstVersionWith(view, job);
+            boolean isStored = submitted == null && (job == null || MemberLoss.of(job.spec()) == MemberLoss.REPLACE);
             EndedAllocations ended =
-                    submitted == null ? endedCache.of(job, firstOfRun, view) : new EndedAllocations(job, firstOfRun);
+                    isStored ? endedCache.of(job, firstOfRun, view) : new EndedAllocations(job, firstOfRun);
             return new ReconcileInput(
                     key,
                     job,
                     view.stableVersion(key),
                     evaluation,
                     nowMs,
-                    new AllocationColumns(view.cursorOfJob(key), ended),
+                    new AllocationColumns(allocations, ended),
                     view.deploymentsOfJob(key),
                     view::evaluation,
                     new KeptVersions(view, key, submitted),
@@ -575,17 +585,5 @@ public final class Planner {
             QuotaFilter filter = quota == null ? null : new QuotaFilter(quota, GroupUsage.of(spec, ofPool), view);
             return new GroupContext(version, spec, ofPool, feasibility, claims, filter);
         }
-    }
-
-    private static Plan.Basis basis(@Nullable JobVersion job, @Nullable Deployment active) {
-        if (job == null) {
-            return new Plan.Basis(0, 0, 0, 0, 0);
-        }
-        return new Plan.Basis(
-                job.indexes().createIndex(),
-                job.version(),
-                job.indexes().placementIndex(),
-                active == null ? 0 : active.id(),
-                active == null ? 0 : active.modifyIndex());
     }
 }

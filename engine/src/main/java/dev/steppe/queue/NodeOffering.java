@@ -1,6 +1,7 @@
 package dev.steppe.queue;
 
 import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.planner.NodeAmounts;
@@ -60,6 +61,9 @@ final class NodeOffering {
             List<Allocation> gone = reclaim.isNone()
                     ? List.of()
                     : view.liveCursorOn(ordinal).records(live -> reclaim.covers(live, view));
+            if (reclaim.priority() != 0 && view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE)) {
+                gone.addAll(view.shuttingDownOn(ordinal));
+            }
             room = new NodeRoom(view, ordinal, gone);
             for (ClaimTable.Grant grant : claims.grantsOn(ordinal)) {
                 for (int i = 0; i < grant.count && grant.demand.needs != null; i++) {

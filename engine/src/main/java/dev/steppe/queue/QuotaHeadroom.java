@@ -9,6 +9,7 @@ import dev.steppe.planner.Claims;
 import dev.steppe.planner.Precedence;
 import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.QuotaClaim;
+import dev.steppe.rank.preempt.PreemptionSearch;
 import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
@@ -37,6 +38,9 @@ final class QuotaHeadroom {
         private final String name;
         private final QuotaLimit limit;
         private final Map<Waiter, QuotaClaim> reserved = new LinkedHashMap<>();
+        /** What can be preempted in the current view, by the priority that preempts. */
+        private final Map<Integer, Usage> evictable = new TreeMap<>();
+
         private Usage granted = Usage.NONE;
         /** The view in which an allocation under the quota last ended. */
         private long freedIndex;
@@ -86,12 +90,13 @@ final class QuotaHeadroom {
         if (accounts.isEmpty()) {
             return false;
         }
+        accounts.values().forEach(account -> account.evictable.clear());
         boolean hasChanged = false;
         for (AllocationChanges change = new AllocationChanges(before, after); change.next(); ) {
             AllocationCursor now = change.now();
             String quota = after.quotaOf(now.job().namespace());
             Account account = quota == null ? null : accounts.get(quota);
-            if (account != null && now.isTerminal() && FreedNodes.hasFreed(change)) {
+            if (account != null && FreedNodes.hasFreed(change)) {
                 account.freedIndex = after.index();
                 account.onGrowth();
             }
@@ -148,6 +153,11 @@ final class QuotaHeadroom {
         if (demand.lane.reclaim().replaced() != null) {
             // Which of its allocations the planner would stop, only the reconciler knows.
             budget.release(liveUsage(demand.waiter));
+        }
+        if (demand.lane.reclaim().priority() != 0) {
+            budget.release(account.evictable.computeIfAbsent(
+                    demand.lane.reclaim().priority(),
+                    priority -> PreemptionSearch.evictableUsage(view, account.name, priority)));
         }
         boolean fits = budget.shortage(needs.usage().on(node)) == null
                 && (!demand.waiter.grants.isEmpty() || budget.shortage(gangUsage(demand.waiter)) == null);

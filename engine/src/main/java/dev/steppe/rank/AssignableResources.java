@@ -73,19 +73,22 @@ final class AssignableResources {
 
     /**
      * What the node offers allocation {@code number} once the allocations {@code gone} are removed, or what it lacks.
+     *
+     * @param mayTakeOver whether it may have, if nothing else is left, the parts of allocations that are shutting down
      */
-    NodeOffer on(int ordinal, List<Allocation> gone, int number) {
+    NodeOffer on(int ordinal, List<Allocation> gone, int number, boolean mayTakeOver) {
         int allocationsMax = attempt.rows().allocationsMax(ordinal);
         boolean isAtLimit =
                 allocationsMax != 0 && attempt.proposal().liveCountOn(ordinal) - gone.size() >= allocationsMax;
         if (needs.isEverywhere()) {
             return isAtLimit ? TOO_MANY_ALLOCATIONS : needs.everywhere();
         }
-        NodeOffer result = ofParts(ordinal, gone, allocationsMax == 0, number);
+        NodeOffer result = ofParts(ordinal, gone, allocationsMax == 0, number, mayTakeOver);
         return isAtLimit && result instanceof NodeOffer.Given ? TOO_MANY_ALLOCATIONS : result;
     }
 
-    private NodeOffer ofParts(int ordinal, List<Allocation> gone, boolean isUnbounded, int number) {
+    private NodeOffer ofParts(
+            int ordinal, List<Allocation> gone, boolean isUnbounded, int number, boolean mayTakeOver) {
         ProposedState proposal = attempt.proposal();
         if (fragments != null && isUnbounded && gone.isEmpty() && needs.isDevicesOnly()) {
             NodeOffer result = needs.on(fragments.devicesOn(ordinal));
@@ -100,10 +103,15 @@ final class AssignableResources {
                 port -> proposal.mayHoldPort(ordinal, port),
                 () -> occupancyOf(ordinal, gone, proposal.shuttingDownOn(ordinal)),
                 seed(number));
-        boolean isStillHeld = result instanceof NodeOffer.Missing
-                && !proposal.shuttingDownOn(ordinal).isEmpty()
-                && needs.on(node, occupancyOf(ordinal, gone, List.of()), seed(number)) instanceof NodeOffer.Given;
-        return isStillHeld ? new NodeOffer.Missing(((NodeOffer.Missing) result).what() + STILL_HELD) : result;
+        if (!(result instanceof NodeOffer.Missing missing)
+                || proposal.shuttingDownOn(ordinal).isEmpty()) {
+            return result;
+        }
+        NodeOffer later = needs.on(node, occupancyOf(ordinal, gone, List.of()), seed(number));
+        if (later instanceof NodeOffer.Missing) {
+            return result;
+        }
+        return mayTakeOver ? later : new NodeOffer.Missing(missing.what() + STILL_HELD);
     }
 
     private Occupancy occupancyOf(int ordinal, List<Allocation> gone, List<Allocation> shuttingDown) {

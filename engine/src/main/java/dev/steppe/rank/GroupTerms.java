@@ -274,13 +274,18 @@ final class GroupTerms implements NodeSearch.Judge {
      */
     NodeOffer share(int ordinal, List<Allocation> gone) {
         if (!gone.isEmpty() || needs.isEverywhere()) {
-            return assignable.on(ordinal, gone, request.ordinal());
+            return assignable.on(ordinal, gone, request.ordinal(), !gone.isEmpty() && mayTakeOver());
         }
         if (lastOffer == null || lastOfferOrdinal != ordinal) {
-            lastOffer = assignable.on(ordinal, gone, request.ordinal());
+            lastOffer = assignable.on(ordinal, gone, request.ordinal(), false);
             lastOfferOrdinal = ordinal;
         }
         return lastOffer;
+    }
+
+    /** Whether the group has a use for the parts of allocations that are shutting down, and apply lets it have them. */
+    boolean mayTakeOver() {
+        return !needs.isEverywhere() && attempt.proposal().view().follows(ApplyRule.EVICTIONS_FREE_AT_ONCE);
     }
 
     /** Records that the plan adds an allocation of any group to the node (+1) or removes it (-1). */

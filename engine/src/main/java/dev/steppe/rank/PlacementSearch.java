@@ -6,11 +6,14 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.rank.fragment.FragmentPolicy;
 import dev.steppe.rank.fragment.FragmentTerm;
 import dev.steppe.rank.score.GroupRequestCache;
 import dev.steppe.rank.score.NodeOffer;
 import dev.steppe.rank.score.NodeReader;
+import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.PlanPlacements;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
@@ -31,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * then of the fleet; through the index, to the first class.
  *
  * <p>Preemption is considered only if no node fits without it. Then the least loss decides, and the score only among
- * nodes with equal loss; the resources of the victims still count as used in that score.
+ * nodes with equal loss; the resources of the victims still count as used in that score. A node where the request fits
+ * once allocations have finished shutting down is better than any loss.
  */
 public final class PlacementSearch {
     /** The request fits without preemption. */
@@ -105,6 +109,32 @@ public final class PlacementSearch {
         }
         terms.end();
         return placementChoice;
+    }
+
+    /**
+     * The best feasible node for a request of a job that may preempt, if it fits without victims, at once or after
+     * allocations have finished shutting down; else null. Changes nothing.
+     */
+    public @Nullable PlacementChoice chooseWithoutVictims(Wish request, NodeFilter filter) {
+        GroupTerms terms = termsOf(request);
+        terms.countAllocations();
+        arrangeIndexFor(terms.equivalenceSearch());
+        terms.begin(request);
+        PlacementChoice placementChoice = chooseFree(request.where(), filter, terms);
+        if (placementChoice == null) {
+            placementChoice = chooseComingFree(request, filter, terms);
+        }
+        terms.end();
+        return placementChoice;
+    }
+
+    /** See {@link VictimSearch#victimsUnder}; null if preemption is off. */
+    public @Nullable List<Allocation> victimsUnder(
+            QuotaBudget budget, Usage need, Wish request, List<Allocation> gone) {
+        return victimSearch == null
+                ? null
+                : victimSearch.victimsUnder(
+                        budget, need, request, gone, attempt().proposal());
     }
 
     /** The filters of this attempt may admit nodes from now on that they have refused. */
@@ -187,12 +217,39 @@ public final class PlacementSearch {
             // The result may depend on what the plan already preempts elsewhere.
             PlacementChoice placementChoice = choiceOf(terms, best, preemptionSelector.on(best, request));
             if (placementChoice != null) {
-                return placementChoice;
+                // Only to spare victims: otherwise the job waits, and the queue decides who gets what comes free.
+                PlacementChoice comingFree = chooseComingFree(request, filter, terms);
+                return comingFree == null ? placementChoice : comingFree;
             }
             preemptionSelector.refuse(best);
             best = preemptionSelector.best(request, filter, terms, nodes);
         }
         return null;
+    }
+
+    /** The best node where the request fits once the allocations that are shutting down have ended. */
+    private @Nullable PlacementChoice chooseComingFree(Wish request, NodeFilter filter, GroupTerms terms) {
+        boolean isOnly = !request.where().only().isEmpty();
+        int from = isOnly ? ordinalOf(request.where().only()) : 0;
+        if (!terms.mayTakeOver() || from == NodeSearch.NONE) {
+            return null;
+        }
+        StateView view = attempt().proposal().view();
+        PlacementChoice best = null;
+        for (int i = from; i < (isOnly ? from + 1 : nodes.nodeCount()); i++) {
+            boolean isOption = (isOnly || nodes.isEligible(i))
+                    && view.shuttingDownCursorOn(i).count() > 0
+                    && hasCapacity(i, terms.requestedOn(i))
+                    && filter.admits(i, nodes.nodeClass(i));
+            if (isOption
+                    && terms.assignable().on(i, List.of(), request.ordinal(), true) instanceof NodeOffer.Given given) {
+                int score = terms.scoreWith(given, i, Scorer.ABSENT, null);
+                if (best == null || score > best.score()) {
+                    best = new PlacementChoice(rows.row(i), i, score, terms.requestedOn(i), given.held(), List.of());
+                }
+            }
+        }
+        return best;
     }
 
     /** The placement on the node once the victims of {@code capacity} are removed; null if the request does not fit. */
@@ -203,7 +260,8 @@ public final class PlacementSearch {
         }
         int score = terms.scoreWith(given, ordinal, capacity.term(), null);
         return new PlacementChoice(
-                rows.row(ordinal), ordinal, score, terms.requestedOn(ordinal), given.held(), capacity.gone());
+                        rows.row(ordinal), ordinal, score, terms.requestedOn(ordinal), given.held(), capacity.gone())
+                .alsoEvicting(capacity.goneElsewhere());
     }
 
     @SuppressWarnings("ReferenceEquality") // An equal object may stand for a node without capacity.
@@ -331,7 +389,7 @@ public final class PlacementSearch {
     }
 
     /** Reverts {@link #place}. Updates the proposal. */
-    void withdraw(Allocation provisional) {
+    public void withdraw(Allocation provisional) {
         int ordinal = ordinalOf(provisional.nodeId());
         nodes.giveBack(ordinal, provisional.resources());
         attempt().proposal().withdraw(provisional.id());

@@ -1,5 +1,7 @@
 package dev.steppe.rank;
 
+import dev.steppe.model.job.Resources;
+
 /**
  * The loss caused by preempting allocations, as one number; greater is worse. Ordered by the highest priority among
  * them, then by their number, then by the amount of resources that they hold. Stateless, any thread.
@@ -13,13 +15,21 @@ public final class PreemptionLoss {
     private static final long AMOUNT_MAX = (1L << AMOUNT_BITS) - 1;
     private static final int COUNT_MAX = (1 << COUNT_BITS) - 1;
 
+    /** Outweighs the CPU and memory that usually come with a device. */
+    private static final long DEVICE_THOUSANDTH = 256;
+
     private PreemptionLoss() {}
+
+    /** The size of an allocation: MHz of CPU plus MiB of memory, of which machines have about as many, plus devices. */
+    public static long amountOf(Resources resources, long deviceThousandths) {
+        return (long) resources.cpuMhz() + resources.memoryMb() + deviceThousandths * DEVICE_THOUSANDTH;
+    }
 
     /**
      * The loss of these allocations. Counts above 4,095 are equal.
      *
      * @param highestPriority among them, 0 to 32,767
-     * @param amount resources that they hold, in a measure common to all nodes; amounts from 2^36 on are equal
+     * @param amount resources that they hold, by {@link #amountOf}; amounts from 2^36 on are equal
      */
     public static long of(int highestPriority, int count, long amount) {
         return ((long) highestPriority << (COUNT_BITS + AMOUNT_BITS))
@@ -30,6 +40,11 @@ public final class PreemptionLoss {
     /** The highest priority of the preempted allocations. */
     static int highestPriority(long loss) {
         return (int) (loss >>> (COUNT_BITS + AMOUNT_BITS));
+    }
+
+    /** The resources that the preempted allocations hold. */
+    static long amount(long loss) {
+        return loss & AMOUNT_MAX;
     }
 
     /** The number of preempted allocations. */

@@ -39,9 +39,14 @@ final class PreemptionSelector {
             return victims != null;
         }
 
-        /** The allocations to preempt. */
+        /** The allocations to preempt on the node. */
         List<Allocation> gone() {
             return victims == null ? List.of() : victims.allocations();
+        }
+
+        /** The other members of their gangs. */
+        List<Allocation> goneElsewhere() {
+            return victims == null ? List.of() : victims.elsewhere();
         }
     }
 
@@ -130,10 +135,13 @@ final class PreemptionSelector {
         }
         // The loss contains only the highest priority of several victims; the others hardly change the term.
         int term = VictimTerm.of(Collections.nCopies(PreemptionLoss.count(loss), PreemptionLoss.highestPriority(loss)));
+        // Planners do not see each other's plans. If the victims leave room for more, all must choose the same.
+        long requested = PreemptionLoss.amountOf(terms.requested(), needs.deviceThousandths());
+        int from = PreemptionLoss.amount(loss) >= 2 * requested ? 0 : nodes.nearFrom();
         int best = NodeSearch.NONE;
         int bestScore = NodeSearch.NO_OPTION;
         for (int i = 0; i < losses.length; i++) {
-            int ordinal = (nodes.nearFrom() + i) % losses.length;
+            int ordinal = (from + i) % losses.length;
             boolean isEqual = losses[ordinal] == loss
                     && isOption(ordinal, filter, nodes)
                     && (!terms.isAboutDevices() || lossOn(ordinal, request) == loss);

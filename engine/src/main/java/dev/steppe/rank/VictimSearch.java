@@ -1,12 +1,17 @@
 package dev.steppe.rank;
 
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.state.proposal.ProposedState;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds less important allocations of a node to preempt; see {@code engine/docs/reference/preemption.md}. The loss must
- * depend only on the request, the node and its allocations. {@code needs} are those of the request's group.
+ * depend only on the request, the node, its allocations and their gangs. {@code needs} are those of the request's
+ * group.
  */
 public interface VictimSearch {
     /**
@@ -21,4 +26,14 @@ public interface VictimSearch {
      */
     @Nullable
     Victims victims(Wish request, GroupRequest needs, int nodeOrdinal, ProposedState proposal);
+
+    /**
+     * The allocations, on any nodes, whose removal gives the budget room for {@code need} with little loss; empty if it
+     * has room, null if preemption does not help. Leaves the budget as it is.
+     *
+     * @param gone allocations that are preempted anyway, and that the budget still counts
+     */
+    @Nullable
+    List<Allocation> victimsUnder(
+            QuotaBudget budget, Usage need, Wish request, List<Allocation> gone, ProposedState proposal);
 }

@@ -4,16 +4,18 @@ import dev.steppe.model.placement.Allocation;
 import java.util.List;
 
 /**
- * Allocations of one node to preempt for another allocation.
+ * Allocations to preempt for another allocation on one node.
  *
- * @param allocations the least important first; at least one
- * @param priorities of the allocations, in the same order
- * @param loss their {@link PreemptionLoss}
+ * @param allocations those on the node, the least important first; at least one
+ * @param elsewhere the members of their gangs on other nodes
+ * @param priorities one for each of all these allocations
+ * @param loss the {@link PreemptionLoss} of all
  */
-public record Victims(List<Allocation> allocations, List<Integer> priorities, long loss) {
+public record Victims(List<Allocation> allocations, List<Allocation> elsewhere, List<Integer> priorities, long loss) {
     /** Takes ordered copies. */
     public Victims {
         allocations = List.copyOf(allocations);
+        elsewhere = List.copyOf(elsewhere);
         priorities = List.copyOf(priorities);
     }
 }

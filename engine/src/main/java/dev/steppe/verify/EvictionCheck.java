@@ -1,13 +1,19 @@
 package dev.steppe.verify;
 
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.state.AllocationCursor;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +52,56 @@ final class EvictionCheck {
                 return reason;
             }
         }
+        return freesAtOnce(context) ? ofGangs(context) : null;
+    }
+
+    /** Whether the plan's evictions give back their quota, and may be on other nodes than their places. */
+    static boolean freesAtOnce(PlanContext context) {
+        return context.view().follows(ApplyRule.EVICTIONS_FREE_AT_ONCE);
+    }
+
+    /** Whether the plan may use the parts of all allocations that are shutting down, so as not to evict others. */
+    static boolean mayTakeOver(PlanContext context) {
+        return freesAtOnce(context)
+                && context.view()
+                        .config()
+                        .preemption()
+                        .isAllowedFor(context.job().spec().type());
+    }
+
+    /** A gang may have got members since the planner read it. One place evicts all, so that none is left alone. */
+    private static @Nullable String ofGangs(PlanContext context) {
+        Map<AllocationId, Integer> places = new HashMap<>(); // never iterated
+        context.plan().evictions().forEach(eviction -> places.put(eviction.id(), eviction.place()));
+        Set<JobKey> seen = new HashSet<>(); // never iterated
+        for (Plan.Eviction eviction : context.plan().evictions()) {
+            Allocation victim = Objects.requireNonNull(context.view().allocation(eviction.id()));
+            JobKey job = victim.slot().job();
+            if (victim.isTerminal() || !seen.add(job) || !isGang(context, job)) {
+                continue;
+            }
+            for (AllocationCursor member = context.view().cursorOfJob(job); member.next(); ) {
+                if (!member.isTerminal() && places.getOrDefault(member.id(), -1) != eviction.place()) {
+                    return "allocation " + victim.id() + " is evicted without " + member.id() + ", and job " + job
+                            + " runs all at once";
+                }
+            }
+        }
         return null;
+    }
+
+    private static boolean isGang(PlanContext context, JobKey key) {
+        JobVersion job = context.view().job(key);
+        return job != null && job.spec().isGang();
+    }
+
+    /** Whether the plan's job has a quota, to which the eviction of {@code victim} gives something back. */
+    static boolean freesQuota(PlanContext context, Allocation victim) {
+        QuotaBudget quota = context.quota();
+        return quota != null
+                && freesAtOnce(context)
+                && quota.quota()
+                        .equals(context.view().quotaOf(victim.slot().job().namespace()));
     }
 
     private static @Nullable String ofVictim(PlanContext context, Plan.Eviction eviction) {
@@ -58,7 +113,9 @@ final class EvictionCheck {
             return "allocation " + eviction.id() + " to be evicted is one of the job itself";
         }
         String nodeId = context.places().nodeId(eviction.place());
-        if (!victim.nodeId().equals(nodeId)) {
+        boolean mayBeElsewhere = freesQuota(context, victim)
+                || (freesAtOnce(context) && isGang(context, victim.slot().job()));
+        if (!victim.nodeId().equals(nodeId) && !mayBeElsewhere) {
             return "allocation " + eviction.id() + " to be evicted is on " + victim.nodeId() + ", its place on "
                     + nodeId;
         }
@@ -85,16 +142,14 @@ final class EvictionCheck {
     }
 
     /** The live allocations that are evicted for place {@code row}. Those that have ended already need no eviction. */
-    static List<Allocation> victims(PlanContext context, int row, NodeRow node) {
+    static List<Allocation> victims(PlanContext context, int row) {
         if (context.plan().evictions().isEmpty()) {
             return List.of();
         }
         List<Allocation> victims = new ArrayList<>();
         for (Plan.Eviction eviction : context.plan().evictions()) {
             Allocation victim = eviction.place() == row ? context.view().allocation(eviction.id()) : null;
-            if (victim != null
-                    && !victim.isTerminal()
-                    && victim.nodeId().equals(node.node().id())) {
+            if (victim != null && !victim.isTerminal()) {
                 victims.add(victim);
             }
         }

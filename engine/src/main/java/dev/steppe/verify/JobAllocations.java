@@ -115,6 +115,8 @@ final class JobAllocations {
                 || (client == ClientStatus.LOST && row.history().tracker().last() == History.Last.FOUND_NO_NODE)
                 || row.transition().reschedule()
                 || row.transition().forceReschedule()
+                || stopReason() == StopReason.MEMBER_LOST
+                || row.status().description().equals(StopReason.MEMBER_LOST.text())
                 || isDisconnected();
     }
 }

@@ -57,7 +57,9 @@ final class OccupancyCheck {
             return null;
         }
         Occupancy occupancy = new Occupancy(node.node());
-        occupancy.takeAll(ProposedRows.shuttingDownOn(node.ordinal(), context.view(), this::isGone));
+        if (!EvictionCheck.mayTakeOver(context)) {
+            occupancy.takeAll(ProposedRows.shuttingDownOn(node.ordinal(), context.view(), this::isGone));
+        }
         int count = 0;
         boolean hasName = false;
         boolean isAnyGone = !context.plan().stops().isEmpty() || !evicted.isEmpty();

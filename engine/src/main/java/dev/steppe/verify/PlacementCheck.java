@@ -245,23 +245,42 @@ final class PlacementCheck {
 
     /** Takes the resources from the free capacity of the node, after freeing those of the evicted allocations. */
     private @Nullable String take(int row, NodeRow node, PlacedGroup kind) {
-        List<Allocation> victims = EvictionCheck.victims(context, row, node);
+        List<Allocation> victims = EvictionCheck.victims(context, row);
         for (int i = 0; i < victims.size(); i++) {
-            capacity.free(node, victims.get(i).resources(), context.view());
-            evicted.add(victims.get(i).id());
+            evict(victims.get(i));
         }
         Resources amount = kind.demands().requested().on(node.node());
         String reason = takeFree(row, node, amount);
         if (reason != null) {
-            for (Allocation victim : victims) {
-                capacity.keep(node, victim.resources(), context.view());
-                evicted.remove(victim.id());
-            }
+            victims.forEach(this::keep);
             return reason;
         }
         context.placed().put(row, node, amount);
         kind.live().add(places.canary(row));
         return null;
+    }
+
+    private void evict(Allocation victim) {
+        evicted.add(victim.id());
+        NodeRow node = context.view().node(victim.nodeId());
+        if (node != null) {
+            capacity.free(node, victim.resources(), context.view());
+        }
+        if (EvictionCheck.freesQuota(context, victim)) {
+            Objects.requireNonNull(context.quota()).release(Usage.of(victim));
+        }
+    }
+
+    /** Reverts {@link #evict}. */
+    private void keep(Allocation victim) {
+        evicted.remove(victim.id());
+        NodeRow node = context.view().node(victim.nodeId());
+        if (node != null) {
+            capacity.keep(node, victim.resources(), context.view());
+        }
+        if (EvictionCheck.freesQuota(context, victim)) {
+            Objects.requireNonNull(context.quota()).take(Usage.of(victim));
+        }
     }
 
     /** Takes from quota, parts and capacity, or from none of them. */

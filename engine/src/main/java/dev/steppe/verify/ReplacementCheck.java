@@ -64,6 +64,7 @@ final class ReplacementCheck {
                         && (previous.hasPlainHistory() || !DisconnectTimeouts.hasToReconnect(previous.record()));
         boolean may = must
                 || stoppedFor == StopReason.RESCHEDULED
+                || stoppedFor == StopReason.MEMBER_LOST
                 || ((stoppedFor == null || stoppedFor == StopReason.MIGRATING)
                         && context.allocations().mayBeRescheduled());
         boolean isRescheduled = context.places().rescheduled(row);

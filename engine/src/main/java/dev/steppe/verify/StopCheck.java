@@ -1,7 +1,9 @@
 package dev.steppe.verify;
 
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
@@ -130,6 +132,10 @@ final class StopCheck {
     private static @Nullable String ofReason(PlanContext context, Plan.Stop stop, AllocationCursor row) {
         boolean isTrue = switch (stop.reason()) {
             case NOT_NEEDED, LOST -> true;
+            case MEMBER_LOST ->
+                !context.isJobGone()
+                        && MemberLoss.of(context.job().spec()) == MemberLoss.RESTART
+                        && context.view().follows(ApplyRule.GANGS_RESTART_WHOLE);
             case PURGED -> context.isJobGone();
             case MIGRATING -> row.transition().migrate();
             case CANARY -> row.origin().canary();

@@ -49,6 +49,7 @@ final class PlanMembersTest {
             evalId more                             | the same
             evictions.id foreign                    | another one on that node is as unimportant, and as large
             evictions.place less                    | an earlier place is on the same node
+            evictions.place more                    | a later place is the first that needs the room
             followUps.trigger ALLOC_FAILURE         | a look that no row names any more does no harm
             followUps.trigger ALLOC_RESCHEDULE      | the same
             followUps.trigger MAX_DISCONNECT_TIMEOUT | the same
@@ -64,7 +65,8 @@ final class PlanMembersTest {
             marks.kind FOUND_NO_NODE                | it is one that is placed anew, and finds no node yet
             marks[] missing                         | the next answer does it
             places.canary other                     | what nothing precedes is placed as no canary
-            places.held.cores more                  | another free core
+            places.held.cores less                  | another core that is free or coming free
+            places.held.cores more                  | the same
             places.held.devices.instances another   | another free instance that is as good
             places.held.ports.address another       | another address of the same name where the port is free
             places.held.ports.number less           | another free port, for one that names none

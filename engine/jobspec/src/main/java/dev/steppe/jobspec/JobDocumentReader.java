@@ -185,7 +185,7 @@ public final class JobDocumentReader {
         }
         Job job = template.instance(new JobKey(template.key().namespace(), id), name.isEmpty() ? id : name, meta);
         boolean isValid = JobRules.hasValidOwnFields(job, JobRules.Bounds.WIDE)
-                && SubmissionRules.checkStrategy(job).isEmpty();
+                && SubmissionRules.checkMeta(job).isEmpty();
         return isValid ? job : null;
     }
 

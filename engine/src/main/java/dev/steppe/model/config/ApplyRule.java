@@ -275,6 +275,17 @@ public enum ApplyRule {
      * that a drain has stopped. Before, all versions are one run, and only failed allocations are marked.
      */
     BATCH_WORK_RUNS_AGAIN(3),
+    /**
+     * An eviction frees its node and its quota for the plan, also away from the node of its placement; a gang is
+     * evicted whole; and a job that may preempt may take over from any allocation that is shutting down. Before, a
+     * victim is on the node of its placement and frees only that.
+     */
+    EVICTIONS_FREE_AT_ONCE(3),
+    /**
+     * A gang may stop its allocations because it has lost one, and their replacements may count as reschedules. Before,
+     * a plan has no such reason.
+     */
+    GANGS_RESTART_WHOLE(3),
     /** The last launch of a periodic job follows a clock that was set back. Before, its time only grows. */
     LAUNCHES_FOLLOW_THE_CLOCK(3),
     /**

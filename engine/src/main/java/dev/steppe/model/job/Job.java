@@ -224,6 +224,14 @@ public record Job(
         return !type.runsToCompletion() && !lineage.isParent();
     }
 
+    /**
+     * Whether its allocations are placed and evicted as one unit ({@code engine/docs/jobs/all-at-once.md}). The
+     * allocations of a job that runs on every node come and go with their nodes, even if its plans are all-at-once.
+     */
+    public boolean isGang() {
+        return allAtOnce && !type.isOnEveryNode();
+    }
+
     /** The same job with other parents or children. */
     public Job withLineage(Lineage newLineage) {
         return toBuilder().lineage(newLineage).build();
@@ -300,6 +308,13 @@ public record Job(
 
         public Builder meta(SortedMap<String, String> value) {
             meta = value;
+            return this;
+        }
+
+        /** Adds {@link MemberLoss#META_KEY} to the meta that is set so far. The job must be all-at-once. */
+        public Builder onMemberLoss(MemberLoss value) {
+            meta = new TreeMap<>(meta);
+            meta.put(MemberLoss.META_KEY, value.text());
             return this;
         }
 

@@ -315,7 +315,8 @@ public record Plan(
         RESCHEDULED("replaced because it failed"),
         CANARY("a canary of a version that is given up"),
         RECONNECTED("another one of its name goes on"),
-        PURGED("the job is gone");
+        PURGED("the job is gone"),
+        MEMBER_LOST("its job has lost an allocation, and restarts all at once");
 
         private final String text;
 

@@ -78,6 +78,15 @@ public final class QuotaBudget {
         return need.devices().isEmpty() ? null : deviceShortage(need);
     }
 
+    /** The same if the plan also gave back {@code freed}. */
+    public @Nullable QuotaShortage shortageWithout(Usage freed, Usage need) {
+        Usage now = used;
+        release(freed);
+        QuotaShortage shortage = shortage(need);
+        used = now;
+        return shortage;
+    }
+
     /** How many allocations that each need {@code need} fit, up to {@code countMax}. */
     public int fittingCount(Usage need, int countMax) {
         int low = 0;

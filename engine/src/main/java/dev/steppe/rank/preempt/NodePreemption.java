@@ -1,5 +1,6 @@
 package dev.steppe.rank.preempt;
 
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -7,6 +8,7 @@ import dev.steppe.rank.PreemptionLoss;
 import dev.steppe.rank.Victims;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the allocations to preempt on one node with the least loss: the lowest possible highest priority, then the
- * fewest allocations, then those that hold the least. Used once.
+ * fewest allocations, then those that hold the least. A gang counts with its members on all nodes. Used once.
  *
  * <p>The highest priority is exact: removing more allocations never reduces the free capacity, so the least important
  * ones are added until the request fits. Number and amount are exact if the search ends within {@link #STEPS_MAX}
@@ -37,7 +39,7 @@ final class NodePreemption {
     private long[][] freedAtMost = {}; // by an option or any later one
     private int[] picked = {};
     private int[] best = {};
-    private long amountBelow; // an equal number of victims must hold less than this to be better
+    private long costBelow; // other victims must cost less than this to be better
     private int stepCount;
 
     /**
@@ -64,7 +66,7 @@ final class NodePreemption {
             if (fewest == candidates.size()) {
                 return 0;
             }
-            add(need.freedBy(candidates.get(fewest).allocation()), -1, left);
+            add(freedBy(candidates.get(fewest)), -1, left);
             fewest++;
         }
         if (!need.requestsParts() || hasParts(candidates.subList(0, fewest))) {
@@ -85,12 +87,28 @@ final class NodePreemption {
         return most;
     }
 
+    /** The members of a candidate that are on this node. */
+    private List<Allocation> onNode(Victim victim) {
+        List<Allocation> members = victim.members();
+        if (members.size() == 1) {
+            return members;
+        }
+        JobKey gang = members.get(0).slot().job();
+        return live.stream().filter(member -> member.slot().job().equals(gang)).toList();
+    }
+
+    private long[] freedBy(Victim victim) {
+        long[] sum = new long[GroupNeed.MEASURES];
+        onNode(victim).forEach(member -> add(need.freedBy(member), 1, sum));
+        return sum;
+    }
+
     private boolean hasParts(List<Victim> gone) {
         if (gone.isEmpty()) {
             return need.hasParts(node, live, shuttingDown);
         }
         Set<AllocationId> ids = new HashSet<>(); // never iterated
-        gone.forEach(victim -> ids.add(victim.id()));
+        gone.forEach(victim -> onNode(victim).forEach(member -> ids.add(member.id())));
         List<Allocation> staying = live.stream()
                 .filter(allocation -> !ids.contains(allocation.id()))
                 .toList();
@@ -107,7 +125,9 @@ final class NodePreemption {
         int highest = candidates.get(enough - 1).priority();
         readOptions(highest);
         findFirstSolution();
-        for (int count = 1; count <= best.length && stepCount < STEPS_MAX; count++) {
+        for (int count = 1;
+                count <= options.length && count * options[0].cost() < costBelow && stepCount < STEPS_MAX;
+                count++) {
             if (couldCover(lacking, 0, count)) {
                 pick(count, 0, 0, 0, lacking.clone());
             }
@@ -117,13 +137,17 @@ final class NodePreemption {
             victims.add(options[option]);
         }
         victims.sort(Victim.LEAST_IMPORTANT);
-        return new Victims(
-                victims.stream().map(Victim::allocation).toList(),
-                victims.stream().map(Victim::priority).toList(),
-                PreemptionLoss.of(
-                        highest,
-                        victims.size(),
-                        victims.stream().mapToLong(Victim::amount).sum()));
+        List<Allocation> here = new ArrayList<>();
+        List<Allocation> elsewhere = new ArrayList<>();
+        List<Integer> priorities = new ArrayList<>();
+        for (Victim victim : victims) {
+            for (Allocation member : victim.members()) {
+                (member.nodeId().equals(node.id()) ? here : elsewhere).add(member);
+                priorities.add(victim.priority());
+            }
+        }
+        long amount = victims.stream().mapToLong(Victim::amount).sum();
+        return new Victims(here, elsewhere, priorities, PreemptionLoss.of(highest, priorities.size(), amount));
     }
 
     private void readOptions(int highest) {
@@ -135,7 +159,7 @@ final class NodePreemption {
         freedAtMost = new long[options.length + 1][GroupNeed.MEASURES];
         picked = new int[options.length];
         for (int i = options.length - 1; i >= 0; i--) {
-            freed[i] = need.freedBy(options[i].allocation());
+            freed[i] = freedBy(options[i]);
             for (int k = 0; k < GroupNeed.MEASURES; k++) {
                 freedAtMost[i][k] = Math.max(freed[i][k], freedAtMost[i + 1][k]);
             }
@@ -143,10 +167,11 @@ final class NodePreemption {
     }
 
     private boolean helps(Victim victim) {
-        if (need.requestsParts() && !victim.allocation().held().isNone()) {
+        if (need.requestsParts()
+                && onNode(victim).stream().anyMatch(member -> !member.held().isNone())) {
             return true;
         }
-        long[] itsOwn = need.freedBy(victim.allocation());
+        long[] itsOwn = freedBy(victim);
         for (int i = 0; i < itsOwn.length; i++) {
             if (lacking[i] > 0 && itsOwn[i] > 0) {
                 return true;
@@ -155,7 +180,10 @@ final class NodePreemption {
         return false;
     }
 
-    /** Finds a first solution: spares candidates one by one, the smallest first, as long as the request still fits. */
+    /**
+     * Finds a first solution: spares candidates one by one as long as the request still fits, the largest gangs first,
+     * then the smallest allocations.
+     */
     private void findFirstSolution() {
         List<Integer> going = new ArrayList<>();
         long[] left = lacking.clone();
@@ -163,7 +191,9 @@ final class NodePreemption {
             going.add(i);
             add(freed[i], -1, left);
         }
-        for (int i = 0; i < options.length; i++) {
+        List<Integer> order = new ArrayList<>(going);
+        order.sort(Comparator.comparingInt(i -> -options[i].members().size()));
+        for (int i : order) {
             going.remove((Integer) i);
             add(freed[i], 1, left);
             if (!GroupNeed.isCovered(left) || !hasPartsWithout(going)) {
@@ -172,7 +202,7 @@ final class NodePreemption {
             }
         }
         best = going.stream().mapToInt(Integer::intValue).toArray();
-        amountBelow = Arrays.stream(best).mapToLong(i -> options[i].amount()).sum() + 1; // equals may be less crowded
+        costBelow = Arrays.stream(best).mapToLong(i -> options[i].cost()).sum() + 1; // equals may be less crowded
     }
 
     private boolean hasPartsWithout(List<Integer> gone) {
@@ -181,33 +211,33 @@ final class NodePreemption {
     }
 
     /**
-     * Searches for {@code count} victims that hold less than the best ones so far, or are fewer.
+     * Searches for {@code count} victims that cost less than the best ones so far.
      *
      * @param from the first option that may be picked
      * @param taken number of options picked so far
-     * @param amount resources that the picked options hold
+     * @param cost that of the picked options
      * @param left what is still lacking without them
      */
-    private void pick(int count, int from, int taken, long amount, long[] left) {
+    private void pick(int count, int from, int taken, long cost, long[] left) {
         if (taken == count) {
             stepCount += need.requestsParts() ? STEPS_OF_PARTS : 0;
             int[] found = Arrays.copyOf(picked, count);
             if (hasPartsWithout(Arrays.stream(found).boxed().toList())) {
                 best = found;
-                amountBelow = amount;
+                costBelow = cost;
             }
             return;
         }
         int wanted = count - taken;
         for (int i = from; i <= options.length - wanted && stepCount < STEPS_MAX; i++) {
             stepCount++;
-            if (count == best.length && amount + wanted * options[i].amount() >= amountBelow) {
-                return; // later options hold no less
+            if (cost + wanted * options[i].cost() >= costBelow) {
+                return; // later options cost no less
             }
             add(freed[i], -1, left);
             if (couldCover(left, i + 1, wanted - 1)) {
                 picked[taken] = i;
-                pick(count, i + 1, taken + 1, amount + options[i].amount(), left);
+                pick(count, i + 1, taken + 1, cost + options[i].cost(), left);
             }
             add(freed[i], 1, left);
         }

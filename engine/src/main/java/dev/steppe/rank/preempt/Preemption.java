@@ -3,8 +3,12 @@ package dev.steppe.rank.preempt;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rules by which allocations of a node may be preempted for a more important one; see
@@ -31,6 +35,10 @@ final class Preemption {
 
         /** How many allocations of its job and group the current plan already evicts. */
         int evictedCount(Allocation allocation);
+
+        /** The gang of the allocation; null if it may be preempted by itself. */
+        @Nullable
+        Victim gangOf(Allocation allocation);
     }
 
     /** Preemption for allocations of {@code job}. */
@@ -44,16 +52,27 @@ final class Preemption {
      * The preemption search for one node.
      *
      * @param live all its allocations under the current plan, including the job's own
-     * @param shuttingDown those that were stopped by earlier plans and still hold ports, cores or devices
+     * @param shuttingDown those that were stopped by earlier plans, if their ports, cores and devices count as taken
      */
     NodePreemption of(Node node, List<Allocation> live, List<Allocation> shuttingDown, GroupNeed need) {
+        return new NodePreemption(node, live, shuttingDown, need, candidatesAmong(live));
+    }
+
+    /** Those of {@code live} that may be preempted, with their gangs, ordered by {@link Victim#LEAST_IMPORTANT}. */
+    List<Victim> candidatesAmong(List<Allocation> live) {
         List<Victim> candidates = new ArrayList<>(live.size());
+        Set<AllocationId> gangs = new HashSet<>(); // never iterated
         for (Allocation allocation : live) {
             if (!allocation.slot().job().equals(job) && priority - neighbours.priority(allocation) >= PRIORITY_GAP) {
-                candidates.add(Victim.of(allocation, neighbours));
+                Victim gang = neighbours.gangOf(allocation);
+                if (gang == null) {
+                    candidates.add(Victim.of(allocation, neighbours));
+                } else if (priority - gang.priority() >= PRIORITY_GAP && gangs.add(gang.id())) {
+                    candidates.add(gang);
+                }
             }
         }
         candidates.sort(Victim.LEAST_IMPORTANT);
-        return new NodePreemption(node, live, shuttingDown, need, candidates);
+        return candidates;
     }
 }

@@ -1,9 +1,14 @@
 package dev.steppe.rank.preempt;
 
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.rank.PreemptionLoss;
 import dev.steppe.rank.VictimSearch;
 import dev.steppe.rank.Victims;
@@ -13,8 +18,11 @@ import dev.steppe.rank.score.NodeReader;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Searches victims by the rules of {@link Preemption}. Owned by one planner; caches the latest results. */
@@ -25,6 +33,10 @@ public final class PreemptionSearch implements VictimSearch {
     private @Nullable RankedAllocations[] ranked = new RankedAllocations[0]; // by node
     private @Nullable GroupNeed lastNeed;
     private @Nullable ProposedNeighbours lastNeighbours;
+    private @Nullable UnderQuota lastUnderQuota;
+
+    /** The candidates of one version of a job in one proposal. */
+    private record UnderQuota(ProposedNeighbours neighbours, JobKey job, int priority, QuotaPreemption search) {}
 
     /** A search with an empty cache. */
     public PreemptionSearch(NodeReader reader) {
@@ -34,6 +46,26 @@ public final class PreemptionSearch implements VictimSearch {
     /** Whether {@code live} is unimportant enough to make way for another job of this priority. */
     public static boolean isEvictable(AllocationCursor live, int priority, StateView view) {
         return priority - ProposedNeighbours.priorityOf(live, view) >= Preemption.PRIORITY_GAP;
+    }
+
+    /** Whether the allocations of the job are preempted all together or not at all. */
+    public static boolean isEvictedWhole(JobKey key, StateView view) {
+        JobVersion job = view.job(key);
+        return job != null && job.spec().isGang() && view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE);
+    }
+
+    /** The most that a job of this priority can free of the quota by preemption. Reads all live allocations. */
+    public static Usage evictableUsage(StateView view, String quota, int priority) {
+        Usage sum = Usage.NONE;
+        boolean mayEvict = priority > Preemption.PRIORITY_GAP && view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE);
+        for (int ordinal = 0; mayEvict && ordinal < view.nodeCount(); ordinal++) {
+            for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
+                if (quota.equals(view.quotaOf(live.job().namespace())) && isEvictable(live, priority, view)) {
+                    sum = sum.plus(Usage.of(live.resources(), live.held()));
+                }
+            }
+        }
+        return sum;
     }
 
     @Override
@@ -76,8 +108,53 @@ public final class PreemptionSearch implements VictimSearch {
         JobVersion version = request.version();
         Preemption preemption = new Preemption(version.key(), version.spec().priority(), neighboursIn(proposal));
         Node node = proposal.view().nodeAt(nodeOrdinal).node();
-        List<Allocation> shuttingDown = proposal.shuttingDownOn(nodeOrdinal);
+        List<Allocation> shuttingDown = proposal.view().follows(ApplyRule.EVICTIONS_FREE_AT_ONCE)
+                ? List.of()
+                : proposal.shuttingDownOn(nodeOrdinal);
         return preemption.of(node, proposal.liveOn(nodeOrdinal), shuttingDown, needOf(request.group(), needs));
+    }
+
+    @Override
+    public @Nullable List<Allocation> victimsUnder(
+            QuotaBudget budget, Usage need, Wish request, List<Allocation> gone, ProposedState proposal) {
+        Set<AllocationId> goneIds = new HashSet<>(); // never iterated
+        Usage freed = Usage.NONE;
+        for (Allocation victim : gone) {
+            goneIds.add(victim.id());
+            if (budget.quota()
+                    .equals(proposal.view().quotaOf(victim.slot().job().namespace()))) {
+                freed = freed.plus(Usage.of(victim));
+            }
+        }
+        budget.release(freed);
+        List<Allocation> victims = searchUnder(budget.quota(), request.version(), proposal)
+                .victims(budget, need, id -> proposal.isStopped(id) || goneIds.contains(id));
+        budget.take(freed);
+        return victims;
+    }
+
+    private QuotaPreemption searchUnder(String quota, JobVersion version, ProposedState proposal) {
+        int priority = version.spec().priority();
+        UnderQuota last = lastUnderQuota;
+        if (last != null
+                && last.neighbours().areOf(proposal)
+                && last.job().equals(version.key())
+                && last.priority() == priority) {
+            return last.search();
+        }
+        StateView view = proposal.view();
+        List<Allocation> live = new ArrayList<>();
+        for (int i = 0; i < view.nodeCount(); i++) {
+            if (rankedOn(i, view.nodeAt(i).node(), proposal).hasAnyUpTo(priority - Preemption.PRIORITY_GAP)) {
+                live.addAll(view.liveCursorOn(i)
+                        .records(row -> quota.equals(view.quotaOf(row.job().namespace()))));
+            }
+        }
+        ProposedNeighbours neighbours = neighboursIn(proposal);
+        QuotaPreemption search =
+                new QuotaPreemption(new Preemption(version.key(), priority, neighbours).candidatesAmong(live));
+        lastUnderQuota = new UnderQuota(neighbours, version.key(), priority, search);
+        return search;
     }
 
     private GroupNeed needOf(TaskGroup group, GroupRequest needs) {
@@ -94,6 +171,7 @@ public final class PreemptionSearch implements VictimSearch {
         if (last == null || !last.areOf(proposal)) {
             last = new ProposedNeighbours(proposal);
             lastNeighbours = last;
+            lastUnderQuota = null;
         }
         return last;
     }

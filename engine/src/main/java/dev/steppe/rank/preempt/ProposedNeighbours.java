@@ -10,6 +10,7 @@ import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The properties of allocations under the current plan. Caches what it reads of their jobs. */
@@ -18,6 +19,7 @@ final class ProposedNeighbours implements Neighbours {
 
     private final ProposedState proposal;
     private final Map<Kind, Facts> known = new HashMap<>(); // never iterated
+    private final Map<JobKey, Optional<Victim>> gangs = new HashMap<>(); // never iterated
 
     private record Kind(JobKey job, long createIndex, long version, String group) {}
 
@@ -52,6 +54,19 @@ final class ProposedNeighbours implements Neighbours {
     @Override
     public int evictedCount(Allocation allocation) {
         return proposal.stoppedCount(allocation.slot().job(), allocation.slot().group());
+    }
+
+    /** A plan stops all members of another job's gang or none, so the view has the answer. */
+    @Override
+    public @Nullable Victim gangOf(Allocation allocation) {
+        return gangs.computeIfAbsent(allocation.slot().job(), this::readGang).orElse(null);
+    }
+
+    private Optional<Victim> readGang(JobKey key) {
+        StateView view = proposal.view();
+        return PreemptionSearch.isEvictedWhole(key, view)
+                ? Optional.of(Victim.ofGang(view.cursorOfJob(key).records(row -> !row.isTerminal()), this))
+                : Optional.empty();
     }
 
     /** The {@link #priority} of one allocation, without a cache. */

@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * The allocations of one node in a view, the least important first, as numbers from which a lower bound of the loss is
- * computed. Valid as long as the node has the same allocations, of the same versions.
+ * computed; a gang only costs more. Valid as long as the node has the same allocations, of the same versions.
  */
 final class RankedAllocations {
     private static final int MEASURES = GroupNeed.MEASURES;
@@ -44,7 +44,7 @@ final class RankedAllocations {
         holdParts = new boolean[priorities.length];
         freed = new long[MEASURES][priorities.length];
         for (int i = 0; i < priorities.length; i++) {
-            Allocation allocation = ranked.get(i).allocation();
+            Allocation allocation = ranked.get(i).members().get(0);
             holdParts[i] = !allocation.held().isNone();
             for (int measure = 0; measure < MEASURES; measure++) {
                 freed[measure][i] = GroupNeed.freedBy(allocation, measure);
@@ -85,6 +85,11 @@ final class RankedAllocations {
     /** Whole free devices of any model. */
     int freeDevices() {
         return freeDevices;
+    }
+
+    /** Whether some allocation has at most this priority. */
+    boolean hasAnyUpTo(int priorityMax) {
+        return priorities.length > 0 && priorities[0] <= priorityMax;
     }
 
     /** The number of allocations. */

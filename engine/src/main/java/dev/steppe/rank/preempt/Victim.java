@@ -1,52 +1,68 @@
 package dev.steppe.rank.preempt;
 
-import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.rank.PreemptionLoss;
 import dev.steppe.rank.preempt.Preemption.Neighbours;
 import java.util.Comparator;
+import java.util.List;
 
 /**
- * An allocation that may be preempted.
+ * What may be preempted, but only whole: one allocation, or all live allocations of a gang.
  *
- * @param amount the resources that it holds: MHz of CPU plus MiB of memory, of which machines have about equal numbers,
- *     plus {@link #DEVICE} for each device
+ * @param priority the highest of the members
+ * @param amount the resources that the members hold, by {@link PreemptionLoss#amountOf}
  * @param crowding by how many its eviction would exceed the number of allocations that its group may lose at once
- *     ({@code migrate.max_parallel})
+ *     ({@code migrate.max_parallel}); 0 for a gang
  */
-record Victim(Allocation allocation, int priority, long amount, int crowding) {
+record Victim(List<Allocation> members, int priority, long amount, int crowding) {
     /** The order in which allocations are preempted. */
     static final Comparator<Victim> LEAST_IMPORTANT =
             Comparator.comparingInt(Victim::priority).thenComparing(Victim::id);
 
-    /** The smallest loss first, among allocations of one priority. */
-    static final Comparator<Victim> SMALLEST = Comparator.comparingLong(Victim::amount)
+    /** The smallest loss first, among victims of one priority. */
+    static final Comparator<Victim> SMALLEST = Comparator.comparingLong(Victim::cost)
             .thenComparingInt(Victim::crowding)
             .thenComparing(LEAST_IMPORTANT);
 
-    /** Outweighs the CPU and memory that usually come with a device. */
-    private static final long DEVICE = 256_000;
+    /** One more member outweighs any amount. */
+    private static final long MEMBER = 1L << 44;
 
     private static final int WHOLE = 1_000;
 
+    /** The allocation by itself, even if it belongs to a gang. */
     static Victim of(Allocation allocation, Neighbours neighbours) {
         int most = neighbours.migrateMaxParallel(allocation);
         int crowding = most == 0 ? 0 : Math.max(0, neighbours.evictedCount(allocation) + 1 - most);
-        return new Victim(allocation, neighbours.priority(allocation), amountOf(allocation), crowding);
+        return new Victim(List.of(allocation), neighbours.priority(allocation), amountOf(allocation), crowding);
+    }
+
+    /** {@code members}: at least one. */
+    static Victim ofGang(List<Allocation> members, Neighbours neighbours) {
+        return new Victim(
+                members,
+                members.stream().mapToInt(neighbours::priority).max().orElseThrow(),
+                members.stream().mapToLong(Victim::amountOf).sum(),
+                0);
     }
 
     private static long amountOf(Allocation allocation) {
-        Resources resources = allocation.resources();
-        long amount = (long) resources.cpuMhz() + resources.memoryMb();
+        long thousandths = 0;
         for (Held.Device device : allocation.held().devices()) {
-            int share = device.thousandths() == 0 ? WHOLE : device.thousandths();
-            amount += device.instances().size() * DEVICE * share / WHOLE;
+            thousandths +=
+                    (long) device.instances().size() * (device.thousandths() == 0 ? WHOLE : device.thousandths());
         }
-        return amount;
+        return PreemptionLoss.amountOf(allocation.resources(), thousandths);
     }
 
+    /** The number of members, then their amount, as one number that can be summed. */
+    long cost() {
+        return members.size() * MEMBER + amount;
+    }
+
+    /** That of the first member. */
     AllocationId id() {
-        return allocation.id();
+        return members.get(0).id();
     }
 }

@@ -1,6 +1,6 @@
 /**
- * Which less important allocations of a node should be preempted for a request that fits nowhere? Minimises the loss;
- * see {@code engine/docs/reference/preemption.md}.
+ * Which less important allocations should be preempted for a request that fits no node, or not its quota? Minimises the
+ * loss; see {@code engine/docs/reference/preemption.md}.
  *
  * <p>Input: a request and a node of a proposal ({@link dev.steppe.rank.preempt.PreemptionSearch}). Output: the victims,
  * or a lower bound of their loss. Each planner owns its search, which caches the allocations of nodes. Not here:

@@ -82,6 +82,11 @@ public final class ProposedState implements ProposedRows {
         return new AllocationId(PlacedRows.PROVISIONAL_TERM, ++lastSequence);
     }
 
+    /** The id of the row that was {@linkplain #place(PlanPlacements, int) placed} last. */
+    public AllocationId latestId() {
+        return new AllocationId(PlacedRows.PROVISIONAL_TERM, lastSequence);
+    }
+
     /** Whether the allocation was placed by the plan, not read from the view. */
     public static boolean isProvisional(AllocationId id) {
         return id.term() == PlacedRows.PROVISIONAL_TERM;

@@ -161,4 +161,9 @@ final class Neighbourhood implements Neighbours {
         int[] own = facts.get(allocation.id());
         return own.length > 2 ? own[2] : 0;
     }
+
+    @Override
+    public @Nullable Victim gangOf(Allocation allocation) {
+        return null;
+    }
 }

@@ -163,8 +163,11 @@ final class PlacementChecker {
         if (row.status().desired() == DesiredStatus.EVICT && old.status().desired() != DesiredStatus.EVICT) {
             AllocationId winnerId = row.history().preemptedBy();
             Allocation winner = winnerId == null ? null : entry.after().allocation(winnerId);
+            JobVersion job = entry.before().job(row.slot().job());
+            boolean mayBeElsewhere = (job != null && job.spec().allAtOnce())
+                    || entry.before().quotaOf(row.slot().job().namespace()) != null;
             boolean isJustified = winner != null
-                    && winner.nodeId().equals(row.nodeId())
+                    && (winner.nodeId().equals(row.nodeId()) || mayBeElsewhere)
                     && priorityOf(winner, entry.before()) > priorityOf(row, entry.before());
             findings.check(isJustified, "PL11", "evicted for " + winner, row);
             findings.met(EngineMark.ALLOCATION_EVICTED);

@@ -1,0 +1,341 @@
+package dev.steppe.planner;
+
+import dev.steppe.feasible.PlacementConstraints;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.model.quota.QuotaBudget;
+import dev.steppe.rank.PlacementChoice;
+import dev.steppe.rank.PlacementSearch;
+import dev.steppe.rank.Wish;
+import dev.steppe.rank.preempt.PreemptionSearch;
+import dev.steppe.state.StateView;
+import dev.steppe.state.proposal.PlanPlacements;
+import dev.steppe.state.proposal.ProposedState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The evictions of one plan, and its placements from the first eviction on. Each placement chooses its victims by
+ * itself, so a later victim may free enough for an earlier placement too; {@link #spare} takes such evictions back. See
+ * {@code engine/docs/reference/preemption.md}. Owned by one {@link PlanDraft}.
+ */
+final class Evictions {
+    private final ProposedState proposal;
+    private final StateView view;
+    private final PlacementSearch search;
+    private final @Nullable QuotaBudget quota; // null if evictions give nothing back to a quota of the job
+    private final int firstRow;
+    private final List<Row> rows = new ArrayList<>();
+    private final Map<AllocationId, Row> rowsById = new HashMap<>(); // never iterated
+    private final List<Unit> units = new ArrayList<>();
+    private int firstChangedRow = Integer.MAX_VALUE; // that has lost a victim or has moved
+
+    /** A placement of the plan. */
+    private static final class Row {
+        private final int number;
+        private final Wish request;
+        private final GroupContext terms;
+        private PlacementChoice choice;
+
+        Row(int number, Wish request, GroupContext terms, PlacementChoice choice) {
+            this.number = number;
+            this.request = request;
+            this.terms = terms;
+            this.choice = choice;
+        }
+
+        Usage usage() {
+            return Usage.of(choice.resources(), choice.held());
+        }
+    }
+
+    /** One allocation or a whole gang, and the placement that evicts it. */
+    private record Unit(List<Allocation> members, Row row) {
+        JobKey job() {
+            return members.get(0).slot().job();
+        }
+    }
+
+    /** A placement that has made way for a victim, and where it was. */
+    private record Withdrawn(Row row, Allocation allocation, PlacementChoice choice) {}
+
+    /** {@code firstRow} is the first placement with victims; {@code quota} is null if the job has none. */
+    Evictions(ProposedState proposal, PlacementSearch search, @Nullable QuotaFilter quota, int firstRow) {
+        this.proposal = proposal;
+        this.search = search;
+        this.firstRow = firstRow;
+        view = proposal.view();
+        this.quota = quota != null && view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE) ? quota.budget() : null;
+    }
+
+    /** Evicts the victims of the last row of {@code placements}, and places that row. */
+    void place(PlanPlacements placements, Wish request, GroupContext terms, PlacementChoice choice) {
+        Row row = new Row(placements.count() - 1, request, terms, choice);
+        Map<Object, List<Allocation>> byUnit = new LinkedHashMap<>();
+        for (Allocation victim : choice.victims()) {
+            JobKey job = victim.slot().job();
+            Object key = PreemptionSearch.isEvictedWhole(job, view) ? job : victim.id();
+            byUnit.computeIfAbsent(key, unused -> new ArrayList<>()).add(victim);
+        }
+        for (List<Allocation> members : byUnit.values()) {
+            Unit unit = new Unit(members, row);
+            units.add(unit);
+            evict(unit);
+        }
+        search.place(placements, row.number);
+        rows.add(row);
+        rowsById.put(proposal.latestId(), row);
+    }
+
+    private void evict(Unit unit) {
+        unit.members().forEach(search::stop);
+        if (quota != null) {
+            quota.release(usageOf(unit));
+        }
+    }
+
+    /** What the unit has of the job's quota. */
+    private Usage usageOf(Unit unit) {
+        return isUnderQuota(unit) ? unit.members().stream().map(Usage::of).reduce(Usage.NONE, Usage::plus) : Usage.NONE;
+    }
+
+    private boolean isUnderQuota(Unit unit) {
+        return quota != null && quota.quota().equals(view.quotaOf(unit.job().namespace()));
+    }
+
+    /**
+     * Takes back every eviction that the placements can do without, the most harmful first, and returns the placements
+     * with their new nodes and parts.
+     *
+     * @param hasStops whether the plan stops allocations of its own job
+     */
+    PlanPlacements spare(PlanPlacements placements, long planVersion, boolean hasStops) {
+        // The victims of a placement are needed unless others, or the predecessors of later rows, have freed more.
+        boolean mayHelp = rows.size() > 1 ? units.size() > 1 || hasStops : units.size() > 1 && quota != null;
+        // Apply compares a victim with the placement that evicts it, which may become another one.
+        if (!mayHelp
+                || rows.stream()
+                                .map(row -> row.request.version().spec().priority())
+                                .distinct()
+                                .count()
+                        > 1) {
+            return placements;
+        }
+        boolean mountsVolumes = rows.stream()
+                .anyMatch(row -> !row.request.group().needs().volumes().isEmpty());
+        for (int countBefore = 0; countBefore != units.size(); ) {
+            countBefore = units.size();
+            List<Unit> harmfulFirst = new ArrayList<>(units);
+            harmfulFirst.sort(Comparator.comparingInt(this::priorityOf)
+                    .thenComparingInt(unit -> unit.members().size())
+                    .reversed());
+            for (Unit unit : harmfulFirst) {
+                if (!(mountsVolumes && mayFreeVolumes(unit)) && canStay(unit, hasStops)) {
+                    units.remove(unit);
+                    firstChangedRow = Math.min(firstChangedRow, unit.row().number);
+                }
+            }
+        }
+        return firstChangedRow == Integer.MAX_VALUE ? placements : moved(placements, planVersion);
+    }
+
+    private int priorityOf(Unit unit) {
+        JobVersion job = view.job(unit.job());
+        return job == null ? 0 : job.spec().priority();
+    }
+
+    /** Whether a placement, on whatever node, may have taken over a volume from the unit. */
+    private boolean mayFreeVolumes(Unit unit) {
+        List<JobVersion> versions = view.jobVersions(unit.job());
+        return versions.isEmpty()
+                || versions.stream()
+                        .flatMap(version -> version.spec().groups().stream())
+                        .anyMatch(group -> !group.needs().volumes().isEmpty());
+    }
+
+    /** Keeps the unit if the placements in its way fit without other victims; otherwise changes nothing. */
+    private boolean canStay(Unit unit, boolean hasStops) {
+        List<Withdrawn> withdrawn = new ArrayList<>();
+        Map<String, List<Allocation>> byNode = new TreeMap<>();
+        unit.members()
+                .forEach(member -> byNode.computeIfAbsent(member.nodeId(), unused -> new ArrayList<>())
+                        .add(member));
+        byNode.forEach((nodeId, members) -> makeWay(view.node(nodeId), members, withdrawn));
+        boolean fits = quota == null || quota.shortage(usageOf(unit)) == null;
+        unit.members().forEach(search::keep);
+        if (quota != null) {
+            quota.take(usageOf(unit));
+        }
+        List<Allocation> placed = new ArrayList<>();
+        for (int i = 0; fits && i < withdrawn.size(); i++) {
+            PlacementChoice choice = chooseAgain(withdrawn.get(i).row(), hasStops);
+            fits = choice != null;
+            if (choice != null) {
+                placed.add(placeAgain(withdrawn.get(i), choice));
+            }
+        }
+        if (fits) {
+            withdrawn.forEach(this::noteMove);
+        } else {
+            placed.forEach(this::withdraw);
+            evict(unit);
+            withdrawn.forEach(before -> placeAgain(before, before.choice()));
+        }
+        return fits;
+    }
+
+    /** Withdraws the placements that have parts of {@code members}, and then the latest until they have room. */
+    private void makeWay(@Nullable NodeRow node, List<Allocation> members, List<Withdrawn> withdrawn) {
+        if (node == null) {
+            return;
+        }
+        List<Allocation> own = proposal.liveOn(node.ordinal());
+        own.removeIf(allocation -> !rowsById.containsKey(allocation.id()));
+        Collections.reverse(own);
+        for (Allocation allocation : own) {
+            if (members.stream().anyMatch(member -> member.held().sharesPartWith(allocation.held()))) {
+                withdrawn.add(withdraw(allocation));
+            }
+        }
+        Resources amount = members.stream().map(Allocation::resources).reduce(Resources.NONE, Resources::plus);
+        int countMax = node.node().equipment().allocationsMax();
+        for (Allocation allocation : own) {
+            boolean hasRoom = search.hasCapacity(node.ordinal(), amount)
+                    && (countMax == 0 || proposal.liveCountOn(node.ordinal()) + members.size() <= countMax);
+            if (!hasRoom && rowsById.containsKey(allocation.id())) {
+                withdrawn.add(withdraw(allocation));
+            }
+        }
+    }
+
+    private Withdrawn withdraw(Allocation provisional) {
+        Row row = Objects.requireNonNull(rowsById.remove(provisional.id()));
+        search.withdraw(provisional);
+        QuotaFilter filter = row.terms.quota();
+        if (filter != null) {
+            filter.budget().release(row.usage());
+        }
+        return new Withdrawn(row, provisional, row.choice);
+    }
+
+    /** The same node if the row still fits there, else any; null if it needs victims or exceeds the quota. */
+    private @Nullable PlacementChoice chooseAgain(Row row, boolean hasStops) {
+        Wish request = row.request;
+        Wish.Where there = Wish.Where.only(row.choice.node().node().id());
+        PlacementChoice choice = search.chooseWithoutVictims(
+                row.terms.request(request.ordinal(), there, false, request.canary()), (ordinal, nodeClass) -> true);
+        if (choice == null && mayMove(row, hasStops)) {
+            row.terms.feasibility().use(proposal, request.ordinal());
+            search.forgetRefusals();
+            choice = search.chooseWithoutVictims(request, row.terms);
+        }
+        QuotaFilter filter = row.terms.quota();
+        boolean isAllowed = choice != null
+                && (filter == null || filter.budget().shortage(Usage.of(choice.resources(), choice.held())) == null);
+        return isAllowed ? choice : null;
+    }
+
+    /** Apply verifies volumes and siblings row by row, before later rows have freed anything. */
+    private static boolean mayMove(Row row, boolean hasStops) {
+        Wish request = row.request;
+        return request.where().only().isEmpty()
+                && !request.where().preferred().equals(row.choice.node().node().id())
+                && request.group().needs().volumes().isEmpty()
+                && !(hasStops
+                        && PlacementConstraints.isAboutSiblings(
+                                request.version().spec(), request.group()));
+    }
+
+    private Allocation placeAgain(Withdrawn before, PlacementChoice choice) {
+        Row row = before.row();
+        row.choice = choice;
+        Allocation allocation = before.allocation().toBuilder()
+                .nodeId(choice.node().node().id())
+                .resources(choice.resources())
+                .held(choice.held())
+                .build();
+        search.place(PlanPlacements.of(allocation, choice.nodeOrdinal(), view), 0);
+        rowsById.put(proposal.latestId(), row);
+        QuotaFilter filter = row.terms.quota();
+        if (filter != null) {
+            filter.budget().take(row.usage());
+        }
+        return allocation.under(proposal.latestId());
+    }
+
+    private void noteMove(Withdrawn before) {
+        Row row = before.row();
+        firstChangedRow = Math.min(firstChangedRow, row.number);
+        ClaimFilter claims = row.terms.claims();
+        if (claims != null && row.choice.nodeOrdinal() != before.choice().nodeOrdinal()) {
+            claims.placed(row.choice.nodeOrdinal());
+        }
+    }
+
+    private PlanPlacements moved(PlanPlacements before, long planVersion) {
+        PlanPlacements after = new PlanPlacements(view, planVersion, before.count());
+        for (int number = 0; number < before.count(); number++) {
+            Plan.Place place = before.places().get(number);
+            PlanPlacements.Kind kind = before.kind(number);
+            PlacementChoice choice = number < firstRow ? null : rows.get(number - firstRow).choice;
+            if (choice != null) {
+                kind = new PlanPlacements.Kind(kind.job(), kind.group(), kind.origin(), choice.resources());
+            }
+            int node = choice == null ? before.nodeOrdinal(number) : choice.nodeOrdinal();
+            int score = choice == null ? place.score() : choice.score();
+            after.add(kind, node, place.ordinal(), search.nodeId(node), search.nodeSpecIndex(node), score)
+                    .inDeployment(place.inDeployment())
+                    .previous(place.previous())
+                    .held(choice == null ? place.held() : choice.held())
+                    .rescheduled(place.rescheduled());
+        }
+        return after;
+    }
+
+    /** The evictions for the plan, in the order of their placements. */
+    List<Plan.Eviction> forPlan() {
+        Map<String, Integer> firstOn = new HashMap<>(); // never iterated
+        rows.forEach(row -> firstOn.putIfAbsent(row.choice.node().node().id(), row.number));
+        List<Plan.Eviction> evictions = new ArrayList<>();
+        for (Unit unit : units) {
+            int place = firstChangedRow == Integer.MAX_VALUE ? unit.row().number : firstToNeed(unit, firstOn);
+            unit.members().forEach(member -> evictions.add(new Plan.Eviction(member.id(), place)));
+        }
+        evictions.sort(Comparator.comparingInt(Plan.Eviction::place));
+        return evictions;
+    }
+
+    /** Apply frees the resources of a victim only from its placement on, and now an earlier one may need them. */
+    private int firstToNeed(Unit unit, Map<String, Integer> firstOn) {
+        int place = isUnderQuota(unit) ? Math.min(unit.row().number, firstChangedRow) : Integer.MAX_VALUE;
+        for (Allocation member : unit.members()) {
+            place = Math.min(place, firstOn.getOrDefault(member.nodeId(), Integer.MAX_VALUE));
+        }
+        return place == Integer.MAX_VALUE ? unit.row().number : place;
+    }
+
+    /** The number of victims for each group that has any. */
+    SortedMap<String, Integer> countsByGroup() {
+        SortedMap<String, Integer> counts = new TreeMap<>();
+        for (Plan.Eviction eviction : forPlan()) {
+            counts.merge(rows.get(eviction.place() - firstRow).request.group().name(), 1, Integer::sum);
+        }
+        return counts;
+    }
+}

@@ -1,0 +1,316 @@
+package dev.steppe.planner;
+
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.MemberLoss;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.DesiredStatus;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Plan.StopReason;
+import dev.steppe.reconcile.ReconcileInput;
+import dev.steppe.reconcile.ReconcileResult;
+import dev.steppe.reconcile.ReconcileResult.Placement;
+import dev.steppe.reconcile.Reconciler;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the changes of a gang those of one unit; see {@code engine/docs/jobs/all-at-once.md}, Losing a member. The
+ * reconciler decides about each allocation by itself. This class holds its placements back while one member cannot be
+ * replaced, and restarts a gang by showing it the other members as lost too. Used once.
+ */
+final class GangReconciler {
+    private final JobVersion job;
+    private final Evaluation evaluation;
+    private final StateView view;
+    private final Function<AllocationCursor, ReconcileResult> reconciler;
+    private final List<Allocation> rows;
+    /** The newest allocation of each name, without canaries. */
+    private final Map<Allocation.Slot, Allocation> holders = new HashMap<>(); // never iterated
+
+    private GangReconciler(
+            JobVersion job,
+            Evaluation evaluation,
+            StateView view,
+            Function<AllocationCursor, ReconcileResult> reconciler) {
+        this.job = job;
+        this.evaluation = evaluation;
+        this.view = view;
+        this.reconciler = reconciler;
+        rows = view.allocationsOfJob(job.key());
+        rows.stream().filter(row -> !row.origin().canary()).forEach(row -> holders.put(row.slot(), row));
+    }
+
+    /**
+     * The changes for a service or batch job, gang or not.
+     *
+     * @param input what the reconciler needs if the job has these allocations
+     */
+    static ReconcileResult reconcile(
+            @Nullable JobVersion job,
+            Evaluation evaluation,
+            StateView view,
+            Function<AllocationCursor, ReconcileInput> input) {
+        return job == null || job.stopped() || !job.spec().isGang()
+                ? Reconciler.reconcile(input.apply(view.cursorOfJob(evaluation.job())))
+                : new GangReconciler(job, evaluation, view, input.andThen(Reconciler::reconcile)).result();
+    }
+
+    private ReconcileResult result() {
+        if (MemberLoss.of(job.spec()) == MemberLoss.REPLACE) {
+            Changes changes = new Changes(reconciler.apply(view.cursorOfJob(job.key())));
+            return changes.awaitsMember() && !changes.isUpdate() ? changes.withoutPlacements() : changes.wanted;
+        }
+        List<Allocation> live = rows.stream()
+                .filter(row -> !row.isTerminal() && !row.origin().canary())
+                .toList();
+        Changes changes = changesWithout(List.of(), live.isEmpty());
+        if (!live.isEmpty() && changes.losesMember(live.get(0))) {
+            changes = changesWithout(
+                    live.stream().filter(changes::isStoppedForRestart).toList(), true);
+        }
+        return changes.awaitsMember() || changes.leavesFailedMember()
+                ? changes.withoutPlacements()
+                : changes.withSharedAttempt();
+    }
+
+    /**
+     * The changes if {@code stopping} are stopped. They and the members that were stopped before look lost, which the
+     * reconciler replaces in every phase of a deployment.
+     *
+     * @param isDown whether no member runs afterwards
+     */
+    private Changes changesWithout(List<Allocation> stopping, boolean isDown) {
+        Set<AllocationId> ids = stopping.stream().map(Allocation::id).collect(Collectors.toSet()); // look-up only
+        List<Allocation> shown = rows.stream()
+                .map(row -> ids.contains(row.id()) || awaitsRestart(row, isDown) ? asLost(row) : row)
+                .toList();
+        ReconcileResult wanted = reconciler.apply(AllocationCursor.of(shown));
+        StopReason reason =
+                view.follows(ApplyRule.GANGS_RESTART_WHOLE) ? StopReason.MEMBER_LOST : StopReason.NOT_NEEDED;
+        List<Plan.Stop> stops = new ArrayList<>(wanted.stops());
+        stopping.forEach(row -> stops.add(new Plan.Stop(row.id(), false, reason)));
+        return new Changes(with(wanted, wanted.placements(), stops));
+    }
+
+    /** A failure before the current version does not keep the gang down: no update could replace that member alone. */
+    private boolean awaitsRestart(Allocation row, boolean isDown) {
+        boolean isOutdated = row.origin().jobVersion() != job.version()
+                && row.createIndex() < job.indexes().jobModifyIndex();
+        return row.history().next() == null && (wasStoppedForRestart(row) || (isDown && isOutdated && hasFailed(row)));
+    }
+
+    private static boolean wasStoppedForRestart(Allocation row) {
+        return row.status().description().equals(StopReason.MEMBER_LOST.text());
+    }
+
+    private static boolean hasFailed(Allocation row) {
+        return row.status().client() == ClientStatus.FAILED && !row.isServerTerminal();
+    }
+
+    private static Allocation asLost(Allocation row) {
+        Allocation.Status lost = Allocation.Status.of(
+                DesiredStatus.STOP, ClientStatus.LOST, row.status().health(), StopReason.LOST.text());
+        return row.toBuilder().status(lost).history(History.NONE).build();
+    }
+
+    private static ReconcileResult with(ReconcileResult wanted, List<Placement> placements, List<Plan.Stop> stops) {
+        return new ReconcileResult(
+                placements,
+                stops,
+                wanted.updates(),
+                wanted.marks(),
+                wanted.followUps(),
+                wanted.deployment(),
+                wanted.active(),
+                wanted.desiredUpdates());
+    }
+
+    /** A result of the reconciler, by allocation. No map or set is iterated. */
+    private final class Changes {
+        private final ReconcileResult wanted;
+        private final Map<AllocationId, Plan.Stop> stops = new HashMap<>();
+        private final Map<AllocationId, Placement> replacements = new HashMap<>();
+        private final Set<Allocation.Slot> placedNames = new HashSet<>();
+        private final Set<AllocationId> delayed = new HashSet<>();
+        private final Set<AllocationId> disconnecting = new HashSet<>();
+
+        Changes(ReconcileResult wanted) {
+            this.wanted = wanted;
+            wanted.stops().forEach(stop -> stops.put(stop.id(), stop));
+            for (Plan.Mark mark : wanted.marks()) {
+                if (mark.kind() == Plan.MarkKind.FOLLOW_UP) {
+                    delayed.add(mark.id());
+                } else if (mark.kind() == Plan.MarkKind.DISCONNECTED) {
+                    disconnecting.add(mark.id());
+                }
+            }
+            for (Placement placement : wanted.placements()) {
+                if (placement.previous() != null) {
+                    replacements.put(placement.previous(), placement);
+                }
+                for (int i = 0; !placement.canary() && i < placement.count(); i++) {
+                    placedNames.add(new Allocation.Slot(job.key(), placement.group(), placement.ordinal() + i));
+                }
+            }
+        }
+
+        /** Whether the row is the last of its name, which nothing takes over. */
+        private boolean isUnreplaced(Allocation row) {
+            return row.equals(holders.get(row.slot()))
+                    && row.history().next() == null
+                    && !replacements.containsKey(row.id())
+                    && !placedNames.contains(row.slot());
+        }
+
+        /** Whether a member has failed, and is not replaced now or ever. */
+        boolean leavesFailedMember() {
+            return rows.stream().anyMatch(this::isLeftFailed);
+        }
+
+        private boolean isLeftFailed(Allocation row) {
+            if (!hasFailed(row) || stops.containsKey(row.id()) || !isUnreplaced(row)) {
+                return false;
+            }
+            // The reconciler stops a surplus, but only ignores what has ended beyond the count of a batch job.
+            int count =
+                    job.spec().group(row.slot().group()).map(TaskGroup::count).orElse(0);
+            return row.slot().ordinal() < count || !job.spec().type().runsToCompletion();
+        }
+
+        /** Whether a follow-up will replace a member: after its reschedule delay, or once its client has stopped it. */
+        boolean awaitsMember() {
+            for (Allocation row : rows) {
+                Plan.Stop stop = stops.get(row.id());
+                boolean isAwaited = stop != null
+                        ? stop.lost() && stop.followUp() != 0 && isUnreplaced(row)
+                        : (delayed.contains(row.id()) || hasOpenFollowUp(row))
+                                && (isLeftFailed(row)
+                                        || (row.status().client() == ClientStatus.LOST && isUnreplaced(row)));
+                if (isAwaited) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private boolean hasOpenFollowUp(Allocation row) {
+            long followUpId = row.history().followUpEvalId();
+            Evaluation followUp = followUpId == 0 || followUpId == evaluation.id() ? null : view.evaluation(followUpId);
+            return followUp != null
+                    && !followUp.status().isTerminal()
+                    && followUp.trigger() != Evaluation.Trigger.MAX_DISCONNECT_TIMEOUT;
+        }
+
+        /** Whether a new version is being rolled out, which a member of the old version must not delay. */
+        boolean isUpdate() {
+            return !wanted.updates().isEmpty()
+                    || !wanted.deployment().create().isEmpty()
+                    || wanted.placements().stream()
+                            .anyMatch(placement ->
+                                    placement.canary() || (placement.stop() != null && !placement.rescheduled()));
+        }
+
+        /** Whether the gang has lost a member since {@code oldest}, a live one, was placed. */
+        boolean losesMember(Allocation oldest) {
+            for (Allocation row : rows) {
+                if (!row.origin().canary() && (row.isTerminal() ? hasLeftGap(row, oldest) : isLeaving(row))) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private boolean isLeaving(Allocation live) {
+            Plan.Stop stop = stops.get(live.id());
+            Placement replacement = replacements.get(live.id());
+            return stop == null
+                    ? replacement != null && replacement.rescheduled()
+                    : stop.reason() == StopReason.MIGRATING
+                            || (stop.lost() && live.history().next() == null);
+        }
+
+        /** A name that a plan has stopped is missing only if the count has grown since. */
+        private boolean hasLeftGap(Allocation ended, Allocation oldest) {
+            Placement replacement = replacements.get(ended.id());
+            if (replacement != null && replacement.stop() != null) {
+                return replacement.rescheduled();
+            }
+            return isLeftFailed(ended)
+                    || (ended.status().desired() != DesiredStatus.STOP
+                            && ended.modifyIndex() > oldest.createIndex()
+                            && ended.equals(holders.get(ended.slot()))
+                            && placedNames.contains(ended.slot()));
+        }
+
+        /** Lost members are stopped as such, and a disconnected one that must not be replaced is left alone. */
+        boolean isStoppedForRestart(Allocation live) {
+            Plan.Stop stop = stops.get(live.id());
+            boolean isAway = live.status().client() == ClientStatus.UNKNOWN || disconnecting.contains(live.id());
+            return stop == null
+                    ? !isAway
+                            || replacements.containsKey(live.id())
+                            || live.history().next() != null
+                    : !stop.lost();
+        }
+
+        /** Only what does not depend on placements. */
+        ReconcileResult withoutPlacements() {
+            return wanted.placements().isEmpty()
+                    ? wanted
+                    : new ReconcileResult(
+                            List.of(),
+                            wanted.stops(),
+                            List.of(),
+                            wanted.marks(),
+                            wanted.followUps(),
+                            new Plan.DeploymentChange(
+                                    List.of(), wanted.deployment().cancelId(), false),
+                            wanted.active(),
+                            wanted.desiredUpdates());
+        }
+
+        /** A restart after a failure is an attempt of every member, so the limit holds whichever fails next. */
+        ReconcileResult withSharedAttempt() {
+            if (wanted.placements().stream().noneMatch(placement -> placement.rescheduled() && !placement.canary())) {
+                return wanted;
+            }
+            return with(
+                    wanted, wanted.placements().stream().map(this::asAttempt).toList(), wanted.stops());
+        }
+
+        private Placement asAttempt(Placement placement) {
+            AllocationId id = placement.previous();
+            Allocation previous = id == null ? null : view.allocation(id);
+            Plan.Stop stop = id == null ? null : stops.get(id);
+            boolean isRestarted = (stop != null && stop.reason() == StopReason.MEMBER_LOST)
+                    || (previous != null && wasStoppedForRestart(previous));
+            return isRestarted
+                    ? new Placement(
+                            placement.group(),
+                            placement.ordinal(),
+                            placement.version(),
+                            placement.inDeployment(),
+                            id,
+                            placement.stop(),
+                            placement.canary(),
+                            true,
+                            placement.onlyNodeId())
+                    : placement;
+        }
+    }
+}
