@@ -337,8 +337,8 @@ public interface Engine extends AutoCloseable {
 
     /**
      * Reports the state of allocations on a node; allocations that are not named keep theirs. A deployment waits for
-     * the health of each allocation that it placed: without these reports the new version never becomes healthy, and
-     * the deployment fails at its progress deadline.
+     * the health of each allocation that it placed, or updated in place to other checks, whose health is
+     * {@code UNKNOWN} again. Without these reports, the deployment fails at its progress deadline.
      */
     CompletableFuture<EngineAnswer> report(String nodeId, List<AllocationReport> reports);
 

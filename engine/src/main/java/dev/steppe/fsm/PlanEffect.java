@@ -5,7 +5,10 @@ import dev.steppe.fsm.EntryTx.EvaluationRequest;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.HealthSource;
+import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
@@ -25,7 +28,9 @@ import dev.steppe.state.table.AllocationDraft;
 import dev.steppe.verify.PlanVerdict;
 import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -164,7 +169,7 @@ final class PlanEffect {
         }
     }
 
-    /** Moves the allocation to the current version and its deployment; it keeps the health that its client reported. */
+    /** Moves the allocation to the current version and its deployment. */
     private void update(Plan.InPlace update) {
         AllocationEdit row = AllocationRows.named(entry, update.id());
         Allocation.Origin origin = origin(current().version(), update.inDeployment(), false);
@@ -174,13 +179,46 @@ final class PlanEffect {
         if (isMoved) {
             deltas.health(row, Health.UNKNOWN);
             deltas.placed(origin.deploymentId(), row.group(), 1);
-            Health health = entry.state().follows(ApplyRule.HEALTH_STAYS_IN_PLACE) ? status.health() : Health.UNKNOWN;
+            Health health = keepsHealth(row, update.inDeployment()) ? status.health() : Health.UNKNOWN;
             deltas.updatedInPlace(origin.deploymentId(), row.group(), health);
             status = Allocation.Status.of(DesiredStatus.RUN, status.client(), health, "");
         }
         row.draft(entry.index()).origin(origin).status(status);
         row.write();
         hasChangedAllocations = true;
+    }
+
+    /** See {@code engine/docs/jobs/deployments.md}, Health. A client judges anew only for a deployment. */
+    private boolean keepsHealth(AllocationEdit row, boolean inDeployment) {
+        if (!inDeployment || !entry.state().follows(ApplyRule.HEALTH_IS_EARNED_ANEW)) {
+            return entry.state().follows(ApplyRule.HEALTH_STAYS_IN_PLACE);
+        }
+        Allocation.Origin origin = row.origin();
+        JobVersion old = entry.state().jobVersion(plan.job(), origin.jobCreateIndex(), origin.jobVersion());
+        TaskGroup before = old == null ? null : old.spec().group(row.group()).orElse(null);
+        return row.status().health() == Health.HEALTHY
+                && before != null
+                && judgesAlike(before, current().spec().group(row.group()).orElseThrow());
+    }
+
+    /** Checks are among the loose fields. Under a version without deployments, nobody may have judged by them. */
+    private static boolean judgesAlike(TaskGroup before, TaskGroup after) {
+        Update then = before.update();
+        Update now = after.update();
+        if (then.health() != now.health() || then.minHealthyTimeMs() < now.minHealthyTimeMs()) {
+            return false;
+        }
+        SortedMap<String, Opaque> passed = then.isNone() ? Collections.emptySortedMap() : looseFields(before);
+        return now.health() == HealthSource.TASK_STATES || passed.equals(looseFields(after));
+    }
+
+    /** By task; those of the group have the empty name. */
+    private static SortedMap<String, Opaque> looseFields(TaskGroup group) {
+        SortedMap<String, Opaque> fields = new TreeMap<>();
+        fields.put("", group.loose());
+        group.tasks().forEach(task -> fields.put(task.name(), task.loose()));
+        fields.values().removeIf(Opaque.NONE::equals);
+        return fields;
     }
 
     private void marks() {

@@ -19,18 +19,20 @@ import dev.steppe.reconcile.GroupUpdate;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Watches the open deployments of its region. Fails a deployment at its first unhealthy allocation if its update block
  * says so, at its progress deadline, and, without a rollout watcher, at its stall time; creates an evaluation when
- * health has changed. Time is log time. Owned by the leader agent; a new leader waits for a second before it acts on
- * deadlines.
+ * health has changed, or a node under the deployment of a system job. Time is log time. Owned by the leader agent; a
+ * new leader waits for a second before it acts on deadlines.
  *
  * <p>A deployment is judged when a journal names it or its deadline has come, so the cost of a view does not depend on
  * how many are open.
@@ -70,6 +72,8 @@ public final class DeploymentWatcher {
 
     private final boolean failsStalled;
     private final TreeMap<Long, Watched> open = new TreeMap<>();
+    /** The open deployments whose goals follow the nodes. */
+    private final TreeMap<Long, Watched> ofSystemJobs = new TreeMap<>();
     /** When to judge each open deployment; one that has changed is due at once. */
     private final DeadlineQueue<Long> deadlines = new DeadlineQueue<>();
 
@@ -95,9 +99,11 @@ public final class DeploymentWatcher {
         settledMs = nowMs + SETTLE_MS;
         TreeMap<JobKey, Long> underWay = new TreeMap<>();
         newView.forEachOpenDeployment(deployment -> {
-            open.put(deployment.id(), new Watched(deployment, newView));
+            watch(deployment, newView);
             deadlines.set(deployment.id(), AT_ONCE);
-            if (DeploymentRules.isUnderWay(deployment)) {
+            boolean followsNodes = ofSystemJobs.containsKey(deployment.id())
+                    && deployment.status().isActive();
+            if (followsNodes || DeploymentRules.isUnderWay(deployment)) {
                 underWay.put(deployment.job(), deployment.id());
             }
         });
@@ -106,9 +112,19 @@ public final class DeploymentWatcher {
         onTime(nowMs, proposals);
     }
 
+    private void watch(Deployment deployment, StateView newView) {
+        Watched watched = new Watched(deployment, newView);
+        open.put(deployment.id(), watched);
+        JobVersion job = newView.job(deployment.job());
+        if (job != null && job.spec().type().isOnEveryNode()) {
+            ofSystemJobs.put(deployment.id(), watched);
+        }
+    }
+
     /** This server no longer leads: forgets everything. */
     public void stop() {
         open.clear();
+        ofSystemJobs.clear();
         changes.clear();
         view = null;
         deadlines.clear();
@@ -133,14 +149,29 @@ public final class DeploymentWatcher {
             }
         }
         markUnhealthy(changed, proposals);
+        if (!ofSystemJobs.isEmpty() && hasNodeChanged(before, newView)) {
+            ofSystemJobs.values().stream()
+                    .map(watched -> watched.deployment)
+                    .filter(deployment -> deployment.status().isActive())
+                    .forEach(deployment -> changed.put(deployment.job(), deployment.id()));
+        }
         changed.forEach((job, id) -> changes.note(id, job, newView));
         createEvaluations(changes.take(newView), proposals);
         onTime(nowMs, proposals);
     }
 
+    /** Apply evaluates no job for a node that becomes ineligible, or that goes down without an allocation of it. */
+    private static boolean hasNodeChanged(StateView before, StateView newView) {
+        IntStream ordinals = newView.journal().sinceIndex() > before.index()
+                ? IntStream.range(0, newView.nodeCount())
+                : Arrays.stream(newView.journal().nodeOrdinals());
+        return ordinals.anyMatch(ordinal -> newView.nodeAt(ordinal).modifyIndex() > before.index());
+    }
+
     private void follow(@Nullable Deployment deployment, long id, StateView newView, SortedMap<JobKey, Long> changed) {
         if (deployment == null || deployment.status().isTerminal()) {
             open.remove(id);
+            ofSystemJobs.remove(id);
             deadlines.remove(id);
             changes.forget(id);
             return;
@@ -148,7 +179,7 @@ public final class DeploymentWatcher {
         deadlines.set(id, AT_ONCE);
         Watched watched = open.get(id);
         if (watched == null) {
-            open.put(id, new Watched(deployment, newView));
+            watch(deployment, newView);
             if (deployment.status() == DeploymentStatus.RUNNING && DeploymentRules.hasHealth(deployment)) {
                 // It may be complete already, with no report to come that would trigger an evaluation.
                 changed.put(deployment.job(), id);

@@ -339,7 +339,8 @@ public final class Planner {
             return SystemReconciler.reconcile(
                     reconcileInput(job, view.cursorOfJob(evaluation.job())),
                     new FleetNodes(view, proposal, job, this),
-                    new SystemNodeCheck(proposal, search(), job, this));
+                    new SystemNodeCheck(proposal, search(), job, this),
+                    view.evaluationsOfJob(evaluation.job()));
         }
 
         /** Only {@link #wanted} begins before the search has seen a view. */

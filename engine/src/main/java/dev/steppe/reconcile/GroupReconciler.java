@@ -389,9 +389,7 @@ final class GroupReconciler {
     private void beginDeployment() {
         int desiredTotal = destructive.cardinality() + inPlace.cardinality() + countOf(item -> true) - extraCount;
         boolean isUpdating = !destructive.isEmpty() || !inPlace.isEmpty();
-        if (update.mayBegin()
-                && desiredTotal != 0
-                && (isUpdating || !(groupAllocations.hasCurrent || deploymentContext.isDeployed()))) {
+        if (update.needsDeployment(isUpdating, desiredTotal != 0, groupAllocations.hasCurrent)) {
             update.begin(desiredTotal, reconcileDraft);
         }
     }

@@ -104,6 +104,15 @@ public final class GroupUpdate {
         return !isOver && !group.update().isNone();
     }
 
+    /**
+     * Whether the group needs a new deployment: it has allocations to update, or the version's first to place.
+     *
+     * @param hasCurrent whether there are, or were, allocations of the current version
+     */
+    boolean needsDeployment(boolean isUpdating, boolean isPlacing, boolean hasCurrent) {
+        return mayBegin() && (isUpdating || (isPlacing && !hasCurrent && !context.isDeployed()));
+    }
+
     /** Includes the group in the deployment that {@code draft} creates. */
     void begin(int total, ReconcileDraft draft) {
         isCounted = true;
@@ -136,8 +145,8 @@ public final class GroupUpdate {
 
     /**
      * Whether the deployment of {@code version} cannot get over this unhealthy allocation: it will not be rescheduled,
-     * or an operator decided on its health. Jobs that run on every node never reschedule. Other jobs need no attempt to
-     * replace what has ended without a failure.
+     * or an operator decided on its health. A service needs no attempt to replace what has ended without a failure. A
+     * system job has no attempts, and replaces only what has ended while its node was disconnected.
      */
     public static boolean isFailureFinal(Allocation allocation, JobVersion version) {
         TaskGroup group = version.spec().group(allocation.slot().group()).orElse(null);
@@ -147,11 +156,13 @@ public final class GroupUpdate {
                 || allocation.history().next() != null) {
             return false;
         }
+        if (version.spec().type().isOnEveryNode()) {
+            return !DisconnectTimeouts.hasToReconnect(allocation) || !allocation.isTerminal();
+        }
         boolean isDecided = group.update().health() == HealthSource.MANUAL && client == ClientStatus.RUNNING;
         boolean mayBeReplaced = client == ClientStatus.COMPLETE || client == ClientStatus.LOST;
         return isDecided
                 || (!mayBeReplaced
-                        && !version.spec().type().isOnEveryNode()
                         && Rescheduling.isLastAttempt(group.policies().reschedule(), allocation));
     }
 }

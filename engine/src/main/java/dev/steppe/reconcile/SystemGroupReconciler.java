@@ -1,333 +1,345 @@
 package dev.steppe.reconcile;
 
-import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.reconcile.NodeCheck.Verdict;
+import dev.steppe.reconcile.ReconcileResult.Placement;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconciles one group of a system job on all nodes; see {@code engine/docs/jobs/system-jobs.md}, Full nodes. Used
- * once: report every allocation and every free name, then call {@link #evaluate}, then {@link #place}.
+ * Reconciles one group of a system or sysbatch job on all nodes; see {@code engine/docs/jobs/system-jobs.md}. Used
+ * once: {@link #classify} every allocation, then {@link #evaluate}, then {@link #add}.
  */
 final class SystemGroupReconciler {
-    private static final Comparator<NodePlacement> BY_NODE = Comparator.comparingInt(
-                    (NodePlacement placement) -> placement.node().ordinal())
-            .thenComparingInt(NodePlacement::ordinal);
+    private static final Comparator<Allocation> BY_AGE = Comparator.comparingLong(Allocation::createIndex)
+            .thenComparingLong(allocation -> allocation.history().createTimeMs())
+            .thenComparing(Allocation::id);
+    /** Nodes without capacity come last, so that they never block the others; nodes with nothing to lose come first. */
+    private static final Comparator<Target> IN_TURN = Comparator.comparing((Target target) -> !target.fits())
+            .thenComparing(target ->
+                    target.previous() != null && target.previous().status().health() != Health.UNHEALTHY)
+            .thenComparingInt(target -> target.node().ordinal())
+            .thenComparingInt(Target::ordinal);
 
-    private final ReconcileInput reconcileInput;
+    final GroupUpdate update;
+    /** The placements whose nodes lack capacity. */
+    final List<Placement> waiting = new ArrayList<>();
+
+    private final ReconcileInput input;
     private final JobVersion job;
     private final TaskGroup group;
-    private final DeploymentContext deploymentContext;
-    private final boolean isDeployable;
+    private final DeploymentContext context;
+    private final ReconcileDraft draft;
+    private final long requestIndex;
     private final DesiredUpdateCounts counts = new DesiredUpdateCounts();
-    private final List<Allocation> ignored = new ArrayList<>();
-    private final List<Allocation> disconnecting = new ArrayList<>();
-    private final List<Allocation> changed = new ArrayList<>();
-    private final List<FreeSlot> vacancies = new ArrayList<>();
-    private final List<Allocation> inPlace = new ArrayList<>();
-    private final List<NodePlacement> missing = new ArrayList<>();
-    private final List<NodePlacement> destructive = new ArrayList<>();
+    private final Set<Name> live = new HashSet<>(); // never iterated
+    private final Map<Name, Allocation> ended = new HashMap<>(); // never iterated
+    private final Set<AllocationId> reconnected = new LinkedHashSet<>();
+    /** Allocations that hold their names as they are. */
+    private final List<Allocation> kept = new ArrayList<>();
+
+    private final List<Allocation> outdated = new ArrayList<>();
+    /** Outdated allocations on nodes that were closed after the current version was submitted. */
+    private final List<Allocation> closed = new ArrayList<>();
+    /** Outdated allocations on nodes that the current version excludes. */
     private final List<Allocation> ruledOut = new ArrayList<>();
-    private int ruledOutCount;
 
-    /** A free name on a node where the group should run. */
-    private record FreeSlot(
-            NodeRow node, int ordinal, @Nullable Allocation last) {}
+    private final List<Allocation> inPlace = new ArrayList<>();
+    private final List<Target> missing = new ArrayList<>();
+    private final List<Target> destructive = new ArrayList<>();
+    private boolean hasExcludedNodes;
+    private boolean stopsMember;
 
-    /** {@code isDeployable}: whether the version may get a deployment, which the existing nodes could complete. */
+    private record Name(String nodeId, int ordinal) {}
+
+    /** A name on a node where the current version should run; {@code previous} is its current or last holder. */
+    private record Target(
+            NodeRow node, int ordinal, @Nullable Allocation previous, boolean fits) {}
+
+    /** {@code requestIndex}: the last entry that created a version, or in which an operator evaluated the job. */
     SystemGroupReconciler(
-            ReconcileInput reconcileInput,
+            ReconcileInput input,
             JobVersion job,
             TaskGroup group,
-            DeploymentContext deploymentContext,
-            boolean isDeployable) {
-        this.reconcileInput = reconcileInput;
+            DeploymentContext context,
+            ReconcileDraft draft,
+            long requestIndex) {
+        this.input = input;
         this.job = job;
         this.group = group;
-        this.deploymentContext = deploymentContext;
-        this.isDeployable = isDeployable;
+        this.context = context;
+        this.draft = draft;
+        this.requestIndex = requestIndex;
+        update = new GroupUpdate(input, job, group, context);
     }
 
-    TaskGroup group() {
-        return group;
-    }
-
-    DesiredUpdateCounts counts() {
-        return counts;
-    }
-
-    /** Reports an allocation that stays as it is. */
-    void ignore(Allocation allocation) {
-        ignored.add(allocation);
-    }
-
-    /** Reports an allocation whose node has just disconnected. */
-    void disconnect(Allocation allocation) {
-        counts.disconnect++;
-        disconnecting.add(allocation);
-    }
-
-    /** Reports an allocation whose node has reconnected: it stays as it is, or needs an update. */
-    void reconnect(Allocation allocation) {
-        counts.reconnect++;
-        if (SystemAllocationClassifier.isCurrent(allocation, job)) {
-            ignored.add(allocation);
-            counts.ignore--; // already counted as reconnected
+    /** Applies the first matching rule of {@code engine/docs/jobs/system-jobs.md}, What happens to an allocation. */
+    void classify(Allocation allocation, SystemNodes systemNodes) {
+        Name name = new Name(allocation.nodeId(), allocation.slot().ordinal());
+        NodeRow node = input.nodes().node(allocation.nodeId());
+        if (allocation.isTerminal()) {
+            end(name, allocation);
+            if (isMember(allocation) && GroupUpdate.isFailureFinal(allocation, job)) {
+                update.note(allocation.origin(), Health.UNHEALTHY); // Whatever has become of its node.
+            }
+        } else if (node == null || node.status() == NodeStatus.DOWN) {
+            stop(allocation, StopReason.LOST);
+        } else if (name.ordinal() >= group.count()) {
+            stop(allocation, StopReason.NOT_NEEDED);
+        } else if (allocation.history().transition().migrate()) {
+            stop(allocation, StopReason.MIGRATING);
+            end(name, allocation);
+        } else if (node.isReady()
+                && UnstartableAllocations.includes(allocation.status().client(), allocation.origin(), input)) {
+            stop(allocation, StopReason.NOT_NEEDED);
         } else {
-            changed.add(allocation);
+            live.add(name);
+            classifyLive(allocation, node, systemNodes);
         }
     }
 
-    /** Reports an allocation that runs another version. */
-    void change(Allocation allocation) {
-        changed.add(allocation);
-    }
-
-    /** Reports a name that is free on this node; {@code last} was its last holder. */
-    void vacate(NodeRow node, int ordinal, @Nullable Allocation last) {
-        vacancies.add(new FreeSlot(node, ordinal, last));
-    }
-
-    /** Finds out what to place, and which nodes can take it. */
-    void evaluate(NodeCheck check) {
-        SpecDifference difference = new SpecDifference(reconcileInput, job, group);
-        if (deploymentContext.isHalted()) {
-            halt();
+    private void classifyLive(Allocation allocation, NodeRow node, SystemNodes systemNodes) {
+        ClientStatus client = allocation.status().client();
+        boolean isDisconnected = node.status() == NodeStatus.DISCONNECTED;
+        if (isDisconnected && client == ClientStatus.RUNNING) {
+            draft.marks.add(new Plan.Mark(allocation.id(), Plan.MarkKind.DISCONNECTED, 0));
+            counts.disconnect++;
         }
-        for (Allocation allocation : changed) {
-            if (difference.of(allocation) == SpecDifference.Verdict.DESTRUCTIVE) {
-                checkReplacement(allocation, check);
-            } else {
+        if (isDisconnected || client == ClientStatus.UNKNOWN || node.eligibility() == NodeRow.Eligibility.DRAINING) {
+            kept.add(allocation);
+            return;
+        }
+        if (DisconnectTimeouts.hasToReconnect(allocation)) {
+            reconnected.add(allocation.id());
+        }
+        String pool = job.spec().nodePool();
+        boolean isClosed = !node.isReady()
+                && (pool.equals(Job.ALL_POOL) || pool.equals(node.node().nodePool()));
+        if (!isClosed && !systemNodes.isCandidate(node)) {
+            stop(allocation, StopReason.NOT_NEEDED);
+        } else if (isCurrent(allocation) || context.isHalted()) {
+            kept.add(allocation);
+        } else if (isClosed && node.modifyIndex() <= job.indexes().jobModifyIndex()) {
+            stop(allocation, StopReason.NOT_NEEDED);
+        } else {
+            (isClosed ? closed : outdated).add(allocation);
+        }
+    }
+
+    private void end(Name name, Allocation allocation) {
+        ended.merge(name, allocation, (before, next) -> BY_AGE.compare(before, next) > 0 ? before : next);
+    }
+
+    private void stop(Allocation allocation, StopReason reason) {
+        draft.stop(allocation, reason, 0);
+        stopsMember |= isMember(allocation);
+        counts.migrate += reason == StopReason.MIGRATING ? 1 : 0;
+        counts.stop += reason == StopReason.MIGRATING ? 0 : 1;
+    }
+
+    /** Finds out what to place on the {@code nodes} that should run the group, and which of them have capacity. */
+    void evaluate(List<NodeRow> nodes, NodeCheck check) {
+        SpecDifference difference = new SpecDifference(input, job, group);
+        for (Allocation allocation : outdated) {
+            NodeRow node = input.nodes().node(allocation.nodeId());
+            if (difference.of(allocation) != SpecDifference.Verdict.DESTRUCTIVE) {
                 inPlace.add(allocation);
+            } else if (node == null || !target(node, allocation.slot().ordinal(), allocation, check, destructive)) {
+                ruledOut.add(allocation);
             }
         }
-        boolean runsOnce = job.spec().type() == JobType.SYSBATCH;
-        for (FreeSlot slot : vacancies) {
-            Allocation last = slot.last();
-            if (last == null || !runsOnce) {
-                add(nodePlacement(slot.node(), slot.ordinal(), last, check), missing);
-            } else if (difference.of(last) == SpecDifference.Verdict.DESTRUCTIVE) {
-                add(nodePlacement(slot.node(), slot.ordinal(), last, check), destructive);
-            } else {
-                ignored.add(last);
+        for (NodeRow node : nodes) {
+            for (int ordinal = 0; ordinal < group.count(); ordinal++) {
+                Name name = new Name(node.node().id(), ordinal);
+                if (!live.contains(name)) {
+                    fill(node, ordinal, ended.get(name), difference, check);
+                }
             }
         }
-        destructive.sort(BY_NODE);
-        missing.sort(BY_NODE);
+        destructive.sort(IN_TURN);
     }
 
-    /** After the version was given up in its rollout, only lost allocations are replaced. */
-    private void halt() {
-        ignored.addAll(changed);
-        changed.clear();
-        vacancies.removeIf(slot -> slot.last() == null);
-    }
-
-    private void checkReplacement(Allocation allocation, NodeCheck check) {
-        NodeRow node = reconcileInput.nodes().node(allocation.nodeId());
-        if (node == null || !add(nodePlacement(node, allocation.slot().ordinal(), allocation, check), destructive)) {
-            ruledOut.add(allocation);
+    /** Decides about a name without a live holder; {@code last} is null if it never had one. */
+    private void fill(
+            NodeRow node, int ordinal, @Nullable Allocation last, SpecDifference difference, NodeCheck check) {
+        boolean runsOnce = job.spec().type().runsToCompletion();
+        if (last == null ? !context.isHalted() : !runsOnce && isReplaced(last, node)) {
+            target(node, ordinal, last, check, missing);
+        } else if (last != null) {
+            if (runsOnce ? difference.of(last) == SpecDifference.Verdict.DESTRUCTIVE : !isCurrent(last)) {
+                target(node, ordinal, last, check, destructive);
+            } else if (!draft.isStopped(last.id())) {
+                kept.add(last);
+            }
         }
-    }
-
-    private NodePlacement nodePlacement(NodeRow node, int ordinal, @Nullable Allocation previous, NodeCheck check) {
-        Allocation replaced = previous == null || previous.isTerminal() ? null : previous;
-        return new NodePlacement(node, ordinal, previous, check.of(node, group, ordinal, replaced));
-    }
-
-    private boolean add(NodePlacement nodePlacement, List<NodePlacement> to) {
-        boolean isCandidate = nodePlacement.verdict() != Verdict.FILTERED;
-        if (isCandidate) {
-            to.add(nodePlacement);
-        } else {
-            ruledOutCount++;
-        }
-        return isCandidate;
-    }
-
-    /** The number of allocations once the current version runs everywhere: one for each name on each candidate. */
-    int desiredTotal() {
-        return ignored.size() + inPlace.size() + destructive.size() + missing.size();
     }
 
     /**
-     * Whether the current version needs a new deployment for this group; see {@code engine/docs/jobs/system-jobs.md},
-     * Updates.
+     * Whether the ended allocation of a system job is replaced on its node. After a crash or an operator's stop, that
+     * takes an event that is newer than its row; see {@code engine/docs/jobs/system-jobs.md}, Ended allocations.
      */
+    private boolean isReplaced(Allocation last, NodeRow node) {
+        Drains.Ended drain = node.drains().last();
+        boolean mayBeDrained =
+                drain != null && drain.endTimeMs() > last.history().createTimeMs();
+        boolean isWanted =
+                last.history().transition().migrate() ? mayBeDrained || isMember(last) : last.isServerTerminal();
+        Deployment current = context.current();
+        long haltIndex = current != null && context.isHalted() ? current.modifyIndex() : 0;
+        return isWanted
+                || DisconnectTimeouts.hasToReconnect(last)
+                || last.modifyIndex() <= Math.max(Math.max(requestIndex, haltIndex), node.modifyIndex());
+    }
+
+    /** Adds the name to {@code targets}; false if a constraint excludes the node. */
+    private boolean target(
+            NodeRow node, int ordinal, @Nullable Allocation previous, NodeCheck check, List<Target> targets) {
+        Verdict verdict = check.of(node, group, ordinal, isRunning(previous) ? previous : null);
+        hasExcludedNodes |= verdict == Verdict.FILTERED;
+        return verdict != Verdict.FILTERED && targets.add(new Target(node, ordinal, previous, verdict == Verdict.FITS));
+    }
+
+    private int changeCount() {
+        return inPlace.size() + destructive.size() + missing.size();
+    }
+
     boolean needsDeployment() {
-        if (!hasDeployments() || !isDeployable) {
-            return false;
-        }
-        return !inPlace.isEmpty()
-                || !destructive.isEmpty()
-                || missing.stream().anyMatch(nodePlacement -> !isCurrent(nodePlacement));
-    }
-
-    private boolean isCurrent(NodePlacement nodePlacement) {
-        Allocation previous = nodePlacement.previous();
-        return previous != null && SystemAllocationClassifier.isCurrent(previous, job);
-    }
-
-    /** Whether the group takes part in deployments at all. */
-    boolean hasDeployments() {
-        return job.spec().type() == JobType.SYSTEM && !group.update().isNone();
+        boolean hasCurrent = kept.stream().anyMatch(this::isCurrent);
+        return update.needsDeployment(changeCount() > missing.size(), !missing.isEmpty(), hasCurrent);
     }
 
     /** Whether the group runs nowhere because constraints exclude every candidate node. */
     boolean isRuledOut() {
-        return ruledOutCount > 0 && desiredTotal() == 0 && ruledOut.isEmpty();
-    }
-
-    /** The goal of the deployment for this group. */
-    Plan.GroupGoal goal() {
-        Deployment.GroupState state = deploymentContext.groupState(group.name());
-        int before = state == null ? 0 : state.canaries().desiredCount();
-        return new Plan.GroupGoal(group.name(), desiredTotal(), isCanarying() ? canaryCount() : before);
-    }
-
-    /** Whether the group has reached the deployment's goal. */
-    boolean isComplete() {
-        Deployment.GroupState state = deploymentContext.groupState(group.name());
-        return state == null
-                || (!isCanarying() && !state.canaries().isWaiting() && state.healthyCount() >= desiredTotal());
+        return hasExcludedNodes && changeCount() == 0 && kept.isEmpty() && ruledOut.isEmpty();
     }
 
     /**
-     * Adds the changes of the group to the draft.
+     * Adds the changes of the group to the draft; returns whether the group is complete and healthy.
      *
      * @param isCreated whether this reconciliation creates a deployment
      */
-    void place(boolean isCreated, SystemReconcileDraft draft) {
-        boolean isCounted = isCreated
-                ? hasDeployments()
-                : deploymentContext.active() != null && deploymentContext.groupState(group.name()) != null;
-        for (Allocation allocation : inPlace) {
-            draft.updates.add(new Plan.InPlace(allocation.id(), isCounted));
+    boolean add(boolean isCreated) {
+        boolean begins = isCreated && update.mayBegin();
+        int missingCanaries = begins || update.isCounted() ? missingCanaries() : 0;
+        int desiredTotal =
+                changeCount() + (int) kept.stream().filter(this::isMember).count();
+        if (begins) {
+            update.begin(desiredTotal, draft);
         }
-        boolean isCanarying = isCanarying();
-        for (NodePlacement nodePlacement : missing) {
-            boolean replacesCanary = isCounted && isCanarying && isLostCanary(nodePlacement);
-            counts.canary += replacesCanary ? 1 : 0;
-            draft.add(wanted(nodePlacement, isCounted, replacesCanary), nodePlacement);
+        update.adjust(desiredTotal, draft); // Nodes come and go.
+        inPlace.forEach(allocation -> draft.updates.add(new Plan.InPlace(allocation.id(), update.isCounted())));
+        for (Target target : missing) {
+            place(target, update.isCanarying() && update.isCounted() && isCanary(target.previous()));
         }
-        int count = isCanarying ? Math.min(limit(), missingCanaryCount()) : limit();
-        for (NodePlacement placement : withCapacityFirst(destructive, count)) {
-            counts.canary += isCanarying ? 1 : 0;
-            draft.add(wanted(placement, isCounted, isCanarying), placement);
+        int count = Math.min(limit(), update.isCanarying() ? missingCanaries : destructive.size());
+        destructive.subList(0, count).forEach(target -> place(target, update.isCanarying()));
+        if (update.isRolling()) {
+            ruledOut.forEach(allocation -> stop(allocation, StopReason.NOT_NEEDED));
         }
-        if (!isCanarying && !isHeld()) {
-            ruledOut.forEach(allocation -> draft.stop(allocation, Plan.StopReason.NOT_NEEDED));
-            counts.stop += ruledOut.size();
+        if (update.isRolling() && update.isCounted()) {
+            closed.forEach(allocation -> stop(allocation, StopReason.NOT_NEEDED));
         }
+        reconnected.forEach(id -> draft.marks.add(new Plan.Mark(id, Plan.MarkKind.RECONNECTED, 0)));
+        counts.reconnect = reconnected.size();
+        counts.ignore = kept.size() - counts.disconnect;
+        counts.ignore -= (int)
+                kept.stream().filter(row -> reconnected.contains(row.id())).count();
         counts.place = missing.size();
-        counts.ignore += ignored.size();
         counts.inPlace = inPlace.size();
         counts.destructive = destructive.size();
+        draft.desiredUpdates.put(group.name(), counts.total());
+        return changeCount() == 0 && !stopsMember && update.isHealthy();
     }
 
-    private ReconcileResult.Placement wanted(NodePlacement nodePlacement, boolean isCounted, boolean isCanary) {
-        return new ReconcileResult.Placement(
-                group.name(),
-                nodePlacement.ordinal(),
-                deploymentContext.isHalted() ? stableVersion() : job,
-                isCounted,
-                nodePlacement.previousId(),
-                nodePlacement.stop(),
-                isCanary,
-                false,
-                nodePlacement.node().node().id());
-    }
-
-    /** The version of replacements while the current version is halted: the stable version if it has this group. */
-    private JobVersion stableVersion() {
-        JobVersion stable = reconcileInput.stable();
-        return stable != null && stable.spec().group(group.name()).isPresent() ? stable : job;
-    }
-
-    /** Puts nodes without capacity last, so that they never block the others. */
-    private static List<NodePlacement> withCapacityFirst(List<NodePlacement> candidates, int count) {
-        List<NodePlacement> sorted = new ArrayList<>(candidates);
-        sorted.sort(Comparator.comparing((NodePlacement nodePlacement) -> !nodePlacement.hasCapacity()));
-        return sorted.subList(0, Math.min(count, sorted.size()));
-    }
-
-    /** Whether the current version is paused or failed: no allocation is updated to it. */
-    private boolean isHeld() {
-        return hasDeployments() && (deploymentContext.isPaused() || deploymentContext.isFailed());
-    }
-
-    /** How many allocations this reconciliation may replace. */
+    /** Without a deployment nobody watches health, so an allocation takes its turn until it has started. */
     private int limit() {
-        if (isHeld()) {
-            return 0;
+        int startingCount = 0;
+        for (Allocation allocation : kept) {
+            update.note(allocation.origin(), allocation.status().health());
+            boolean isStarting = !allocation.isTerminal() && allocation.status().client() == ClientStatus.PENDING;
+            startingCount += isStarting && isCurrent(allocation) ? 1 : 0;
         }
-        if (!hasDeployments()) {
-            return Integer.MAX_VALUE;
+        for (Target target : missing) {
+            if (target.previous() != null) {
+                update.note(target.previous().origin(), Health.UNKNOWN); // Its replacement takes over its turn.
+            }
         }
-        return Math.max(0, group.update().maxParallel() - waitingCount(ignored) - waitingCount(disconnecting));
-    }
-
-    /** How many of the allocations belong to the active deployment and await their health. */
-    private int waitingCount(List<Allocation> allocations) {
-        Deployment active = deploymentContext.active();
-        int waitingCount = 0;
-        for (Allocation allocation : allocations) {
-            boolean isWaitedFor = active != null
-                    && allocation.origin().deploymentId() == active.id()
-                    && allocation.status().health() == Health.UNKNOWN;
-            waitingCount += isWaitedFor ? 1 : 0;
-        }
-        return waitingCount;
+        return Math.max(0, update.limit() - (update.isCounted() ? 0 : startingCount));
     }
 
     /**
-     * Whether only canaries of the current version may replace other allocations for now. While the deployment waits
-     * for them, they are replaced and recounted even if nothing is left to update, or it could never be promoted.
+     * The number of outdated allocations to replace with canaries, which are a percentage of the nodes involved. The
+     * tasks of the stable version need none: a rollback must not wait for a promotion.
      */
-    private boolean isCanarying() {
-        Deployment.GroupState state = deploymentContext.groupState(group.name());
-        boolean isPromoted = state != null && state.canaries().promoted();
-        boolean isDeployed = state != null || isDeployable;
-        return hasDeployments()
-                && group.update().canary() > 0
-                && isDeployed
-                && !isPromoted
-                && job.version() != 0
-                && (!destructive.isEmpty() || (state != null && state.canaries().isWaiting()));
+    private int missingCanaries() {
+        JobVersion stable = input.stable();
+        boolean isProven = stable != null && !SpecDifference.isDestructive(stable.spec(), job.spec(), group.name());
+        boolean isTried = update.isCanarying() || (job.version() != 0 && !isProven);
+        if (!isTried || !update.wantsCanaries(!destructive.isEmpty())) {
+            return 0;
+        }
+        long presentCount = kept.stream().filter(this::isCanary).count()
+                + missing.stream().map(Target::previous).filter(this::isCanary).count();
+        long share = (group.update().canary() * (destructive.size() + presentCount) + 99) / 100;
+        int wantedCount = (int) Math.min(share, group.update().maxParallel());
+        update.awaitCanaries(wantedCount);
+        return (int) Math.max(0, Math.min(wantedCount - presentCount, destructive.size()));
     }
 
-    /** The desired number of canaries: a percentage of the nodes involved, at most max_parallel. */
-    private int canaryCount() {
-        long inPlay = destructive.size() + presentCanaryCount();
-        long percent = group.update().canary();
-        return (int) Math.min((percent * inPlay + 99) / 100, group.update().maxParallel());
+    private void place(Target target, boolean isCanary) {
+        Allocation previous = target.previous();
+        AllocationId id = previous == null ? null : previous.id();
+        Plan.Stop stop = id != null && isRunning(previous) ? new Plan.Stop(id, false, StopReason.UPDATED) : null;
+        String nodeId = target.node().node().id();
+        Placement placement = new Placement(
+                group.name(),
+                target.ordinal(),
+                update.version(),
+                update.isCounted(),
+                id,
+                stop,
+                isCanary,
+                false,
+                nodeId);
+        (!target.fits() ? waiting : stop == null ? draft.places : draft.destructive).add(placement);
+        reconnected.remove(id);
+        counts.canary += isCanary ? 1 : 0;
     }
 
-    private int missingCanaryCount() {
-        return (int) Math.max(0, canaryCount() - presentCanaryCount());
+    private boolean isRunning(@Nullable Allocation allocation) {
+        return allocation != null && !allocation.isTerminal() && !draft.isStopped(allocation.id());
     }
 
-    /** The canaries that run, and those that ended and are replaced on the same node. */
-    private long presentCanaryCount() {
-        return ignored.stream().filter(this::isCanary).count()
-                + missing.stream().filter(this::isLostCanary).count();
+    private boolean isCanary(@Nullable Allocation allocation) {
+        return allocation != null && allocation.origin().canary() && isCurrent(allocation);
     }
 
-    private boolean isLostCanary(NodePlacement nodePlacement) {
-        Allocation previous = nodePlacement.previous();
-        return previous != null && isCanary(previous);
+    /** Whether it belongs to the active deployment. */
+    private boolean isMember(Allocation allocation) {
+        Deployment active = context.active();
+        return active != null && allocation.origin().deploymentId() == active.id();
     }
 
-    private boolean isCanary(Allocation allocation) {
-        return allocation.origin().canary() && SystemAllocationClassifier.isCurrent(allocation, job);
+    private boolean isCurrent(Allocation allocation) {
+        return allocation.origin().isOf(job);
     }
 }

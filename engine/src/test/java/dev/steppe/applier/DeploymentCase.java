@@ -8,6 +8,7 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.leader.DeploymentWatcher;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.node.NodeRow.Eligibility;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
@@ -122,6 +123,8 @@ final class DeploymentCase {
                 return response.equals("done") ? "" : response;
             }
             case "stop" -> region.write(new Command.StopJob(key));
+            case "evaluate" -> region.write(new Command.EvaluateJob(key, false));
+            case "close" -> region.write(new Command.SetEligibility(List.of(line.word(1)), Eligibility.INELIGIBLE));
             case "leader" -> changeLeader();
             case "healthy" -> report(line, key, ClientStatus.RUNNING, Health.HEALTHY);
             case "unhealthy" -> report(line, key, ClientStatus.RUNNING, Health.UNHEALTHY);

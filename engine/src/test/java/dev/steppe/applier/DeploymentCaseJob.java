@@ -4,6 +4,7 @@ import dev.steppe.cases.CaseLine;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.HealthSource;
@@ -38,13 +39,13 @@ final class DeploymentCaseJob {
         env.put("RELEASE", release);
         Update update = Update.DEFAULT.toBuilder()
                 .maxParallel(line.number("mp", 1))
-                .minHealthyTimeMs(1_000)
+                .minHealthyTimeMs(line.number("min-healthy", 1_000))
                 .healthyDeadlineMs(2_000)
                 .progressDeadlineMs(line.number("deadline", 60) * 1_000L)
                 .canary(line.number("canary", 0))
                 .autoPromote(line.has("auto-promote"))
                 .autoRevert(line.has("auto-revert"))
-                .health(line.has("manual") ? HealthSource.MANUAL : HealthSource.CHECKS)
+                .health(line.oneOf(HealthSource.class, HealthSource.CHECKS))
                 .build();
         int attempts = line.number("attempts", -1);
         Reschedule reschedule =
@@ -58,6 +59,9 @@ final class DeploymentCaseJob {
                         Task.of("server", "exec", 100, 100).withEnv(env))
                 .withUpdate(update)
                 .withConstraints(constraints);
-        return group.with(group.preferences(), group.policies().withReschedule(reschedule), group.needs());
+        return group.toBuilder()
+                .loose(Opaque.of(line.text("check", "")))
+                .build()
+                .withReschedule(reschedule);
     }
 }

@@ -4,12 +4,14 @@ import dev.steppe.cases.CaseFile;
 import dev.steppe.cases.CaseLine;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeRow.Eligibility;
@@ -19,6 +21,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
@@ -32,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -48,6 +52,8 @@ final class SystemCasesTest {
     private static final class Play {
         private final SystemWorld world = new SystemWorld();
         private long sequence;
+        /** The entry of the line; each line changes the state after the lines above it. */
+        private long index = 100;
 
         void play(List<CaseLine> lines) {
             for (CaseLine line : lines) {
@@ -78,7 +84,10 @@ final class SystemCasesTest {
         }
 
         private void read(CaseLine line) {
+            index++;
             switch (line.word(0)) {
+                case "evaluate" -> world.evaluations.add(SystemWorld.evaluation(Trigger.JOB_REGISTER, index));
+                case "other-event" -> world.evaluations.add(SystemWorld.evaluation(Trigger.NODE_UPDATE, index));
                 case "nodes" -> line.numbers(1).forEach(number -> world.nodes.put(number, node(number, line)));
                 case "gone" -> line.numbers(1).forEach(world.nodes::remove);
                 case "job" -> submit(line);
@@ -88,7 +97,6 @@ final class SystemCasesTest {
                 case "rules-out" -> judge(line, Verdict.FILTERED);
                 case "full" -> judge(line, Verdict.EXHAUSTED);
                 case "fits" -> line.numbers(1).forEach(number -> world.verdicts.remove("n" + number));
-                case "at" -> world.nowMs = Long.parseLong(line.word(1));
                 default -> throw new IllegalArgumentException(line.text());
             }
         }
@@ -97,7 +105,7 @@ final class SystemCasesTest {
             line.numbers(1).forEach(number -> world.verdicts.put("n" + number, verdict));
         }
 
-        private static NodeRow node(int number, CaseLine line) {
+        private NodeRow node(int number, CaseLine line) {
             Node plain = Node.of("n" + number, line.text("dc", "dc1"), Resources.NONE);
             Node node = new Node(
                     plain.id(),
@@ -111,7 +119,9 @@ final class SystemCasesTest {
                     plain.equipment());
             NodeStatus status = line.oneOf(NodeStatus.class, NodeStatus.READY);
             Eligibility eligibility = line.oneOf(Eligibility.class, Eligibility.ELIGIBLE);
-            return new NodeRow(node, status, number, 1, 1, 1, eligibility);
+            Drains.Ended drain = new Drains.Ended(Drains.Outcome.CANCELLED, 1, 2, new TreeMap<>());
+            Drains drains = line.has("drained") ? new Drains(null, drain) : Drains.NONE;
+            return new NodeRow(node, status, number, 1, 1, index, eligibility, drains);
         }
 
         private void submit(CaseLine line) {
@@ -119,7 +129,11 @@ final class SystemCasesTest {
             for (long earlier = 0; earlier < version; earlier++) {
                 world.versions.put(earlier, JobFixture.row(job(CaseLine.of("job release=old")), earlier));
             }
-            world.versions.put(version, JobFixture.row(job(line), version, false, line.has("stopped")));
+            Job job = job(line);
+            JobVersion.Indexes indexes = new JobVersion.Indexes(10, index, index, 0);
+            world.versions.put(
+                    version,
+                    new JobVersion(job, version, version, job.hashCode(), false, line.has("stopped"), 0, indexes));
         }
 
         private static Job job(CaseLine line) {
@@ -159,8 +173,8 @@ final class SystemCasesTest {
                     null,
                     0,
                     new Allocation.Status(desired, client, health, ""),
-                    sequence,
-                    sequence,
+                    index,
+                    index,
                     Held.NONE,
                     history);
             world.allocations.values().removeIf(before -> before.nodeId().equals(allocation.nodeId()));
@@ -188,8 +202,8 @@ final class SystemCasesTest {
                     "",
                     List.of(web),
                     null,
-                    50,
-                    50);
+                    index,
+                    index);
         }
 
         private static String text(SystemReconcileResult result) {

@@ -87,7 +87,9 @@ final class SystemConvergenceTest {
             for (int round = 0; round < ROUNDS_MAX; round++) {
                 ReconcileResult result = world.reconcile().reconcileResult();
                 check(result);
-                if (!apply(result) && !reportHealth()) {
+                boolean hasChanged = apply(result);
+                assertFalse(apply(world.reconcile().reconcileResult()), "seed " + seed + ": a second pass has work");
+                if (!hasChanged && !reportHealth()) {
                     checkEnd();
                     return;
                 }

@@ -12,6 +12,7 @@ import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.reconcile.NodeCheck.Verdict;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,38 +26,41 @@ final class SystemWorld implements SystemNodes, NodeCheck, ReconcileInput.NodeSt
     final TreeMap<AllocationId, Allocation> allocations = new TreeMap<>();
     final Map<String, Verdict> verdicts = new HashMap<>();
     final TreeMap<Long, Deployment> deployments = new TreeMap<>();
+    final List<Evaluation> evaluations = new ArrayList<>();
     boolean isPurged;
-    long nowMs;
 
     SystemReconcileResult reconcile() {
-        return SystemReconciler.reconcile(reconcileInput(), this, this);
+        return SystemReconciler.reconcile(reconcileInput(), this, this, evaluations);
+    }
+
+    static Evaluation evaluation(Evaluation.Trigger trigger, long index) {
+        return new Evaluation(
+                1,
+                JobKey.of("sys"),
+                50,
+                trigger,
+                Evaluation.Status.PENDING,
+                0,
+                0,
+                0,
+                List.of(),
+                index,
+                index,
+                JobType.SYSTEM,
+                "",
+                Blockage.NONE);
     }
 
     ReconcileInput reconcileInput() {
         JobVersion job =
                 isPurged || versions.isEmpty() ? null : versions.lastEntry().getValue();
         JobKey key = JobKey.of("sys");
-        Evaluation evaluation = new Evaluation(
-                1,
-                key,
-                50,
-                Evaluation.Trigger.JOB_REGISTER,
-                Evaluation.Status.PENDING,
-                0,
-                0,
-                0,
-                List.of(),
-                1,
-                1,
-                JobType.SYSTEM,
-                "",
-                Blockage.NONE);
         return new ReconcileInput(
                 key,
                 job,
                 versions.get(0L),
-                evaluation,
-                nowMs,
+                evaluation(Evaluation.Trigger.DEPLOYMENT_WATCHER, Long.MAX_VALUE),
+                0,
                 JobFixture.columns(allocations.values(), job, -1),
                 List.copyOf(deployments.values()),
                 unused -> null,

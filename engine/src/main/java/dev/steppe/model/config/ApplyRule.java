@@ -268,6 +268,11 @@ public enum ApplyRule {
      * rows that must exist. Before, a server reads the value and writes on condition that it is unchanged.
      */
     DECIDES_DEPENDENT_WRITES(3),
+    /**
+     * An allocation that is updated in place into a deployment stays healthy only if the new version judges health as
+     * the old one did, and never stays unhealthy. Before, it kept any health, whatever the checks of the new version.
+     */
+    HEALTH_IS_EARNED_ANEW(3),
     /** The indexes of scaling policies are stored. Before, they follow only from the versions that are kept. */
     KEEPS_SCALING_INDEXES(3),
     /**

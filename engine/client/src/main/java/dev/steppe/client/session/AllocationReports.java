@@ -18,7 +18,7 @@ final class AllocationReports {
 
     /** Whether the servers have everything that {@code update} would tell them. */
     static boolean isKnown(AllocationUpdate update, AllocationState state) {
-        Report report = of(update, state.deploymentId());
+        Report report = of(update, update.deploymentId() == state.deploymentId());
         return report.client() == state.client()
                 && (report.health() == Health.UNKNOWN || report.health() == state.health())
                 && StoredTaskStates.isStored(update, state.taskStatesHash());
@@ -30,8 +30,8 @@ final class AllocationReports {
                 id, ClientStatus.COMPLETE, 0, Health.UNKNOWN, "", Collections.emptySortedMap(), List.of());
     }
 
-    /** {@code deploymentId}: health that was found for another deployment is not reported. */
-    static Report of(AllocationUpdate update, long deploymentId) {
+    /** {@code hasHealth}: false if the servers may take the health for that of another deployment. */
+    static Report of(AllocationUpdate update, boolean hasHealth) {
         Collection<TaskState> tasks = update.tasks().values();
         boolean hasSucceeded = !tasks.isEmpty()
                 && tasks.stream().allMatch(task -> task.phase() == TaskState.Phase.DEAD && !task.failed());
@@ -42,7 +42,7 @@ final class AllocationReports {
                 .orElse(0);
         // The servers take the time of the report as that of the end: clocks of machines differ.
         History.Tasks summary = new History.Tasks(0, hasSucceeded, runningSinceMs);
-        Health health = update.deploymentId() == deploymentId ? update.health() : Health.UNKNOWN;
+        Health health = hasHealth ? update.health() : Health.UNKNOWN;
         return new Report(update.id(), update.status(), health, summary);
     }
 }

@@ -19,6 +19,7 @@ import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Assigned;
 import dev.steppe.gateway.GatewayMessage.Assignment;
 import dev.steppe.gateway.GatewayMessage.AssignmentChanges;
+import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -94,6 +95,8 @@ public final class ClientSession implements Agent, ClientListener {
     private long leaseEndMs = Long.MAX_VALUE;
     /** A connection was lost, or another leader has answered, whose state may have been restored from a backup. */
     private boolean isComparisonWanted;
+
+    private boolean canCompare = true;
     /** A response was older than an earlier one; registering again tells why. */
     private boolean isLogInDoubt;
     /** The last refusal of the machine; each is passed on once. */
@@ -112,6 +115,8 @@ public final class ClientSession implements Agent, ClientListener {
         private boolean isRequested;
         private boolean isStopping;
         private boolean hasEnded;
+        /** Reports name no deployment, so health is repeated only while the servers are known to await it. */
+        private boolean withholdsHealth;
         /** The newest report that was sent. */
         private @Nullable AllocationUpdate reported;
         /** The index of the entry with its first report. */
@@ -349,7 +354,7 @@ public final class ClientSession implements Agent, ClientListener {
         Set<AllocationId> wanted = new HashSet<>(); // look-up only
         for (Assignment assignment : assigned.assignments()) {
             wanted.add(assignment.id());
-            run(client, assignment);
+            run(client, assignment, false);
         }
         orphans.clear();
         runs.forEach((id, run) -> {
@@ -364,7 +369,7 @@ public final class ClientSession implements Agent, ClientListener {
 
     private void onChanges(ClientRuntime client, AssignmentChanges changes) {
         seenIndex = changes.index();
-        changes.assignments().forEach(assignment -> run(client, assignment));
+        changes.assignments().forEach(assignment -> run(client, assignment, true));
         for (AllocationId id : changes.endedIds()) {
             Run run = runs.get(id);
             if (run != null) {
@@ -373,10 +378,11 @@ public final class ClientSession implements Agent, ClientListener {
         }
     }
 
-    private void run(ClientRuntime client, Assignment assignment) {
+    private void run(ClientRuntime client, Assignment assignment, boolean hasChanged) {
         Run run = run(assignment.id());
         run.wanted = assignment;
-        if (run.jobVersion != assignment.jobVersion() || run.isCanary) { // Only the spec shows a promotion.
+        // Only the spec shows a promotion, or a purged job that was submitted again with the same version number.
+        if (hasChanged || run.jobVersion != assignment.jobVersion() || run.isCanary) {
             readSpec(client, run);
         }
     }
@@ -395,6 +401,7 @@ public final class ClientSession implements Agent, ClientListener {
         isComparisonWanted = false;
         String nodeId = client.node().id();
         servers.request(requestId -> new GatewayMessage.ReadAllocationStates(requestId, nodeId), response -> {
+            canCompare = !(response instanceof GatewayMessage.Refused);
             if (response instanceof GatewayMessage.AllocationStates known && !known.isRegionNew()) {
                 known.states().forEach(state -> compare(client, state));
                 known.states().forEach(state -> orphans.remove(state.id()));
@@ -431,6 +438,7 @@ public final class ClientSession implements Agent, ClientListener {
         }
         AllocationUpdate reported = run.reported;
         if (reported != null && !AllocationReports.isKnown(reported, state)) {
+            run.withholdsHealth = run.deploymentId != state.deploymentId();
             taskStates.forget(state.id());
             changes.putIfAbsent(state.id(), reported);
         }
@@ -476,6 +484,7 @@ public final class ClientSession implements Agent, ClientListener {
             run.specHash = jobs.specHash(spec.job());
             run.deploymentId = spec.deploymentId();
             run.isCanary = spec.isCanary();
+            run.withholdsHealth = false;
             AllocationUpdate reported = run.reported;
             if (reported != null && reported.deploymentId() == run.deploymentId) {
                 // Sent before the deployment was known, as after a restart, it was without the health.
@@ -535,10 +544,7 @@ public final class ClientSession implements Agent, ClientListener {
             onReported(client, updates, true);
         } else {
             ReportAllocations command = new ReportAllocations(
-                    client.node().id(),
-                    updates.stream()
-                            .map(update -> AllocationReports.of(update, run(update.id()).deploymentId))
-                            .toList());
+                    client.node().id(), updates.stream().map(this::reportOf).toList());
             servers.request(requestId -> new GatewayMessage.Propose(requestId, command), response -> {
                 if (response instanceof GatewayMessage.Accepted accepted) {
                     updates.forEach(update -> run(update.id()).reportedAt(accepted.index()));
@@ -548,11 +554,19 @@ public final class ClientSession implements Agent, ClientListener {
         }
     }
 
+    private ReportAllocations.Report reportOf(AllocationUpdate update) {
+        Run run = run(update.id());
+        boolean hasHealth = update.deploymentId() == run.deploymentId && !(run.withholdsHealth && canCompare);
+        run.withholdsHealth |= hasHealth && update.health() != Health.UNKNOWN;
+        return AllocationReports.of(update, hasHealth);
+    }
+
     private void onReported(ClientRuntime client, List<AllocationUpdate> updates, boolean isAccepted) {
         report.end(nowMs() + (isAccepted ? TOGETHER_MS : RETRY_MS));
         for (AllocationUpdate update : updates) {
             if (!isAccepted) {
                 changes.putIfAbsent(update.id(), update);
+                isComparisonWanted |= run(update.id()).withholdsHealth;
             } else if (update.status().isTerminal()) {
                 onEnded(client, update.id());
             }

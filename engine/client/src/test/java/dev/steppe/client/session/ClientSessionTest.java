@@ -2,6 +2,7 @@ package dev.steppe.client.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.ClientConfig;
 import dev.steppe.client.ClientRuntime;
 import dev.steppe.client.link.ServerRequests;
@@ -13,12 +14,15 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
@@ -31,7 +35,8 @@ final class ClientSessionTest implements ServerRequests {
     private static final AllocationId OTHER = new AllocationId(1, 2);
 
     private final List<Map.Entry<Ask, Consumer<Answer>>> open = new ArrayList<>();
-    private final ClientSession session = new ClientSession(this, () -> 0, warning -> {});
+    private long nowNs;
+    private final ClientSession session = new ClientSession(this, () -> nowNs, warning -> {});
 
     @TempDir
     private Path directory;
@@ -44,6 +49,42 @@ final class ClientSessionTest implements ServerRequests {
     @Test
     void stopsAnUnreportedAllocationThatIsNoLongerLive() throws Exception {
         assertEquals(List.of(WITHHELD), endedAfterWithholding(OTHER));
+    }
+
+    @Test
+    void repeatsHealthForTheDeploymentThatItWasFoundFor() throws Exception {
+        assertEquals(List.of(Health.UNKNOWN, Health.HEALTHY), healthAfterALostReport(0));
+    }
+
+    @Test
+    void doesNotRepeatHealthForADeploymentThatBeganMeanwhile() throws Exception {
+        assertEquals(List.of(Health.UNKNOWN, Health.UNKNOWN), healthAfterALostReport(7));
+    }
+
+    /** The health in the reports before and after the servers have named the allocation's deployment. */
+    private List<Health> healthAfterALostReport(long deploymentId) throws Exception {
+        Node node = Node.of("n1", "dc1", new Resources(0, 0, 0));
+        Answer accepted = new GatewayMessage.Accepted(0, 1, 0);
+        try (ClientRuntime client = ClientRuntime.open(ClientConfig.in(directory), node, session)) {
+            session.start(client);
+            respond(GatewayMessage.Propose.class, accepted);
+            session.changed(new AllocationUpdate(
+                    OTHER, Allocation.ClientStatus.RUNNING, 0, Health.HEALTHY, "", new TreeMap<>(), List.of()));
+            assertEquals(Health.HEALTHY, nextHealth(new GatewayMessage.Unknown(0, "the node is cut off")));
+            Health before = nextHealth(accepted);
+            GatewayMessage.AllocationState state = new GatewayMessage.AllocationState(
+                    OTHER, Allocation.ClientStatus.UNKNOWN, Health.UNKNOWN, deploymentId, 0, 0);
+            respond(
+                    GatewayMessage.ReadAllocationStates.class,
+                    new GatewayMessage.AllocationStates(0, List.of(state), List.of(), false));
+            return List.of(before, nextHealth(accepted));
+        }
+    }
+
+    private Health nextHealth(Answer response) {
+        nowNs += TimeUnit.MINUTES.toNanos(1);
+        GatewayMessage.Propose propose = respond(GatewayMessage.Propose.class, response);
+        return ((Command.ReportAllocations) propose.command()).reports().get(0).health();
     }
 
     /** Assigns two allocations, omits the first from the next full response, and then names those that are live. */
@@ -68,7 +109,7 @@ final class ClientSessionTest implements ServerRequests {
         return ended;
     }
 
-    private void respond(Class<? extends Ask> type, Answer response) {
+    private <T extends Ask> T respond(Class<T> type, Answer response) {
         session.doWork();
         Map.Entry<Ask, Consumer<Answer>> request = open.stream()
                 .filter(candidate -> type.isInstance(candidate.getKey()))
@@ -76,6 +117,7 @@ final class ClientSessionTest implements ServerRequests {
                 .orElseThrow();
         open.remove(request);
         request.getValue().accept(response);
+        return type.cast(request.getKey());
     }
 
     private static Answer assigned(long index, AllocationId... ids) {

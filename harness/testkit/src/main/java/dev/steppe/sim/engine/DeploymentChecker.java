@@ -166,7 +166,8 @@ final class DeploymentChecker {
     }
 
     /**
-     * The allocations that an entry stops for an update, and those that still await their health, are within the limit.
+     * The allocations that an entry stops for an update, and those of the deployment that are not healthy, are within
+     * the limit. A crashed allocation of a system job leaves its node without one.
      */
     private void checkUpdate(AppliedEntry entry, Group group, int replacedCount) {
         StateView before = entry.before();
@@ -178,15 +179,24 @@ final class DeploymentChecker {
         Deployment active = before.activeDeployment(job);
         long waitingCount = NodeUsage.ofGroup(before.allocationsOfJob(group.job()), group.job(), group.name()).stream()
                 .filter(row -> active != null && row.origin().deploymentId() == active.id())
-                .filter(row -> !row.isTerminal() && row.status().health() == Health.UNKNOWN)
+                .filter(row -> row.status().health() != Health.HEALTHY)
                 .filter(row -> row.status().client() != ClientStatus.UNKNOWN)
-                .filter(row -> !isGoneForGood(entry.after().allocation(row.id())))
+                .filter(row -> row.isTerminal()
+                        ? job.spec().type() == JobType.SYSTEM && hasLeftAGap(row)
+                        : !isGoneForGood(entry.after().allocation(row.id())))
                 .count();
         findings.check(
                 replacedCount + waitingCount <= spec.update().maxParallel(),
                 "PL10",
                 replacedCount + " replaced while " + waitingCount + " are not healthy, beyond " + spec.update(),
                 group);
+    }
+
+    /** Whether it crashed on a node that was never disconnected, and has no replacement. */
+    private static boolean hasLeftAGap(Allocation row) {
+        return !row.isServerTerminal()
+                && row.history().next() == null
+                && row.history().states().isEmpty();
     }
 
     private static boolean isGoneForGood(@Nullable Allocation row) {

@@ -188,7 +188,7 @@ final class SimClient {
                 watch(assignedIndex);
             } else if (response instanceof GatewayMessage.AssignmentChanges changes
                     && changes.sinceIndex() == assignedIndex) {
-                changes.assignments().forEach(this::assign);
+                changes.assignments().forEach(this::update);
                 changes.endedIds().forEach(this::withdraw);
                 assignedIndex = changes.index();
                 watch(assignedIndex);
@@ -212,6 +212,16 @@ final class SimClient {
     private boolean isOnlyWithheld(Run run, long index) {
         Allocation row = run.reportedIndex > index ? world.view().allocation(run.id) : null;
         return row != null && !row.isTerminal();
+    }
+
+    /** After an update in place, the servers may await the health of the allocation again. */
+    private void update(Assignment assignment) {
+        Run run = runs.get(assignment.id());
+        if (run == null) {
+            assign(assignment);
+        } else if (run.health != Health.UNKNOWN) {
+            later(run, assignment.minHealthyTimeMs(), () -> changed(run));
+        }
     }
 
     private void assign(Assignment assignment) {

@@ -9,6 +9,8 @@ import dev.steppe.fault.Swarm;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.placement.Allocation;
@@ -28,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation of the engine finds every mistake of scheduling in the engine's {@code src/mutants}. */
@@ -70,6 +73,14 @@ class EngineMutantTest {
         assertEquals("", violatedRule(scene));
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"UNHEALTHY", "CRASHES"})
+    @Tag("campaign")
+    void findsABadSystemVersionThatSpreads(SimClient.Fate fate) throws Exception {
+        assertEquals("PL10", Mutants.violatedRule("EM50", EngineMutantTest.class, "system " + fate));
+        assertEquals("", violatedRule("system " + fate));
+    }
+
     /** Scenes, since every change of the generator gives a seed another history. */
     static String violatedRule(String scene) {
         EngineRun run = new EngineRun(calm(3), Course.of(new TreeMap<>()), null);
@@ -79,6 +90,13 @@ class EngineMutantTest {
 
     private static void play(EngineRun run, String scene) {
         EngineWorld world = run.world();
+        if (scene.startsWith("system ")) {
+            run.jobs().submit(system(SimClient.Fate.WORKS.name()));
+            world.run(3_000);
+            run.jobs().submit(system(scene.substring("system ".length())));
+            world.run(3_000);
+            return;
+        }
         Job job = service(100);
         run.jobs().submit(job);
         world.run(12_000); // Longer than a change of the job excuses a drain.
@@ -108,5 +126,13 @@ class EngineMutantTest {
         Job job = new RandomJobs(new SeededRandom(1))
                 .plain(RandomJobs.key(JobType.SERVICE, 0), JobType.SERVICE, 4, cpuMhz, 0);
         return job.withGroups(List.of(job.groups().get(0).withUpdate(new Update(2, 500, 5_000, 60_000, false))));
+    }
+
+    private static Job system(String fate) {
+        Job job =
+                new RandomJobs(new SeededRandom(1)).plain(RandomJobs.key(JobType.SYSTEM, 0), JobType.SYSTEM, 1, 100, 0);
+        TaskGroup web = job.groups().get(0).withUpdate(new Update(1, 500, 5_000, 60_000, true));
+        Task task = web.tasks().get(0).withEnv(new TreeMap<>(Map.of(RandomJobs.FATE, fate)));
+        return job.withGroups(List.of(web.withTasks(List.of(task))));
     }
 }
