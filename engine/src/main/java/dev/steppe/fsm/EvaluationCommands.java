@@ -87,13 +87,12 @@ final class EvaluationCommands {
         if (!entry.state().follows(ApplyRule.WAITING_JOBS_KEEP_THEIR_AGE)) {
             return Blockage.Since.UNKNOWN;
         }
-        for (Evaluation other : entry.state().evaluationsOfJob(answered.job())) {
-            if (other.status() == Evaluation.Status.BLOCKED) {
-                Blockage.Since since = other.blockage().since();
-                return since.equals(Blockage.Since.UNKNOWN) ? new Blockage.Since(other.id(), entry.nowMs()) : since;
-            }
+        Evaluation blocked = entry.state().blockedEvaluationOf(answered.job());
+        if (blocked == null) {
+            return new Blockage.Since(answered.id(), entry.nowMs());
         }
-        return new Blockage.Since(answered.id(), entry.nowMs());
+        Blockage.Since since = blocked.blockage().since();
+        return since.equals(Blockage.Since.UNKNOWN) ? new Blockage.Since(blocked.id(), entry.nowMs()) : since;
     }
 
     private static List<GroupFailure> failures(Conclusion conclusion) {

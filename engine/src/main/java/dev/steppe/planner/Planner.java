@@ -475,12 +475,12 @@ public final class Planner {
          * place, the health of the deployment. The evaluation ends only with a pass that changes nothing.
          */
         private boolean isStepOfUpdate(Plan plan) {
-            if (plan.isEmpty() || plan.deployment().complete() || view.allocationCountOf(plan.job()) == 0) {
+            if (plan.isEmpty() || view.allocationCountOf(plan.job()) == 0) {
                 return false;
             }
             Deployment active = view.deployment(plan.basis().deploymentId());
             return (active != null
-                            && (active.isHealthy()
+                            && ((active.isHealthy() && !plan.deployment().complete())
                                     || !plan.stops().isEmpty()
                                     || !plan.marks().isEmpty()))
                     || !plan.deployment().create().isEmpty()

@@ -275,8 +275,8 @@ final class QuotaHeadroom {
 
     private Usage liveUsage(Waiter waiter) {
         Usage sum = Usage.NONE;
-        for (AllocationCursor row = view.cursorOfJob(waiter.job); row.next(); ) {
-            sum = row.isTerminal() ? sum : sum.plus(Usage.of(row.resources(), row.held()));
+        for (AllocationCursor row = view.cursorOfJob(waiter.job); row.nextLive(row.position() + 1); ) {
+            sum = sum.plus(Usage.of(row.resources(), row.held()));
         }
         return sum;
     }

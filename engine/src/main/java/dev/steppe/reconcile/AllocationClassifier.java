@@ -121,20 +121,15 @@ final class AllocationClassifier {
             return Category.EXPIRING;
         }
         NodeRow node = reconcileInput.nodes().node(allocation.nodeId());
-        boolean isDisconnected = node != null && node.status() == NodeStatus.DISCONNECTED;
-        if (isDisconnected) {
+        if (node != null && node.status() == NodeStatus.DISCONNECTED) {
             return ofDisconnected(allocation);
         }
         if (allocation.history().transition().migrate()) {
             return isGone(allocation.nodeId()) ? Category.LOST : Category.MIGRATING;
         }
-        if (node == null) {
-            return Category.LOST;
+        if (node == null || node.status() == NodeStatus.DOWN) {
+            return node == null ? Category.LOST : ofDown(allocation);
         }
-        return node.status() == NodeStatus.DOWN ? ofDown(allocation) : ofConnected(node, reconnects);
-    }
-
-    private static Category ofConnected(NodeRow node, boolean reconnects) {
         boolean isTainted = node.eligibility() == NodeRow.Eligibility.DRAINING && node.status() != NodeStatus.READY;
         return reconnects && !isTainted ? Category.RECONNECTING : Category.UNTAINTED;
     }

@@ -13,7 +13,6 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.reconcile.RescheduleSplit.Due;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -39,10 +38,9 @@ final class GroupAllocations {
     final Map<AllocationId, Allocation> migrating = new LinkedHashMap<>();
     final Map<AllocationId, Allocation> lost = new LinkedHashMap<>();
     final Map<AllocationId, Allocation> disconnecting = new LinkedHashMap<>();
-    /** Rescheduled now. */
-    final Map<AllocationId, Allocation> rescheduledNow = new LinkedHashMap<>();
+    final Map<AllocationId, Allocation> rescheduledNow;
     /** Rescheduled later; they keep their names until then. */
-    final Map<AllocationId, Due> rescheduledLater = new LinkedHashMap<>();
+    final Map<AllocationId, Due> rescheduledLater;
     /** The canaries of the current deployment that exist. */
     final Map<AllocationId, Allocation> canaries = new LinkedHashMap<>();
     /** Positions of the follow-ups of stopped allocations. */
@@ -54,6 +52,7 @@ final class GroupAllocations {
 
     final AllocationSlots slots;
     final AllocationClassifier allocationClassifier;
+    final SpecDifference difference;
     final LostWaits lostWaits;
     /** Whether there are, or were, allocations of the current version. */
     boolean hasCurrent;
@@ -65,12 +64,12 @@ final class GroupAllocations {
     private final ReconcileDraft reconcileDraft;
     private final AllocationColumns allocations;
     private final BitSet members;
+    private final RescheduleSplit split;
     private final boolean isBatch;
     private final boolean isCanarying;
     private final Map<AllocationId, Allocation> reconnecting = new LinkedHashMap<>();
     private final Set<AllocationId> leaving = new HashSet<>(); // never iterated
     private @Nullable ServingVersion serving; // created on demand
-    private @Nullable SpecDifference difference; // created on demand
 
     /** {@code members}: all allocations of the group. */
     GroupAllocations(
@@ -88,6 +87,10 @@ final class GroupAllocations {
         allocationClassifier = new AllocationClassifier(reconcileInput, group.name());
         lostWaits = new LostWaits(reconcileInput, group, allocationClassifier, draft);
         isBatch = job.spec().type().runsToCompletion();
+        difference = new SpecDifference(reconcileInput, job, group);
+        split = new RescheduleSplit(allocationClassifier, isBatch, reconcileInput.nowMs(), deploymentContext.active());
+        rescheduledNow = split.rescheduledNow;
+        rescheduledLater = split.rescheduledLater;
         Deployment.GroupState state = deploymentContext.groupState(group.name());
         isCanarying = state != null && state.canaries().isWaiting();
         allocations = reconcileInput.allocations();
@@ -101,24 +104,19 @@ final class GroupAllocations {
     void classify() {
         BitSet relevant = new BitSet();
         members.stream().forEach(position -> sortOut(position, relevant));
-        stopOldCanaries(relevant);
-        findCanaries(relevant);
-        List<Allocation> connected = new ArrayList<>();
+        deploymentContext.others().forEach(other -> sortCanaries(other, true, relevant));
+        Deployment current = deploymentContext.current();
+        if (current != null) {
+            sortCanaries(current, deploymentContext.isFailed(), relevant);
+        }
         for (int position = relevant.nextSetBit(0); position >= 0; position = relevant.nextSetBit(position + 1)) {
             hasCurrent |= allocations.origin(position).isOf(job);
-            if (allocationClassifier.isSteady(position)) {
-                untainted.set(position);
-            } else {
-                sort(allocations.record(position), connected);
-            }
+            untainted.set(position, allocationClassifier.isSteady(position) || sort(allocations.record(position)));
         }
-        Deployment active = deploymentContext.active();
-        keep(split(active, connected, false));
-        split(active, migrating.values(), false);
         if (!reconnecting.isEmpty()) {
             reconnect();
         }
-        disconnect(active);
+        disconnect();
         followUps.putAll(lostWaits.begin(lost.values()));
         takeNames();
         stopSurplus();
@@ -132,16 +130,6 @@ final class GroupAllocations {
         if (known == null) {
             known = new ServingVersion(reconcileInput, job, group, deploymentContext, members);
             serving = known;
-        }
-        return known;
-    }
-
-    /** Compares allocations of the group with the current version. */
-    SpecDifference difference() {
-        SpecDifference known = difference;
-        if (known == null) {
-            known = new SpecDifference(reconcileInput, job, group);
-            difference = known;
         }
         return known;
     }
@@ -166,40 +154,22 @@ final class GroupAllocations {
                 && allocationClassifier.of(allocations.record(position)) == AllocationClassifier.Category.UNTAINTED;
     }
 
-    /** Stops the canaries of a failed version, and those of a version that was replaced before it was promoted. */
-    private void stopOldCanaries(BitSet relevant) {
-        deploymentContext.others().forEach(other -> stopCanaries(other, relevant));
-        Deployment current = deploymentContext.current();
-        if (current != null && deploymentContext.isFailed()) {
-            stopCanaries(current, relevant);
-        }
-    }
-
-    private void stopCanaries(Deployment givenUp, BitSet relevant) {
-        for (Deployment.GroupState state : givenUp.groups()) {
+    /**
+     * Stops the canaries of a deployment that was given up before its promotion, and notes those of the current one.
+     * Lost and migrating canaries are stopped, and replaced by new canaries.
+     */
+    private void sortCanaries(Deployment deployment, boolean isGivenUp, BitSet relevant) {
+        for (Deployment.GroupState state : deployment.groups()) {
             for (AllocationId id : state.canaries().placed()) {
-                if (!state.canaries().promoted() && contains(relevant, id)) {
-                    int position = allocations.positionOf(id);
+                int position = allocations.positionOf(id);
+                if (position < 0 || !relevant.get(position)) {
+                    continue;
+                }
+                if (isGivenUp && !state.canaries().promoted()) {
                     relevant.clear(position);
                     stop(allocations.record(position), StopReason.CANARY);
-                }
-            }
-        }
-    }
-
-    /**
-     * Finds the canaries of the current deployment. Lost and migrating canaries are stopped, and replaced by new
-     * canaries.
-     */
-    private void findCanaries(BitSet relevant) {
-        Deployment current = deploymentContext.current();
-        if (current == null) {
-            return;
-        }
-        for (Deployment.GroupState state : current.groups()) {
-            for (AllocationId id : state.canaries().placed()) {
-                if (contains(relevant, id)) {
-                    sortCanary(allocations.positionOf(id), relevant);
+                } else if (deployment.equals(deploymentContext.current())) {
+                    sortCanary(position, relevant);
                 }
             }
         }
@@ -217,19 +187,18 @@ final class GroupAllocations {
         }
     }
 
-    private boolean contains(BitSet positions, AllocationId id) {
-        int position = allocations.positionOf(id);
-        return position >= 0 && positions.get(position);
-    }
-
-    private void sort(Allocation allocation, List<Allocation> connected) {
+    /** Returns whether the allocation is untainted and stays. */
+    private boolean sort(Allocation allocation) {
         switch (allocationClassifier.of(allocation)) {
-            case UNTAINTED -> connected.add(allocation);
+            case UNTAINTED -> {
+                return split.add(allocation, false);
+            }
             case MIGRATING -> migrate(allocation);
             case LOST, EXPIRING -> lost.put(allocation.id(), allocation);
             case DISCONNECTING -> disconnecting.put(allocation.id(), allocation);
             case RECONNECTING -> reconnecting.put(allocation.id(), allocation);
         }
+        return false;
     }
 
     private void migrate(Allocation allocation) {
@@ -237,6 +206,7 @@ final class GroupAllocations {
             stop(allocation, StopReason.NOT_NEEDED);
         } else {
             migrating.put(allocation.id(), allocation);
+            split.add(allocation, false);
         }
     }
 
@@ -246,21 +216,6 @@ final class GroupAllocations {
      */
     private static boolean isReplaced(Allocation allocation) {
         return allocation.history().next() != null && !DisconnectTimeouts.hasReconnected(allocation);
-    }
-
-    /** Splits the allocations, and notes those that are rescheduled; returns those that stay. */
-    private List<Allocation> split(
-            @Nullable Deployment active, Collection<Allocation> candidates, boolean isDisconnecting) {
-        RescheduleSplit split = new RescheduleSplit(allocationClassifier, isBatch, reconcileInput.nowMs(), active)
-                .add(candidates, isDisconnecting);
-        rescheduledNow.putAll(split.rescheduledNow);
-        split.rescheduledLater.forEach(
-                due -> rescheduledLater.put(due.allocation().id(), due));
-        return split.untainted;
-    }
-
-    private void keep(List<Allocation> staying) {
-        staying.forEach(allocation -> untainted.set(allocations.positionOf(allocation.id())));
     }
 
     private void reconnect() {
@@ -285,22 +240,14 @@ final class GroupAllocations {
      * Reschedules allocations on disconnected nodes if their policy says so, and schedules a follow-up for the end of
      * the disconnect timeout.
      */
-    private void disconnect(@Nullable Deployment active) {
-        if (disconnecting.isEmpty()) {
-            return;
-        }
-        List<Allocation> unreplaced = new ArrayList<>(disconnecting.values());
-        unreplaced.removeIf(GroupAllocations::isReplaced);
-        keep(split(active, unreplaced, true));
+    private void disconnect() {
         List<Due> dues = new ArrayList<>();
         for (Allocation allocation : disconnecting.values()) {
-            dues.add(new Due(
-                    allocation,
-                    reconcileInput.nowMs()
-                            + allocationClassifier
-                                    .policiesOf(allocation)
-                                    .disconnect()
-                                    .lostAfterMs()));
+            untainted.set(
+                    allocations.positionOf(allocation.id()), !isReplaced(allocation) && split.add(allocation, true));
+            long lostAfterMs =
+                    allocationClassifier.policiesOf(allocation).disconnect().lostAfterMs();
+            dues.add(new Due(allocation, reconcileInput.nowMs() + lostAfterMs));
         }
         Map<AllocationId, Integer> positions = reconcileDraft.scheduleFollowUps(dues, Trigger.MAX_DISCONNECT_TIMEOUT);
         for (AllocationId id : disconnecting.keySet()) {
@@ -459,7 +406,7 @@ final class GroupAllocations {
         List<Allocation> sorted = new ArrayList<>(working);
         sorted.removeIf(allocation -> !slots.isShared(allocation.slot().ordinal()));
         sorted.sort(Comparator.comparing(
-                (Allocation allocation) -> difference().of(allocation) == SpecDifference.Verdict.DESTRUCTIVE));
+                (Allocation allocation) -> difference.of(allocation) == SpecDifference.Verdict.DESTRUCTIVE));
         BitSet kept = (BitSet) endedNames.clone();
         List<Allocation> namesakes = new ArrayList<>();
         for (Allocation allocation : sorted) {
@@ -507,7 +454,7 @@ final class GroupAllocations {
                         && !deploymentContext.isHalted()
                         && untainted.stream()
                                 .filter(position -> isWorking(position) && !isLeaving(position))
-                                .anyMatch(position -> difference().of(position) == SpecDifference.Verdict.DESTRUCTIVE));
+                                .anyMatch(position -> difference.of(position) == SpecDifference.Verdict.DESTRUCTIVE));
     }
 
     /**

@@ -30,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  * {@code engine/docs/internals/reconciliation.md}, Steps. Used once.
  */
 final class GroupReconciler {
-    private static final int[] NO_NAMES = {};
-
     private final ReconcileInput reconcileInput;
     private final JobVersion job;
     private final TaskGroup group;
@@ -157,9 +155,7 @@ final class GroupReconciler {
             boolean isLeft = deploymentContext.isHalted()
                     || groupAllocations.isDoubled(position)
                     || groupAllocations.isLeaving(position);
-            switch (isLeft
-                    ? SpecDifference.Verdict.NONE
-                    : groupAllocations.difference().of(position)) {
+            switch (isLeft ? SpecDifference.Verdict.NONE : groupAllocations.difference.of(position)) {
                 case NONE -> counts.ignore++;
                 case IN_PLACE -> inPlace.set(position);
                 case DESTRUCTIVE -> destructive.set(position);
@@ -396,8 +392,8 @@ final class GroupReconciler {
 
     /** The names of new canaries; must be chosen before those of other new allocations. */
     private int[] canaryNames(int missingCount) {
-        if (missingCount == 0) {
-            return NO_NAMES;
+        if (missingCount == 0 || update.isHeld()) {
+            return new int[0];
         }
         BitSet replaced = new BitSet();
         destructive.stream().map(allocations::ordinal).forEach(replaced::set);
@@ -406,7 +402,7 @@ final class GroupReconciler {
                 .lost
                 .values()
                 .forEach(allocation -> lost.set(allocation.slot().ordinal()));
-        int[] ordinals = new int[update.isHeld() ? 0 : missingCount];
+        int[] ordinals = new int[missingCount];
         Arrays.setAll(ordinals, unused -> groupAllocations.slots.nextForCanary(replaced, lost));
         return ordinals;
     }

@@ -6,8 +6,6 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.rollout.Deployment;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +20,8 @@ final class RescheduleSplit {
     /** A time that is at most this far ahead counts as reached. */
     private static final long NEAR_MS = 1_000;
 
-    final List<Allocation> untainted = new ArrayList<>();
     final Map<AllocationId, Allocation> rescheduledNow = new LinkedHashMap<>();
-    final List<Due> rescheduledLater = new ArrayList<>();
+    final Map<AllocationId, Due> rescheduledLater = new LinkedHashMap<>();
 
     private final AllocationClassifier allocationClassifier;
     private final boolean isBatch;
@@ -46,36 +43,28 @@ final class RescheduleSplit {
         this.active = active;
     }
 
-    /** Splits the allocations; {@code disconnecting}: their nodes have just disconnected. */
-    RescheduleSplit add(Collection<Allocation> allocations, boolean disconnecting) {
-        for (Allocation allocation : allocations) {
-            ClientStatus client = allocation.status().client();
-            boolean isDone = isBatch && client == ClientStatus.COMPLETE;
-            // If it has reconnected, its replacement was stopped then.
-            boolean isReplaced = allocation.history().next() != null
-                    && client.isTerminal()
-                    && !(isDone && DisconnectTimeouts.hasReconnected(allocation));
-            boolean hasExited = client.isTerminal() && client != ClientStatus.FAILED && !isDone;
-            if (!isReplaced && !hasExited) {
-                consider(allocation, disconnecting);
-            }
+    /** Returns whether the allocation stays; {@code disconnecting}: its node has just disconnected. */
+    boolean add(Allocation allocation, boolean disconnecting) {
+        ClientStatus client = allocation.status().client();
+        boolean isDone = isBatch && client == ClientStatus.COMPLETE;
+        // If it has reconnected, its replacement was stopped then.
+        boolean isReplaced =
+                allocation.history().next() != null && !(isDone && DisconnectTimeouts.hasReconnected(allocation));
+        if (client.isTerminal() && (isReplaced || (client != ClientStatus.FAILED && !isDone))) {
+            return false;
         }
-        return this;
-    }
-
-    private void consider(Allocation allocation, boolean disconnecting) {
         long dueMs = dueMs(allocation, disconnecting);
         // A follow-up may come early. If it finds no node, no other one follows.
         boolean hasHadItsTurn = allocationClassifier.isFollowUpOf(allocation)
                 || allocation.history().tracker().last() == History.Last.FOUND_NO_NODE;
         if (dueMs != Rescheduling.NEVER && (hasHadItsTurn || dueMs - nowMs <= NEAR_MS)) {
             rescheduledNow.put(allocation.id(), allocation);
-            return;
+            return false;
         }
-        untainted.add(allocation);
         if (dueMs != Rescheduling.NEVER && !allocationClassifier.awaitsFollowUp(allocation)) {
-            rescheduledLater.add(new Due(allocation, dueMs));
+            rescheduledLater.put(allocation.id(), new Due(allocation, dueMs));
         }
+        return true;
     }
 
     private long dueMs(Allocation allocation, boolean disconnecting) {

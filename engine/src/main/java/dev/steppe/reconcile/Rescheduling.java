@@ -36,7 +36,7 @@ public final class Rescheduling {
         Attempt last = attempts.get(attempts.size() - 1);
         long nextMs = switch (policy.growth()) {
             case CONSTANT -> policy.delayMs();
-            case EXPONENTIAL -> doubled(last.delayMs());
+            case EXPONENTIAL -> saturated(last.delayMs(), last.delayMs());
             case FIBONACCI -> fibonacci(policy, attempts);
         };
         if (policy.maxDelayMs() <= 0 || nextMs <= policy.maxDelayMs()) {
@@ -54,10 +54,6 @@ public final class Rescheduling {
         long beforeMs = attempts.get(attempts.size() - 2).delayMs();
         boolean hasRestarted = beforeMs == policy.maxDelayMs() && lastMs == policy.delayMs();
         return hasRestarted ? policy.delayMs() : saturated(lastMs, beforeMs);
-    }
-
-    private static long doubled(long delayMs) {
-        return saturated(delayMs, delayMs);
     }
 
     private static long saturated(long left, long right) {

@@ -454,6 +454,20 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
                 : list(job.evaluations(), ordinal -> evaluationAt(ordinal).record());
     }
 
+    /** The job's first BLOCKED evaluation; null if it has none. Does not read the evaluations that have ended. */
+    public final @Nullable Evaluation blockedEvaluationOf(JobKey key) {
+        JobRow job = jobRow(key);
+        OrdinalRun run = job == null ? OrdinalRun.EMPTY : job.evaluations();
+        Rows<Object> rows = evaluations();
+        for (int at = rows.nextOpenPlace(run, 0); at != Rows.ABSENT; at = rows.nextOpenPlace(run, at + 1)) {
+            Evaluation open = evaluationAt(run.at(at)).record();
+            if (open.status() == Evaluation.Status.BLOCKED) {
+                return open;
+            }
+        }
+        return null;
+    }
+
     /**
      * Whether the job has a live allocation or a PENDING or BLOCKED evaluation. Reads one bit for each row of the job.
      */
