@@ -456,7 +456,7 @@ public final class Planner {
                     view.index(),
                     true,
                     plan.isEmpty() ? null : plan,
-                    draft.hasMore() || (job != null && !job.stopped() && isStepOfUpdate(plan)),
+                    draft.hasMore() || (job != null && !job.stopped() && isStepOfUpdate(job, plan)),
                     failures,
                     waits ? waiting(draft, fullNodeId) : Waiting.NONE,
                     staysBlocked ? Evaluation.Status.BLOCKED : Evaluation.Status.COMPLETE,
@@ -474,7 +474,7 @@ public final class Planner {
          * Such a plan changes the grounds of its own decisions: the policies of allocations, the room for an update in
          * place, the health of the deployment. The evaluation ends only with a pass that changes nothing.
          */
-        private boolean isStepOfUpdate(Plan plan) {
+        private boolean isStepOfUpdate(JobVersion job, Plan plan) {
             if (plan.isEmpty() || view.allocationCountOf(plan.job()) == 0) {
                 return false;
             }
@@ -484,8 +484,7 @@ public final class Planner {
                                     || !plan.stops().isEmpty()
                                     || !plan.marks().isEmpty()))
                     || !plan.deployment().create().isEmpty()
-                    || !plan.updates().isEmpty()
-                    || plan.stops().stream().anyMatch(stop -> stop.reason() == Plan.StopReason.UPDATED)
+                    || view.cursorOfJob(job.key()).hasLive(row -> !row.origin().isOf(job))
                     || plan.places().stream()
                             .anyMatch(
                                     place -> place.jobVersion() != plan.basis().jobVersion());

@@ -125,6 +125,16 @@ public interface AllocationCursor {
     /** The whole allocation; allocates about 200 bytes. Records of one allocation are equal, but not identical. */
     Allocation record();
 
+    /** Moves to the next live allocation that {@code filter} accepts; false if there is none. */
+    default boolean hasLive(Predicate<AllocationCursor> filter) {
+        while (nextLive(position() + 1)) {
+            if (filter.test(this)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Moves to the last live allocation, and returns those on the way. The caller owns the list. */
     default List<Allocation> liveRecords() {
         List<Allocation> records = new ArrayList<>();

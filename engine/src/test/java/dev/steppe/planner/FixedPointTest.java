@@ -38,6 +38,8 @@ import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random histories of one job on a small fleet. Directly after each evaluation, another one would change nothing, and
@@ -52,6 +54,13 @@ final class FixedPointTest {
     @Property(tries = 100, seed = "20261229", shrinking = ShrinkingMode.OFF)
     void oneEvaluationOfABatchJobLeavesNothingToDo(@ForAll long seed) {
         new JobHistory(JobType.BATCH, seed).play();
+    }
+
+    /** A deployment's canary was refused for ever; a stop made room for an update in place; a lost name waited. */
+    @ParameterizedTest
+    @ValueSource(longs = {225, 277, 278})
+    void reachesAFixedPointForSeedsOfPastFailures(long seed) {
+        new JobHistory(JobType.SERVICE, seed).play();
     }
 
     static final class JobHistory {
