@@ -250,6 +250,9 @@ final class SystemGroupReconciler {
         for (Target target : missing) {
             place(target, update.isCanarying() && update.isCounted() && isCanary(target.previous()));
         }
+        int replacedCount = (int) destructive.stream()
+                .filter(target -> isRunning(target.previous()))
+                .count();
         int count = Math.min(limit(), update.isCanarying() ? missingCanaries : destructive.size());
         destructive.subList(0, count).forEach(target -> place(target, update.isCanarying()));
         if (update.isRolling()) {
@@ -263,9 +266,9 @@ final class SystemGroupReconciler {
         counts.ignore = kept.size() - counts.disconnect;
         counts.ignore -= (int)
                 kept.stream().filter(row -> reconnected.contains(row.id())).count();
-        counts.place = missing.size();
         counts.inPlace = inPlace.size();
-        counts.destructive = destructive.size();
+        counts.destructive = replacedCount;
+        counts.place = missing.size() + destructive.size() - replacedCount;
         draft.desiredUpdates.put(group.name(), counts.total());
         return changeCount() == 0 && !stopsMember && update.isHealthy();
     }
