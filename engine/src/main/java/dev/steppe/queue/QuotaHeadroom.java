@@ -154,15 +154,19 @@ final class QuotaHeadroom {
             // Which of its allocations the planner would stop, only the reconciler knows.
             budget.release(liveUsage(demand.waiter));
         }
-        if (demand.lane.reclaim().priority() != 0) {
+        if (demand.lane.reclaim().priority() != 0 && !fits(demand, needs.usage().on(node), budget)) {
             budget.release(account.evictable.computeIfAbsent(
                     demand.lane.reclaim().priority(),
                     priority -> PreemptionSearch.evictableUsage(view, account.name, priority)));
         }
-        boolean fits = budget.shortage(needs.usage().on(node)) == null
-                && (!demand.waiter.grants.isEmpty() || budget.shortage(gangUsage(demand.waiter)) == null);
+        boolean fits = fits(demand, needs.usage().on(node), budget);
         account.hasRefused |= !fits;
         return fits;
+    }
+
+    private static boolean fits(Demand demand, Usage need, QuotaBudget budget) {
+        return budget.shortage(need) == null
+                && (!demand.waiter.grants.isEmpty() || budget.shortage(gangUsage(demand.waiter)) == null);
     }
 
     /** Whether the quota may have more for the waiter than when it kept a planner from placing anything. */
