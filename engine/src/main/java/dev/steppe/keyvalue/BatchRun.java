@@ -8,6 +8,8 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.GroupPolicies;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateReads;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The current run of a batch or sysbatch job: the versions that share their finished work
@@ -51,8 +53,22 @@ public record BatchRun(long firstVersion) {
         if (before.equals(next)) {
             return firstVersion(state, before);
         }
-        boolean continues = !before.stopped() && work(before.spec()).equals(work(next.spec()));
-        return continues ? Math.max(0, firstVersion(state, before)) : next.version();
+        return continues(before, next) ? Math.max(0, firstVersion(state, before)) : next.version();
+    }
+
+    /** The run of {@code current} as far as the stored versions tell; null if they are all one run. */
+    public static @Nullable BatchRun implied(StateReads state, JobVersion current) {
+        List<JobVersion> versions = hasRuns(state, current) ? state.jobVersions(current.key()) : List.of();
+        for (int i = 1; i < versions.size(); i++) {
+            if (!continues(versions.get(i), versions.get(i - 1))) {
+                return new BatchRun(versions.get(i - 1).version());
+            }
+        }
+        return null;
+    }
+
+    private static boolean continues(JobVersion before, JobVersion next) {
+        return !before.stopped() && work(before.spec()).equals(work(next.spec()));
     }
 
     private static boolean hasRuns(StateReads state, JobVersion job) {

@@ -6,6 +6,8 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
+import dev.steppe.keyvalue.BatchRun;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
@@ -38,6 +40,17 @@ final class ScratchRegion {
         view = store.view();
         lastIndex = view.index();
         fsm = new EngineFsm(store, newer -> view = newer);
+        recordRun();
+    }
+
+    /** A world has only the versions of a batch job, and not the run that a region would have stored with them. */
+    private void recordRun() {
+        JobVersion job = view.job(world.evaluation().job());
+        BatchRun run = job == null ? null : BatchRun.implied(view, job);
+        if (job != null && run != null) {
+            write(new Command.WriteKeyValues(List.of(BatchRun.TABLE.put(job.key(), run, Command.ANY_INDEX))));
+            fsm.applied(lastIndex, view.logTimeMs());
+        }
     }
 
     private static DescribedState described(World world) {
