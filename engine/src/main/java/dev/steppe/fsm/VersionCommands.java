@@ -78,12 +78,17 @@ final class VersionCommands {
         if (isSpread && entry.state().follows(ApplyRule.SCALING_KEEPS_VERSIONS)) {
             return scaleInPlace(entry, current, active, group, command.count());
         }
+        return scaleIntoVersion(entry, current, group, command);
+    }
+
+    private CommandOutcome scaleIntoVersion(
+            EntryTx entry, JobVersion current, TaskGroup group, Command.ScaleGroup command) {
         List<TaskGroup> groups = new ArrayList<>();
         for (TaskGroup taskGroup : current.spec().groups()) {
             groups.add(taskGroup.equals(group) ? taskGroup.withCount(command.count()) : taskGroup);
         }
         Job scaled = current.spec().withGroups(groups);
-        refusal = JobCommands.invalid(entry, scaled);
+        CommandOutcome refusal = JobCommands.invalid(entry, scaled);
         if (refusal != null) {
             return refusal;
         }
@@ -91,9 +96,14 @@ final class VersionCommands {
             return JobCommands.registered(entry, current, 0);
         }
         CommandOutcome outcome = jobs.derive(entry, scaled, current, command.submitTimeMs(), Trigger.JOB_SCALING);
+        JobVersion next = Objects.requireNonNull(entry.state().job(command.job()));
         if (current.stopped()) {
-            JobVersion next = Objects.requireNonNull(entry.state().job(command.job()));
             entry.state().putJob(JobRows.stopped(next, entry.index()));
+        } else if (command.count() == 0
+                && current.stable()
+                && !next.stable()
+                && entry.state().follows(ApplyRule.EMPTIED_VERSIONS_STAY_STABLE)) {
+            entry.state().putJob(next.withStable(true, entry.index()));
         }
         return outcome;
     }

@@ -84,6 +84,16 @@ final class OperatorCommandsTest {
     }
 
     @Test
+    void keepsAVersionStableThatIsScaledToZero() {
+        world.submit(WEB);
+        world.apply(new Command.MarkVersion(KEY, 0, true));
+        scale("g", 0);
+        assertEquals(1, world.state().stableVersion(KEY).version());
+        scale("g", 3);
+        assertEquals(1, world.state().stableVersion(KEY).version());
+    }
+
+    @Test
     void scalesAStoppedJobWithoutStartingIt() {
         world.submit(WEB);
         world.apply(new Command.StopJob(KEY));

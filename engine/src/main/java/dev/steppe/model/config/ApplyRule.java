@@ -294,6 +294,11 @@ public enum ApplyRule {
     /** The last launch of a periodic job follows a clock that was set back. Before, its time only grows. */
     LAUNCHES_FOLLOW_THE_CLOCK(3),
     /**
+     * Scaling a group of a stable version to 0 creates a stable version. Before, no deployment might mark it, so that a
+     * rollback restored the earlier count.
+     */
+    EMPTIED_VERSIONS_STAY_STABLE(3),
+    /**
      * An operator may force a launch beside a running child, revert a stopped job to its current version, and scale a
      * stopped job of one region. Before, these are refused.
      */
