@@ -241,7 +241,7 @@ final class PlanDraft {
                 return choice;
             }
         }
-        PlacementChoice evicting = shortage == null
+        PlacementChoice evicting = (shortage == null || isGuess)
                 ? null
                 : QuotaEviction.choose(search, quota, request, now, terms -> choose(request, terms));
         if (evicting != null) {
@@ -282,7 +282,8 @@ final class PlanDraft {
     /** Takes free capacity if there is any, then that of jobs behind in the queue, and only then preempts. */
     private @Nullable PlacementChoice choose(Wish request, GroupContext now) {
         PlacementChoice placementChoice = chooseAmongClaims(request, now);
-        return placementChoice == null && now.allowPreemption()
+        // The rows of plans in flight cannot be evicted, so the attempt has to wait for a view that has them.
+        return (placementChoice == null && now.allowPreemption() && !isGuess)
                 ? chooseAmongClaims(now.request(request.ordinal(), request.where(), true, request.canary()), now)
                 : placementChoice;
     }

@@ -123,25 +123,15 @@ final class PlansInFlightTest {
                 false,
                 false,
                 false)));
-        world.nodes(EngineWorld.node("n1", 500));
-        EvaluationRun first = run(FIRST);
-        Job important = job("important", group("web", 2, Update.NONE, "a"));
-        EvaluationRun second = run(new Job(
-                important.key(),
-                important.name(),
-                90,
-                false,
-                important.datacenters(),
-                important.constraints(),
-                important.meta(),
-                important.groups(),
-                null,
-                important.opaque()));
+        world.nodes(EngineWorld.node("n1", 1_000));
+        EvaluationRun first = run(job("first", group("web", 2, Update.NONE, "a")));
+        EvaluationRun second =
+                run(job("important", group("web", 3, Update.NONE, "a")).withPriority(90));
         StateView view = world.view();
         Plan plan = submitted(first.plan(view));
         assertInstanceOf(Step.Await.class, second.plan(view));
         commit(first, plan);
-        assertEquals(1, submitted(second.plan(world.view())).evictions().size());
+        assertEquals(2, submitted(second.plan(world.view())).evictions().size());
     }
 
     @Test
