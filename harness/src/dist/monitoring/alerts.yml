@@ -40,6 +40,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Region {{ $labels.region }} refuses new work. Purge jobs, or raise -Xmx of its servers.
+      - alert: SteppeJobsRepaired
+        expr: sum by (region) (increase(steppe_sweep_repairs_total[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Jobs of region {{ $labels.region }} lacked evaluations. The leader's log names them.
       - alert: SteppeServerQuarantined
         expr: steppe_raft_quarantined == 1
         for: 5m
