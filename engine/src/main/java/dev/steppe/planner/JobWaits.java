@@ -131,7 +131,8 @@ final class JobWaits {
                 Evaluation followUp = followUpOf(row.record());
                 add(Reason.RECONNECTION, row.group(), 1, followUp == null ? 0 : followUp.waitUntilMs());
             }
-            boolean hasEndedBadly = row.isServerTerminal() || (row.isTerminal() && client != ClientStatus.COMPLETE);
+            boolean isDone = client == ClientStatus.COMPLETE && job.spec().type().runsToCompletion();
+            boolean hasEndedBadly = row.isServerTerminal() || (row.isTerminal() && !isDone);
             if (hasEndedBadly && !job.stopped() && row.history().next() == null) {
                 vacant.put(nameOf(row), row.record());
             } else if (!vacant.isEmpty()) {
@@ -156,13 +157,28 @@ final class JobWaits {
             add(Reason.CLIENT_STOP, group.name(), 1, followUp.waitUntilMs());
         } else if (isBatch && EndedAllocations.isDrained(job, Objects.requireNonNull(view.cursorAt(last.id())))) {
             add(Reason.DRAINED, group.name(), 1, 0);
+        } else if (isStoppedOnItsNode(last)) {
+            add(Reason.STOPPED, group.name(), 1, 0);
         } else if ((last.isServerTerminal() && !isDelayed) || !isWantedOn(last.nodeId())) {
             return;
         } else if (followUp != null && followUp.trigger() != Evaluation.Trigger.MAX_DISCONNECT_TIMEOUT) {
             add(Reason.RESCHEDULE_DELAY, group.name(), 1, followUp.waitUntilMs());
-        } else if (!isLeftToDeployment(last)) {
+        } else if (!isLeftToDeployment(last) && !isSurplus(last)) {
             add(Reason.ATTEMPTS_USED_UP, group.name(), 1, 0);
         }
+    }
+
+    private boolean isStoppedOnItsNode(Allocation last) {
+        return job.spec().type() == JobType.SYSTEM
+                && last.isServerTerminal()
+                && last.origin().isOf(job)
+                && last.history().transition().migrate()
+                && isWantedOn(last.nodeId());
+    }
+
+    /** A service replaces an allocation that has completed, unless its group has enough without it. */
+    private boolean isSurplus(Allocation last) {
+        return job.spec().type() == JobType.SERVICE && last.status().client() == ClientStatus.COMPLETE;
     }
 
     private boolean isWantedOn(String nodeId) {

@@ -22,6 +22,8 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Evaluation.Trigger;
+import dev.steppe.model.placement.History.Transition;
 import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.JobState.Reason;
 import dev.steppe.model.placement.JobState.Wait;
@@ -82,6 +84,18 @@ final class JobStateTest {
         submit(Job.of("filler", group(4)));
         submit(Job.of("job", group(1)).withType(JobType.SYSTEM));
         assertWaits(wait(Reason.CAPACITY, 1));
+    }
+
+    @Test
+    void aSystemJobWaitsForAnOperatorWhereItHasEndedOrWasStopped() {
+        submit(Job.of("job", group(2)).withType(JobType.SYSTEM));
+        report(ClientStatus.COMPLETE, live().subList(0, 1));
+        assertWaits(wait(Reason.ATTEMPTS_USED_UP, 1));
+        Transition stop = new Transition(true, false, false, false);
+        write(new Command.MarkAllocations(List.of(live().get(0).id()), stop, Trigger.ALLOC_STOP));
+        assertWaits(wait(Reason.ATTEMPTS_USED_UP, 1), wait(Reason.STOPPED, 1));
+        write(new Command.EvaluateJob(KEY, false));
+        assertEquals(JobState.CONVERGED, state());
     }
 
     @Test

@@ -54,6 +54,8 @@ public final class JobState {
         PLANNING_PAUSED("an operator to resume planning"),
         ATTEMPTS_USED_UP("an operator: failed allocations are not rescheduled"),
         DRAINED("an operator: a drain has ended unfinished work"),
+        /** Of a system job, which does not replace an allocation that an operator has stopped. */
+        STOPPED("an operator: stopped allocations are not replaced"),
         DEPLOYMENT_FAILED("an operator: its deployment has failed"),
         /** An evaluation would change the job, but an upgrade starts and stops nothing. */
         EVALUATION("an operator to evaluate it");
