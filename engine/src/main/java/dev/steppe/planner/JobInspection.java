@@ -117,11 +117,9 @@ public final class JobInspection {
         PlanAttempt attempt = planner.attempt(evaluation(), view, claims, position, nowMs);
         Plan plan = attempt.plan();
         String change = plan == null ? null : changeBy(plan);
-        boolean waits = !attempt.waiting().equals(Waiting.NONE);
-        if (change != null || waits == (blocked != null)) {
-            return change;
-        }
-        return waits ? "put it into the queue" : "take it out of the queue";
+        // The opposite is no fault: a job that wants nothing any more, as after a pause, leaves the queue when woken.
+        boolean beginsToWait = blocked == null && !attempt.waiting().equals(Waiting.NONE);
+        return change == null && beginsToWait ? "put it into the queue" : change;
     }
 
     private static @Nullable String changeBy(Plan plan) {

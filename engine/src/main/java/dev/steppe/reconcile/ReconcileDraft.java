@@ -58,7 +58,9 @@ final class ReconcileDraft {
             boolean hasNotEnded = client == ClientStatus.RUNNING || client == ClientStatus.PENDING;
             if (allocations.isServerTerminal(position) && hasNotEnded) {
                 NodeRow node = input.nodes().node(allocations.nodeId(position));
-                if (node == null || node.status() == NodeStatus.DOWN) {
+                boolean isDown = node == null || node.status() == NodeStatus.DOWN;
+                // One that its client never reported holds nothing, and its node's end evaluates no job for it.
+                if (isDown && allocations.record(position).isReported()) {
                     stop(allocations.id(position), StopReason.LOST, 0);
                 }
             }

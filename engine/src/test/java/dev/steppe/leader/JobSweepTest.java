@@ -14,6 +14,8 @@ import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.NodeRow.Eligibility;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.retention.Retention;
@@ -118,6 +120,26 @@ final class JobSweepTest {
         pass(30_000);
         assertTrue(sweptRowCount() > 0);
         assertEquals(index, region.view().tableIndexes().of(Table.EVALUATIONS));
+    }
+
+    @Test
+    void findsNothingWhenANodeGoesDownThatNeverBeganAStoppedAllocation() {
+        run(job("web", 2, 500));
+        region.write(new Command.StopJob(WEB));
+        region.settle();
+        region.write(new Command.SetNodeStatus(List.of("n1"), NodeStatus.DOWN));
+        pass(10_000);
+        assertEquals(List.of(), repairs);
+    }
+
+    @Test
+    void findsNothingWhenTheFullNodeOfASystemJobIsClosed() {
+        run(job("filler", 1, 4_000));
+        run(job("web", 1, 500).withType(JobType.SYSTEM));
+        assertTrue(region.server().waiting(WEB).isPresent());
+        region.write(new Command.SetEligibility(List.of("n1"), Eligibility.INELIGIBLE));
+        pass(10_000);
+        assertEquals(List.of(), repairs);
     }
 
     @Test
