@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 final class CaseClients {
     private static final History.Tasks STARTED = new History.Tasks(0, false, 1);
 
-    private final LoadRegion region;
+    private final CheckedRegion region;
     private final TreeMap<AllocationId, RunningProcess> processes = new TreeMap<>();
     /** What ran on machines that went down; their clients report it as failed when they return. */
     private final List<Allocation> dead = new ArrayList<>();
@@ -38,7 +38,7 @@ final class CaseClients {
     /** What runs on a node, whether or not it should; {@code volumes} are those that it writes. */
     record RunningProcess(Allocation allocation, Set<String> volumes) {}
 
-    CaseClients(LoadRegion region) {
+    CaseClients(CheckedRegion region) {
         this.region = region;
     }
 
@@ -128,11 +128,8 @@ final class CaseClients {
     }
 
     private void report(Allocation row, ClientStatus client) {
-        region.write(new Command.ReportAllocations(
+        region.apply(new Command.ReportAllocations(
                 row.nodeId(),
                 List.of(new Command.ReportAllocations.Report(row.id(), client, Health.HEALTHY, STARTED))));
-        while (region.applyNext()) {
-            region.listen();
-        }
     }
 }

@@ -36,6 +36,7 @@ public final class CheckedRegion implements AutoCloseable {
     public CheckedRegion(SteppedRegion.Builder builder) {
         try {
             region = builder.retention(Retention.forever()).views(new Views()).open();
+
         } catch (OperatingFault fault) {
             throw new AssertionError(fault);
         }
@@ -96,6 +97,11 @@ public final class CheckedRegion implements AutoCloseable {
 
     public StateView view() {
         return region.view();
+    }
+
+    /** How often the present leader's sweep has created a missing evaluation. */
+    public long repairCount() {
+        return region.server().meter().repairCount();
     }
 
     long nowMs() {

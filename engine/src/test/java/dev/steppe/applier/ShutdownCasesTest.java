@@ -16,6 +16,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.server.SteppedRegion;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
@@ -32,19 +33,17 @@ final class ShutdownCasesTest {
     @TestFactory
     Stream<DynamicTest> cases() throws IOException {
         return CaseFile.tests("shutdowns.txt", lines -> {
-            Play play = new Play();
-            lines.forEach(line -> line.check(play.say(line)));
+            try (CheckedRegion region = new CheckedRegion(SteppedRegion.builder())) {
+                Play play = new Play(region, new CaseClients(region));
+                lines.forEach(line -> line.check(play.say(line)));
+            }
         });
     }
 
-    private static final class Play {
-        private final LoadRegion region = new LoadRegion(ApplierConfig.DEFAULT);
-        private final CaseStorm planners = new CaseStorm(region, 1);
-        private final CaseClients clients = new CaseClients(region);
-
+    private record Play(CheckedRegion region, CaseClients clients) {
         private String say(CaseLine line) {
             String response = switch (line.word(0)) {
-                case "settle" -> planners.settle();
+                case "settle" -> settle();
                 case "runs" -> nodes(line, row -> true);
                 case "waits" ->
                     nodes(
@@ -57,28 +56,32 @@ final class ShutdownCasesTest {
             if (!line.isExpectation() && response.isEmpty()) {
                 act(line);
             }
-            while (region.applyNext()) {
-                region.listen();
-            }
+            region.settleWithoutPlanners();
             return response;
+        }
+
+        private String settle() {
+            int countBefore = region.view().content().allocationCount();
+            region.settle();
+            return "places " + (region.view().content().allocationCount() - countBefore);
         }
 
         private void act(CaseLine line) {
             switch (line.word(0)) {
-                case "nodes" -> region.write(new Command.RegisterNodes(CaseRows.nodes(line)));
+                case "nodes" -> region.append(new Command.RegisterNodes(CaseRows.nodes(line)));
                 case "job" ->
-                    region.write(new Command.SubmitJob(CaseRows.job(line, line.word(1)), Command.ANY_INDEX, 0));
-                case "volume" -> region.write(new Command.PutVolume(volume(line.word(1))));
-                case "stop" -> region.write(new Command.StopJob(JobKey.of(line.word(1))));
+                    region.append(new Command.SubmitJob(CaseRows.job(line, line.word(1)), Command.ANY_INDEX, 0));
+                case "volume" -> region.append(new Command.PutVolume(volume(line.word(1))));
+                case "stop" -> region.append(new Command.StopJob(JobKey.of(line.word(1))));
                 case "preemption" ->
-                    region.write(new Command.SetSchedulerConfig(new SchedulerConfig(
+                    region.append(new Command.SetSchedulerConfig(new SchedulerConfig(
                             SchedulerConfig.Algorithm.BINPACK,
                             new SchedulerConfig.Preemption(true, true, true, true),
                             false,
                             false,
                             false)));
                 case "start" -> clients.start(nodeId -> true);
-                case "purge" -> region.write(new Command.PurgeJob(JobKey.of(line.word(1)), 0));
+                case "purge" -> region.append(new Command.PurgeJob(JobKey.of(line.word(1)), 0));
                 case "move" -> move(JobKey.of(line.word(1)));
                 case "ended" ->
                     clients.shuttingDown().stream()
@@ -100,7 +103,7 @@ final class ShutdownCasesTest {
 
         private void changeNodes(CaseLine line) {
             List<String> nodeIds = CaseRows.nodeIds(line.word(1));
-            region.write(
+            region.append(
                     switch (line.word(0)) {
                         case "drain" -> new Command.SetEligibility(nodeIds, Eligibility.DRAINING);
                         case "eligible" -> new Command.SetEligibility(nodeIds, Eligibility.ELIGIBLE);
@@ -131,7 +134,7 @@ final class ShutdownCasesTest {
 
         private void reportStatusOnly(JobKey job) {
             for (Allocation row : region.view().allocationsOfJob(job)) {
-                region.write(new Command.ReportAllocations(
+                region.append(new Command.ReportAllocations(
                         row.nodeId(),
                         List.of(new Command.ReportAllocations.Report(row.id(), ClientStatus.RUNNING, Health.HEALTHY))));
             }
@@ -143,7 +146,7 @@ final class ShutdownCasesTest {
                     .map(Allocation::id)
                     .toList();
             History.Transition migrate = new History.Transition(true, false, false, false);
-            region.write(new Command.MarkAllocations(ids, migrate, Evaluation.Trigger.ALLOC_STOP));
+            region.append(new Command.MarkAllocations(ids, migrate, Evaluation.Trigger.ALLOC_STOP));
         }
 
         private void collect(JobKey job, long cutoffIndex) {
@@ -151,7 +154,7 @@ final class ShutdownCasesTest {
                     .map(Allocation::id)
                     .toList();
             Cutoffs cutoffs = new Cutoffs(cutoffIndex, cutoffIndex, 0, 0, 0);
-            region.write(new Command.Collect(cutoffs, List.of(), ids, List.of(), List.of(), List.of()));
+            region.append(new Command.Collect(cutoffs, List.of(), ids, List.of(), List.of(), List.of()));
         }
 
         private String nodes(CaseLine line, Predicate<Allocation> isMeant) {

@@ -13,8 +13,10 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.server.SteppedRegion;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,19 +36,21 @@ final class ShutdownStormTest {
             "j5 count=1 writes=disk prio=50",
             "j6 count=2 port cpu=10 prio=20");
 
-    private final LoadRegion region = new LoadRegion(ApplierConfig.DEFAULT);
-    private final CaseStorm planners = new CaseStorm(region, 2);
+    @AutoClose
+    private final CheckedRegion region =
+            new CheckedRegion(SteppedRegion.builder().planners(2));
+
     private final CaseClients clients = new CaseClients(region);
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
     void neverRunsTwoThatExcludeEachOther(long seed) {
         Random random = new Random(seed);
-        region.write(new Command.RegisterNodes(CaseRows.nodes(
+        region.append(new Command.RegisterNodes(CaseRows.nodes(
                 CaseLine.of("nodes 0.." + (NODES - 1) + " cpu=10000 memory=3000 gpus=1 cores=2 plugin"))));
-        region.write(new Command.PutVolume(new Volume(
+        region.append(new Command.PutVolume(new Volume(
                 "default", "disk", Volume.Kind.CSI, "disk", "csi", true, true, true, List.of(), List.of(), List.of())));
-        region.write(new Command.SetSchedulerConfig(new SchedulerConfig(
+        region.append(new Command.SetSchedulerConfig(new SchedulerConfig(
                 seed % 2 == 0 ? SchedulerConfig.Algorithm.BINPACK : SchedulerConfig.Algorithm.FGD,
                 new SchedulerConfig.Preemption(true, true, true, true),
                 false,
@@ -56,7 +60,7 @@ final class ShutdownStormTest {
         int waitingCount = 0;
         for (int i = 0; i < STEPS; i++) {
             disturb(random, i);
-            planners.settle();
+            region.settle();
             waitingCount += waiting();
             String node = "n" + random.nextInt(NODES);
             clients.start(nodeId -> !nodeId.equals(node));
@@ -74,23 +78,23 @@ final class ShutdownStormTest {
         int number = random.nextInt(JOBS.size());
         List<String> node = List.of("n" + random.nextInt(NODES));
         switch (random.nextInt(10)) {
-            case 0 -> region.write(new Command.StopJob(JobKey.of("j" + number)));
-            case 1 -> region.write(new Command.PurgeJob(JobKey.of("j" + number), 0));
-            case 2 -> region.write(new Command.SetEligibility(node, Eligibility.INELIGIBLE));
-            case 3 -> region.write(new Command.SetEligibility(node, Eligibility.ELIGIBLE));
+            case 0 -> region.append(new Command.StopJob(JobKey.of("j" + number)));
+            case 1 -> region.append(new Command.PurgeJob(JobKey.of("j" + number), 0));
+            case 2 -> region.append(new Command.SetEligibility(node, Eligibility.INELIGIBLE));
+            case 3 -> region.append(new Command.SetEligibility(node, Eligibility.ELIGIBLE));
             case 4 -> {
-                region.write(new Command.SetNodeStatus(node, NodeStatus.DOWN));
+                region.append(new Command.SetNodeStatus(node, NodeStatus.DOWN));
                 clients.lose(node.get(0));
             }
-            case 5 -> region.write(new Command.SetNodeStatus(node, NodeStatus.READY));
-            case 6 -> region.changeTerm(true);
+            case 5 -> region.append(new Command.SetNodeStatus(node, NodeStatus.READY));
+            case 6 -> region.changeLeader();
             default -> submit(JOBS.get(number), step);
         }
     }
 
     private void submit(String job, int release) {
         CaseLine line = CaseLine.of("job " + job + " release=r" + release);
-        region.write(new Command.SubmitJob(CaseRows.job(line, line.word(1)), Command.ANY_INDEX, 0));
+        region.append(new Command.SubmitJob(CaseRows.job(line, line.word(1)), Command.ANY_INDEX, 0));
     }
 
     private int waiting() {
@@ -106,12 +110,12 @@ final class ShutdownStormTest {
     /** Once all clients have ended what they should, everything that is wanted runs, without another command. */
     private void finish() {
         for (int i = 0; i < NODES; i++) {
-            region.write(new Command.SetNodeStatus(List.of("n" + i), NodeStatus.READY));
-            region.write(new Command.SetEligibility(List.of("n" + i), Eligibility.ELIGIBLE));
+            region.append(new Command.SetNodeStatus(List.of("n" + i), NodeStatus.READY));
+            region.append(new Command.SetEligibility(List.of("n" + i), Eligibility.ELIGIBLE));
         }
         JOBS.forEach(job -> submit(job, STEPS));
         for (int i = 0; i < 10; i++) {
-            planners.settle();
+            region.settle();
             clients.start(nodeId -> true);
             clients.shuttingDown().forEach(row -> clients.end(row, ClientStatus.COMPLETE));
         }

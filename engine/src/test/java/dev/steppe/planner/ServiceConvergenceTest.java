@@ -250,6 +250,7 @@ final class ServiceConvergenceTest {
             }
             trace.add("planners work");
             world.settle();
+            assertEquals(0, world.repairCount(), () -> account("only the sweep creates an evaluation"));
             checkGroups();
         }
 
