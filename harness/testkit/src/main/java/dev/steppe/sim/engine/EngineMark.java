@@ -52,6 +52,10 @@ enum EngineMark {
     QUOTA_REACHED,
     /** A job held a node that another job could have used. */
     NODE_RESERVED,
+    /** The same for a quota. */
+    QUOTA_RESERVED,
+    /** With reservations, a job waited for the end of batch allocations. */
+    WAITED_FOR_BATCH_WORK,
     DEVICE_SHARED,
     VOLUME_CLAIMED,
     SYSBATCH_PLACED,
@@ -60,5 +64,11 @@ enum EngineMark {
 
     static final List<EngineMark> ONLY_BASIC = List.of(CORE_ASSIGNED, LEVEL_RAISED);
     static final List<EngineMark> ONLY_MIXED = List.of(
-            QUOTA_REACHED, DEVICE_SHARED, VOLUME_CLAIMED, SYSBATCH_PLACED, PERIODIC_LAUNCHED, TASK_STATES_STORED);
+            QUOTA_REACHED,
+            QUOTA_RESERVED,
+            DEVICE_SHARED,
+            VOLUME_CLAIMED,
+            SYSBATCH_PLACED,
+            PERIODIC_LAUNCHED,
+            TASK_STATES_STORED);
 }

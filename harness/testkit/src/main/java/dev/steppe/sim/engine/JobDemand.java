@@ -176,6 +176,20 @@ final class JobDemand {
         return null;
     }
 
+    /** Whether the present quota admits what is due. */
+    boolean hasQuota(long nowMs) {
+        JobVersion current = Objects.requireNonNull(job);
+        List<List<TaskGroup>> missing = current.spec().groups().stream()
+                .filter(group -> isPlacing(current, group, nowMs))
+                .map(group ->
+                        Collections.nCopies(Math.max(1, current.spec().allAtOnce() ? missingCount(group) : 1), group))
+                .toList();
+        return QuotaUsage.hasRoom(
+                Outlook.present(view),
+                current.key().namespace(),
+                missing.stream().flatMap(List::stream).toList());
+    }
+
     private long fittingCount(JobVersion current, TaskGroup group, int ordinal, Outlook outlook) {
         String nodeId = view.nodeAt(ordinal).node().id();
         return isDoneOn(current, group, nodeId) ? 0 : NodeUsage.fittingCount(outlook, ordinal, current.spec(), group);

@@ -10,7 +10,10 @@ import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.node.DeviceGroup;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.workload.Workload.Kind;
@@ -34,6 +37,7 @@ final class MixedOperator {
             Kind.SYSBATCH);
     private static final int BURST_MAX = 30;
     private static final long RETRY_MS = 100;
+    private static final long CONTENDER_MS = 300;
 
     private final EngineWorld world;
     private final SimFleet fleet;
@@ -79,8 +83,10 @@ final class MixedOperator {
         Job drawn = work.job(100 * KINDS.indexOf(kind) + random.below(jobCount), kind, random);
         JobVersion job = world.view().job(drawn.key());
         int dice = random.below(100);
-        if (dice < 10) {
+        if (dice < 8) {
             burst(random);
+        } else if (dice < 10) {
+            contend(random);
         } else if (dice < 25) {
             configure(random);
         } else if (dice < 26) {
@@ -101,6 +107,28 @@ final class MixedOperator {
         for (int i = 2 + (int) random.skewed(BURST_MAX); i > 0; i--) {
             jobs.submit(work.job(first + i, random.hits(150) ? Kind.ALL_AT_ONCE : Kind.BATCH, random), "submits");
         }
+    }
+
+    /** A job that needs a node's GPUs, or most or all of its CPU, arrives between jobs with many small allocations. */
+    private void contend(SeededRandom random) {
+        Node node = work.node(
+                random.hits(400)
+                        ? MixedWork.GPU_NODE
+                        : random.below(fleet.clients().size()));
+        long number = random.below(1_000_000);
+        int cpuMhz = node.capacity().cpuMhz();
+        List<DeviceGroup> gpus = node.equipment().devices();
+        int gpuCount = gpus.isEmpty() ? 0 : gpus.get(0).instances().size();
+        int largeMhz = gpuCount > 0 ? cpuMhz / 10 : random.hits(200) ? cpuMhz : cpuMhz * 3 / 4;
+        Job large = MixedWork.onNode(node, key("large-" + number, random), 2, largeMhz, gpuCount, random);
+        jobs.submit(MixedWork.onNode(node, key("early-" + number, random), 4, cpuMhz / 3, 0, random), "submits");
+        world.after(CONTENDER_MS, () -> jobs.submit(large, "submits"));
+        Job late = MixedWork.onNode(node, key("late-" + number, random), 12, cpuMhz / 4, 0, random);
+        world.after(2 * CONTENDER_MS, () -> jobs.submit(late, "submits"));
+    }
+
+    private JobKey key(String id, SeededRandom random) {
+        return new JobKey(random.of(namespaces()), id);
     }
 
     private void configure(SeededRandom random) {

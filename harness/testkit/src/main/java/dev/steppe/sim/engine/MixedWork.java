@@ -2,13 +2,18 @@ package dev.steppe.sim.engine;
 
 import dev.steppe.command.Command;
 import dev.steppe.fault.SeededRandom;
+import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.job.need.GroupNeeds;
+import dev.steppe.model.job.need.TaskLife;
+import dev.steppe.model.job.need.TaskNeeds;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.job.policy.GroupPolicies;
 import dev.steppe.model.node.Node;
@@ -33,6 +38,8 @@ final class MixedWork {
     static final String EXCLUSIVE_VOLUME = "exclusive";
     /** Periodic jobs launch at the multiples of this time. */
     static final int PERIOD_SECONDS = 6;
+    /** The ordinal of a node that has GPUs in every fleet. */
+    static final int GPU_NODE = 2;
 
     /** These keep jobs apart or in a fixed order, which hides mistakes. Many runs lack them. */
     private static final List<Feature> SEPARATING =
@@ -86,6 +93,20 @@ final class MixedWork {
                         null,
                         "",
                         false));
+    }
+
+    /** A batch job that can run only on this node, with allocations of a second or two. */
+    static Job onNode(Node node, JobKey key, int count, int cpuMhz, int gpuCount, SeededRandom random) {
+        List<DeviceAsk> gpus = gpuCount == 0 ? List.of() : RandomJobs.gpus(gpuCount);
+        Task task = Task.of("main", "exec", cpuMhz, 100).with(new TaskNeeds(0, 0, 0, gpus), TaskLife.MAIN);
+        TaskGroup group =
+                quickened(TaskGroup.of("work", count, task), JobType.BATCH, random.between(500, 2_000), random);
+        return Job.batch(key.id(), group).toBuilder()
+                .key(key)
+                .priority(random.hits(500) ? 50 : random.hits(500) ? 45 : 55)
+                .nodePool(node.nodePool())
+                .constraints(List.of(new Constraint("${attr.unique.hostname}", Constraint.Operator.EQUAL, node.id())))
+                .build();
     }
 
     /** The next version, which may not work. */

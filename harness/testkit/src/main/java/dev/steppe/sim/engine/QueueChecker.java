@@ -17,10 +17,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that no job waits for long while a node has capacity for it (PL13). The servers must be healthy. */
+/**
+ * Checks that no job waits for long beside capacity: neither beside what the leader does not hold for another job
+ * (PL13), nor beside what no other job can need (PL20). The servers must be healthy.
+ */
 final class QueueChecker {
     /** How long capacity may stay unused while a job waits for it. */
     private static final long IDLE_MAX_MS = 3_000;
+    /** How long a reservation may outlast its reason. */
+    private static final long REVIEW_MS = 5_000;
     /** How long an evaluation that has lost its races waits for the next attempt. */
     private static final long RETRY_MS = 60_000;
 
@@ -28,7 +33,10 @@ final class QueueChecker {
     /** Since when each waiting job has had a node. */
     private SortedMap<JobKey, Idle> idle = new TreeMap<>();
 
-    private record Idle(String nodeId, long sinceMs) {}
+    /** A node that a job could use, and the rule that says so. */
+    record Unused(String rule, String nodeId) {}
+
+    private record Idle(Unused unused, long sinceMs) {}
 
     QueueChecker(Findings findings) {
         this.findings = findings;
@@ -38,45 +46,54 @@ final class QueueChecker {
     void check(StateView view, long nowMs, Supplier<QueueStatus> queue) {
         SortedMap<JobKey, Idle> stillIdle = new TreeMap<>();
         view.forEachOpenEvaluation(row -> {
-            String nodeId =
-                    row.status() == Evaluation.Status.BLOCKED ? unusedNode(view, row.job(), nowMs, queue) : null;
-            if (nodeId != null) {
+            Unused unused = row.status() == Evaluation.Status.BLOCKED ? unused(view, row.job(), nowMs, queue) : null;
+            if (unused != null) {
                 Idle known = idle.get(row.job());
-                Idle since = known != null && known.nodeId().equals(nodeId) ? known : new Idle(nodeId, nowMs);
+                Idle since = known != null && known.unused().equals(unused) ? known : new Idle(unused, nowMs);
                 stillIdle.put(row.job(), since);
                 boolean awaitsRetry = row.trigger() == Evaluation.Trigger.MAX_PLAN_ATTEMPTS
                         && row.failures().isEmpty();
-                boolean isInTime = nowMs - since.sinceMs() <= IDLE_MAX_MS + (awaitsRetry ? RETRY_MS : 0);
-                findings.check(isInTime, "PL13", nodeId + " has capacity for", row);
+                long idleMaxMs = IDLE_MAX_MS
+                        + (awaitsRetry ? RETRY_MS : 0)
+                        + (unused.rule().equals("PL20") ? REVIEW_MS : 0);
+                findings.check(
+                        nowMs - since.sinceMs() <= idleMaxMs,
+                        unused.rule(),
+                        unused.nodeId() + " has capacity for",
+                        row);
             }
         });
         idle = stillIdle;
     }
 
-    /**
-     * A node that the job could use; null if there is none. The nodes that the leader holds for a job that may be ahead
-     * are excused, and the quota that such a job needs.
-     */
+    /** Null if the job has to wait. */
     @Nullable
-    String unusedNode(StateView view, JobKey key, long nowMs, Supplier<QueueStatus> queue) {
+    Unused unused(StateView view, JobKey key, long nowMs, Supplier<QueueStatus> queue) {
         JobVersion job = view.job(key);
         JobDemand demand = new JobDemand(view, key);
         String nodeId = demand.unusedNode(Outlook.present(view), nowMs);
-        boolean isTimed = Reservations.configOf(view).afterMs() != ReservationConfig.NEVER;
-        if (job == null
-                || nodeId == null
-                || !(isTimed || (Reservations.configOf(view).byPriority() && runsBatchWork(view)))) {
-            return nodeId;
+        if (job == null || nodeId == null) {
+            return null;
+        }
+        ReservationConfig config = Reservations.configOf(view);
+        boolean isTimed = config.afterMs() != ReservationConfig.NEVER;
+        if (!isTimed && !(config.byPriority() && runsBatchWork(view))) {
+            return new Unused("PL13", nodeId);
         }
         int priorityMin = job.spec().priority()
                 + (isTimed || !QueueSettings.WEIGHTS.keys(view).isEmpty() ? 0 : 1);
         Set<String> reserved = queue.get().jobs().stream()
                 .filter(holder -> !holder.job().equals(key) && holder.priority() >= priorityMin)
                 .flatMap(holder -> holder.reserved().nodeIds().stream())
-                .collect(Collectors.toSet()); // look-up only
-        findings.metIf(reserved.contains(nodeId), EngineMark.NODE_RESERVED);
+                .collect(Collectors.toSet());
         Load held = new Load(row -> true, new Reservations(view).possibleAgainst(job, nowMs));
-        return demand.unusedNode(new Outlook(view, Load.PRESENT, held, reserved), nowMs);
+        String unreservedId = demand.unusedNode(new Outlook(view, Load.PRESENT, held, reserved), nowMs);
+        if (unreservedId != null) {
+            return new Unused("PL13", unreservedId);
+        }
+        findings.met(reserved.contains(nodeId) ? EngineMark.NODE_RESERVED : EngineMark.QUOTA_RESERVED);
+        String unneededId = demand.unusedNode(new Outlook(view, held, held, Set.of()), nowMs);
+        return unneededId == null ? null : new Unused("PL20", unneededId);
     }
 
     private static boolean runsBatchWork(StateView view) {

@@ -93,7 +93,7 @@ final class RandomJobs {
                 job.groups().get(0).withTasks(List.of(task(100, needs, 200 + random.skewed(3_000))))));
     }
 
-    private static List<DeviceAsk> gpus(int count) {
+    static List<DeviceAsk> gpus(int count) {
         return List.of(new DeviceAsk("gpu", count, 0, List.of(), List.of()));
     }
 

@@ -34,6 +34,7 @@ final class ReferenceReplica {
     private final ReadsChecker reads;
     private final PlacementChecker placement;
     private final DeploymentChecker deployments;
+    private final OvertakingChecker overtaking;
     private final TreeMap<Long, AppliedEntry> history = new TreeMap<>();
     private StateView view = StateStore.ofEmptyLog().view();
     private BiConsumer<AppliedEntry, DirectBuffer> listener = (entry, bytes) -> {};
@@ -45,6 +46,7 @@ final class ReferenceReplica {
         reads = new ReadsChecker(findings);
         placement = new PlacementChecker(findings, world::wallClockMs);
         deployments = new DeploymentChecker(findings);
+        overtaking = new OvertakingChecker(findings);
     }
 
     StateView view() {
@@ -83,6 +85,7 @@ final class ReferenceReplica {
         reads.check(entry);
         placement.check(entry);
         deployments.check(entry);
+        overtaking.check(entry);
         world.leadership().check(entry);
     }
 

@@ -175,9 +175,9 @@ final class RestPhase {
             if (demand.blocked().size() > 1) {
                 return new Unrest("PL14", "several are blocked: " + demand.blocked());
             }
-            String nodeId = queue.unusedNode(view, job.key(), leader.nowMs(), leader::queue);
-            if (nodeId != null) {
-                return new Unrest("PL13", nodeId + " has capacity for " + job.key());
+            QueueChecker.Unused unused = queue.unused(view, job.key(), leader.nowMs(), leader::queue);
+            if (unused != null) {
+                return new Unrest(unused.rule(), unused.nodeId() + " has capacity for " + job.key());
             }
         }
         return null;

@@ -14,12 +14,16 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.NetworkAsk;
+import dev.steppe.model.job.need.TaskLife;
+import dev.steppe.model.job.need.TaskNeeds;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
@@ -46,7 +50,9 @@ class QueueMutantTest {
         "QM6, PL13, volume",
         "QM7, PL13, reservation all-at-once deployment canary system sysbatch failure",
         "QM8, PL13, delay",
-        "EM27, PL13, loss"
+        "EM27, PL13, loss",
+        "QM9, PL20, gpus",
+        "QM10, PL21, by-priority by-age by-share by-quota"
     })
     @Tag("campaign")
     void findsTheMistakeBesideEachExemption(String mutant, String rule, String scenes) throws Exception {
@@ -97,6 +103,8 @@ class QueueMutantTest {
                     run.fleet().client("a").fallSilent(SimClient.FOR_EVER, true);
                     world.run(35_000);
                 }
+                case "gpus" -> waitForGpus();
+                case "by-priority", "by-age", "by-share", "by-quota" -> waitBesideSmallJobs(name);
                 default -> waitBehindAnotherJob(name);
             }
             world.run(5_000);
@@ -141,6 +149,45 @@ class QueueMutantTest {
             }
             submit(service("ahead", 1, aheadMhz).withPriority(70));
             world.propose(new Command.StopJob(JobKey.of("filler")));
+        }
+
+        /** The job that reserves leaves most of the CPU to a less important one. */
+        private void waitForGpus() {
+            reserve(ReservationConfig.BY_PRIORITY);
+            TaskNeeds gpu = new TaskNeeds(0, 0, 0, List.of(new DeviceAsk("gpu", 1, 0, List.of(), List.of())));
+            submit(changed(
+                    job("training", JobType.BATCH, 2, 100, LONG_MS).withPriority(70),
+                    group -> group.withTasks(List.of(group.tasks().get(0).with(gpu, TaskLife.MAIN)))));
+            submit(service("filler", 1, NODE_MHZ / 2));
+            submit(service("web", 1, NODE_MHZ / 2));
+            world.propose(new Command.StopJob(JobKey.of("filler")));
+            world.run(5_000);
+        }
+
+        /** Small allocations end one by one, and their job has always more. */
+        private void waitBesideSmallJobs(String name) {
+            reserve(name.equals("by-age") ? new ReservationConfig(0, false) : ReservationConfig.BY_PRIORITY);
+            Job large = job("large", JobType.BATCH, 1, NODE_MHZ, 500);
+            switch (name) {
+                case "by-share" -> {
+                    write(Namespace.TABLE.put("shop", Namespace.UNRESTRICTED, Command.ANY_INDEX));
+                    write(QueueSettings.WEIGHTS.put("shop", 3, Command.ANY_INDEX));
+                    large = large.named(new JobKey("shop", "large"), "large");
+                }
+                case "by-quota" -> {
+                    node("b", NODE_MHZ);
+                    limit(NODE_MHZ);
+                    large = large.withPriority(70);
+                }
+                case "by-priority" -> large = large.withPriority(70);
+                default -> {}
+            }
+            for (int i = 0; i < 2; i++) {
+                submit(job("first-" + i, JobType.BATCH, 1, NODE_MHZ / 2, 2_000 + 500 * i));
+            }
+            submit(large);
+            submit(job("small", JobType.BATCH, 30, NODE_MHZ / 2, 2_000));
+            world.run(8_000);
         }
 
         private void shareVolume() {
@@ -195,6 +242,8 @@ class QueueMutantTest {
         private void node(String id, int cpuMhz) {
             Equipment equipment = Equipment.PLAIN.toBuilder()
                     .plugins(new TreeMap<>(Map.of("csi", new Equipment.Plugin(true, 0, new TreeMap<>()))))
+                    .devices(List.of(new DeviceGroup(
+                            "acme", "gpu", "g1", List.of(new DeviceGroup.Instance("gpu-0", true)), new TreeMap<>())))
                     .build();
             run.fleet()
                     .add(Node.of(id, "dc1", new Resources(cpuMhz, cpuMhz, cpuMhz)).toBuilder()
