@@ -32,6 +32,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class RollingUpgradeTest {
     private static final Path RELEASES = Path.of(System.getProperty("steppe.releases", "../../shared/compat"));
 
+    /** A load without pauses takes the processors from the servers that start, and gives them ever more to replay. */
+    private static final String PACE = "-DpauseMs=100";
+
     @TempDir
     private Path directory;
 
@@ -41,7 +44,7 @@ final class RollingUpgradeTest {
     void movesToTheNewestLevelOnceEveryServerIsNew(String release, int level) throws Exception {
         String old = classPathOf(release);
         String present = JavaCommand.ownClassPath();
-        try (ServerChildren servers = new ServerChildren(directory, old)) {
+        try (ServerChildren servers = new ServerChildren(directory, old, PACE)) {
             servers.awaitAcknowledged(21, "of three old servers");
             servers.replace(1, present);
             servers.awaitAcknowledged(21, "of one new and two old servers");
@@ -62,7 +65,7 @@ final class RollingUpgradeTest {
     @Tag("campaign")
     void returnsToTheReleaseWhileTheLevelIsHeld() throws Exception {
         String old = classPathOf("715f465b");
-        try (ServerChildren servers = new ServerChildren(directory, old)) {
+        try (ServerChildren servers = new ServerChildren(directory, old, PACE)) {
             for (int member = 1; member <= 3; member++) {
                 servers.replace(member, JavaCommand.ownClassPath(), "-DmaxLevel=2");
             }

@@ -35,6 +35,7 @@ final class ServerChildren implements AutoCloseable {
 
     private final Path directory;
     private final Class<?> main;
+    private final String[] commonOptions;
     private final List<Integer> ports;
     private final Set<String> acknowledged = new ConcurrentSkipListSet<>();
     private final List<Child> children = new ArrayList<>();
@@ -42,14 +43,15 @@ final class ServerChildren implements AutoCloseable {
     /** For each hash mark, the hashes that were printed there. */
     private final Map<Long, Set<String>> marks = new ConcurrentHashMap<>();
 
-    /** Starts three {@link ServerProcess}es with {@code classPath}. */
-    ServerChildren(Path directory, String classPath) throws Exception {
-        this(directory, classPath, ServerProcess.class);
+    /** Starts three {@link ServerProcess}es with {@code classPath}. Every JVM gets {@code commonOptions}. */
+    ServerChildren(Path directory, String classPath, String... commonOptions) throws Exception {
+        this(directory, classPath, ServerProcess.class, commonOptions);
     }
 
-    ServerChildren(Path directory, String classPath, Class<?> main) throws Exception {
+    ServerChildren(Path directory, String classPath, Class<?> main, String... commonOptions) throws Exception {
         this.directory = directory;
         this.main = main;
+        this.commonOptions = commonOptions;
         ports = PortReservations.reservePairs(3);
         for (int member = 1; member <= 3; member++) {
             children.add(new Child(member, classPath));
@@ -159,6 +161,7 @@ final class ServerChildren implements AutoCloseable {
             this.member = member;
             process = JavaCommand.of(main)
                     .options("-Xmx256m")
+                    .options(commonOptions)
                     .options(jvmOptions)
                     .classPath(classPath)
                     .arguments(directory.resolve("server-" + member), member)

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -33,7 +34,7 @@ import java.util.concurrent.locks.LockSupport;
  * it is leader, it registers nodes with unique names, 32 in flight, and prints {@code ack NAME} for each acknowledged
  * one. Requests on standard input: {@code stop} ends the load, {@code status} prints {@code status ROLE APPLIED HASH},
  * {@code has NAME} prints {@code has NAME true|false}, {@code level} prints {@code level LEVEL} of the state,
- * {@code end} ends the process.
+ * {@code end} ends the process. With {@code -DpauseMs} the load comes in bursts of 32, with that pause between them.
  */
 public final class ServerProcess {
     private static final int IN_FLIGHT_MAX = 32;
@@ -109,6 +110,7 @@ public final class ServerProcess {
     }
 
     private void load() {
+        long pauseNs = TimeUnit.MILLISECONDS.toNanos(Long.getLong("pauseMs", 0));
         while (true) {
             if (!loading || server.status().role() != RaftStatus.Role.LEADER) {
                 LockSupport.parkNanos(1_000_000);
@@ -116,6 +118,9 @@ public final class ServerProcess {
             }
             free.acquireUninterruptibly();
             register("m" + life + "-" + nextNumber++);
+            if (nextNumber % IN_FLIGHT_MAX == 0) {
+                LockSupport.parkNanos(pauseNs);
+            }
         }
     }
 
