@@ -23,7 +23,7 @@ final class PageShell implements AutoCloseable {
     private static final String ADDRESSES = "127.0.";
 
     /** A page starts many agents, and all end before the optimizing compiler pays. */
-    private static final String JAVA_OPTIONS = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+    static final String JAVA_OPTIONS = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1";
 
     private final Path directory;
     private final String ownAddresses;

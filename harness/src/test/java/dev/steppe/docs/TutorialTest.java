@@ -107,6 +107,7 @@ final class TutorialTest {
                 .redirectError(directory.resolve(outputName + ".errors").toFile());
         shell.environment().keySet().removeIf(name -> name.startsWith("NOMAD_"));
         shell.environment().put("PATH", path);
+        shell.environment().put("STEPPE_JAVA_OPTIONS", PageShell.JAVA_OPTIONS);
         shell.environment().put("STEPPE_ADDR", address);
         return shell.start();
     }
