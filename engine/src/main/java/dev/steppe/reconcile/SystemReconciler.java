@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -85,7 +86,7 @@ public final class SystemReconciler {
         });
         draft.places.addAll(waiting);
         List<String> ruledOut = queued.keySet().stream()
-                .filter(name -> groups.get(name).isRuledOut())
+                .filter(name -> Objects.requireNonNull(groups.get(name)).isRuledOut())
                 .toList();
         String blockedNodeId = waiting.isEmpty() ? "" : waiting.get(0).onlyNodeId();
         return new SystemReconcileResult(draft.result(context, isComplete), queued, ruledOut, blockedNodeId);

@@ -2,7 +2,11 @@ package dev.steppe.sim.engine;
 
 import dev.steppe.fault.Nemesis;
 import dev.steppe.fault.SeededRandom;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Injects the faults of servers: at random times, and into the leader right after a {@link Step}. */
@@ -15,9 +19,8 @@ final class ServerFaults {
     private static final long HANG_MS = 70_000;
 
     private static final long STALL_MAX_MS = 1_500;
-    private static final List<String> POINTS = Stream.of(Step.values())
-            .map(step -> "leader after " + Findings.label(step))
-            .toList();
+    private static final Map<Step, String> POINTS = new EnumMap<>(Stream.of(Step.values())
+            .collect(Collectors.toMap(step -> step, step -> "leader after " + Findings.label(step))));
 
     /** How a leader fails; the first is the choice of a calm run. */
     enum LeaderFault {
@@ -71,7 +74,7 @@ final class ServerFaults {
 
     /** The leader has taken a step; a fault strikes when the current duty cycle is over. */
     void reached(Step step, EngineServer leader) {
-        String point = POINTS.get(step.ordinal());
+        String point = Objects.requireNonNull(POINTS.get(step));
         int choice = world.course().choose(point, world.setup().rates().step(), LeaderFault.ALL.size());
         if (choice > 0) {
             LeaderFault fault = LeaderFault.ALL.get(choice);
