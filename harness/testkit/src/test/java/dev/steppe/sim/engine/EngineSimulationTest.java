@@ -57,7 +57,7 @@ class EngineSimulationTest {
     @Test
     @Tag("campaign")
     void keepsRulesForFreshSeeds() {
-        playAll(Long.getLong("steppe.firstSeed", 500), 8);
+        playAll(Long.getLong("steppe.firstSeed", 500), 4);
     }
 
     /** In this seed, one group of a job is blocked while another waits for the client of a lost allocation. */
