@@ -2,7 +2,6 @@ package dev.steppe.sim.engine;
 
 import dev.steppe.fault.Nemesis;
 import dev.steppe.fault.SeededRandom;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,8 +18,8 @@ final class ServerFaults {
     private static final long HANG_MS = 70_000;
 
     private static final long STALL_MAX_MS = 1_500;
-    private static final Map<Step, String> POINTS = new EnumMap<>(Stream.of(Step.values())
-            .collect(Collectors.toMap(step -> step, step -> "leader after " + Findings.label(step))));
+    private static final Map<Step, String> POINTS = Stream.of(Step.values()) // look-up only
+            .collect(Collectors.toMap(step -> step, step -> "leader after " + Findings.label(step)));
 
     /** How a leader fails; the first is the choice of a calm run. */
     enum LeaderFault {
