@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.command.Command;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.planner.EvaluationRun.PlanOutcome;
@@ -127,6 +128,22 @@ final class PlansInFlightTest {
         EvaluationRun first = run(job("first", group("web", 2, Update.NONE, "a")));
         EvaluationRun second =
                 run(job("important", group("web", 3, Update.NONE, "a")).withPriority(90));
+        StateView view = world.view();
+        Plan plan = submitted(first.plan(view));
+        assertInstanceOf(Step.Await.class, second.plan(view));
+        commit(first, plan);
+        assertEquals(2, submitted(second.plan(world.view())).evictions().size());
+    }
+
+    @Test
+    void systemJobEvictsAGangOnlyOnceItIsCommitted() {
+        world.nodes(EngineWorld.node("n1", 1_000));
+        EvaluationRun first = run(job("gang", group("web", 2, Update.NONE, "a")).toBuilder()
+                .allAtOnce(true)
+                .build());
+        EvaluationRun second = run(job("agent", group("web", 1, Update.NONE, "a"))
+                .withType(JobType.SYSTEM)
+                .withPriority(90));
         StateView view = world.view();
         Plan plan = submitted(first.plan(view));
         assertInstanceOf(Step.Await.class, second.plan(view));

@@ -56,10 +56,15 @@ final class ProposedNeighbours implements Neighbours {
         return proposal.stoppedCount(allocation.slot().job(), allocation.slot().group());
     }
 
-    /** A plan stops all members of another job's gang or none, so the view has the answer. */
+    /**
+     * A plan stops all members of another job's gang or none, so the view has the answer. It lacks the rows of plans in
+     * flight, but a plan that evicts is made again once they are in a view.
+     */
     @Override
     public @Nullable Victim gangOf(Allocation allocation) {
-        return gangs.computeIfAbsent(allocation.slot().job(), this::readGang).orElse(null);
+        return ProposedState.isProvisional(allocation.id())
+                ? null
+                : gangs.computeIfAbsent(allocation.slot().job(), this::readGang).orElse(null);
     }
 
     private Optional<Victim> readGang(JobKey key) {
