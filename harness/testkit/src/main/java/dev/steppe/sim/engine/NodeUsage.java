@@ -251,7 +251,7 @@ final class NodeUsage {
         return List.of(capacity.cpuMhz() - cpuMhz, capacity.memoryMb() - memoryMb, capacity.diskMb() - diskMb);
     }
 
-    private long fittingCount(TaskGroup group) {
+    long fittingCount(TaskGroup group) {
         Resources amounts = amounts(group, node);
         List<Long> free = free();
         Equipment equipment = node.equipment();

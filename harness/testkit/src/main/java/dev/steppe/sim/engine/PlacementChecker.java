@@ -12,7 +12,6 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
-import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.volume.Volume;
@@ -29,8 +28,6 @@ import java.util.function.LongSupplier;
 final class PlacementChecker {
     /** A new blocked evaluation replaces the one before, which is cancelled some entries later. */
     private static final int BLOCKED_MAX = 4;
-    /** The priority of an allocation whose job is gone. */
-    private static final int PURGED_PRIORITY = 50;
 
     private final Findings findings;
     private final LongSupplier wallClock;
@@ -50,7 +47,7 @@ final class PlacementChecker {
             if (old == null) {
                 checkPlaced(entry, row);
             } else {
-                checkChanged(entry, old, row);
+                checkChanged(old, row);
             }
             jobs.add(row.slot().job());
             NodeRow node = view.node(row.nodeId());
@@ -150,8 +147,8 @@ final class PlacementChecker {
         findings.metIf(!row.history().tracker().attempts().isEmpty(), EngineMark.ALLOCATION_RESCHEDULED);
     }
 
-    /** PL11 and PL15. */
-    private void checkChanged(AppliedEntry entry, Allocation old, Allocation row) {
+    /** PL15. */
+    private void checkChanged(Allocation old, Allocation row) {
         boolean isSame = old.slot().equals(row.slot())
                 && old.nodeId().equals(row.nodeId())
                 && old.resources().equals(row.resources())
@@ -160,28 +157,10 @@ final class PlacementChecker {
                 && Objects.equals(old.previous(), row.previous());
         findings.check(isSame, "PL15", "an allocation has become another", row);
         findings.check(!old.isTerminal() || row.isTerminal(), "PL15", "an allocation is live again", row);
-        if (row.status().desired() == DesiredStatus.EVICT && old.status().desired() != DesiredStatus.EVICT) {
-            AllocationId winnerId = row.history().preemptedBy();
-            Allocation winner = winnerId == null ? null : entry.after().allocation(winnerId);
-            JobVersion job = entry.before().job(row.slot().job());
-            boolean mayBeElsewhere = (job != null && job.spec().allAtOnce())
-                    || entry.before().quotaOf(row.slot().job().namespace()) != null;
-            boolean isJustified = winner != null
-                    && (winner.nodeId().equals(row.nodeId()) || mayBeElsewhere)
-                    && priorityOf(winner, entry.before()) > priorityOf(row, entry.before());
-            findings.check(isJustified, "PL11", "evicted for " + winner, row);
-            findings.met(EngineMark.ALLOCATION_EVICTED);
-        }
         findings.metIf(old.origin().jobVersion() != row.origin().jobVersion(), EngineMark.UPDATED_IN_PLACE);
         ClientStatus client = row.status().client();
         findings.metIf(client != old.status().client() && client == ClientStatus.LOST, EngineMark.ALLOCATION_LOST);
         findings.metIf(client == ClientStatus.UNKNOWN, EngineMark.ALLOCATION_DISCONNECTED);
-    }
-
-    /** All versions of a simulated job have the same priority. */
-    private static int priorityOf(Allocation row, StateView view) {
-        JobVersion job = view.job(row.slot().job());
-        return job == null ? PURGED_PRIORITY : job.spec().priority();
     }
 
     /** PL17. */

@@ -3,11 +3,13 @@ package dev.steppe.sim.engine;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.state.StateView;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -115,6 +117,26 @@ record QuotaUsage(long cpuMhz, long memoryMb, long gpuThousandths) {
             sum = sum.plus(NodeUsage.cpuMhz(group), NodeUsage.memoryMb(group), NodeUsage.gpuThousandths(group));
         }
         return sum;
+    }
+
+    /** Whether the quota of {@code placed}, which are of one job, allows them once {@code gone} have ended. */
+    static boolean hasRoom(StateView view, Set<AllocationId> gone, List<Allocation> placed) {
+        String quota =
+                Quota.ASSIGNMENTS.valueOr(view, placed.get(0).slot().job().namespace(), "");
+        QuotaUsage before = of(quota, view, view);
+        QuotaUsage after = before;
+        for (Allocation row : placed) {
+            after = after.plus(row.resources().cpuMhz(), row.resources().memoryMb(), thousandths(row.held()));
+        }
+        for (AllocationId id : gone) { // a sum, in any order
+            Allocation row = view.allocation(id);
+            if (row != null
+                    && !row.isTerminal()
+                    && quota.equals(view.quotaOf(row.slot().job().namespace()))) {
+                after = after.plus(-row.resources().cpuMhz(), -row.resources().memoryMb(), -thousandths(row.held()));
+            }
+        }
+        return after.isWithin(limit(view, quota), before);
     }
 
     private static QuotaLimit limit(StateView view, String quota) {

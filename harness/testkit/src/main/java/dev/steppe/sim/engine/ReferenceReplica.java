@@ -33,6 +33,7 @@ final class ReferenceReplica {
     private final EngineFsm withShortcuts = EngineFsm.ofLog(unused -> {}, HistorySink.NONE);
     private final ReadsChecker reads;
     private final PlacementChecker placement;
+    private final EvictionChecker evictions;
     private final DeploymentChecker deployments;
     private final OvertakingChecker overtaking;
     private final TreeMap<Long, AppliedEntry> history = new TreeMap<>();
@@ -45,6 +46,7 @@ final class ReferenceReplica {
         fsm = EngineFsm.withoutShortcuts(StateStore.ofEmptyLog(), newer -> view = newer);
         reads = new ReadsChecker(findings);
         placement = new PlacementChecker(findings, world::wallClockMs);
+        evictions = new EvictionChecker(findings, history);
         deployments = new DeploymentChecker(findings);
         overtaking = new OvertakingChecker(findings);
     }
@@ -84,6 +86,7 @@ final class ReferenceReplica {
         listener.accept(entry, bytes);
         reads.check(entry);
         placement.check(entry);
+        evictions.check(entry);
         deployments.check(entry);
         overtaking.check(entry);
         world.leadership().check(entry);

@@ -1,0 +1,69 @@
+package dev.steppe.sim.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.steppe.command.Command;
+import dev.steppe.fault.SeededRandom;
+import dev.steppe.model.config.SchedulerConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.need.GroupNeeds;
+import dev.steppe.model.job.need.NetworkAsk;
+import dev.steppe.sim.Course;
+import dev.steppe.sim.Mutants;
+import dev.steppe.sim.SeedOutcome.Failure;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** PL22 finds each kind of needless eviction, on three nodes whose allocations all need the same port. */
+class EvictionCheckerTest {
+    @ParameterizedTest
+    @CsvSource({"EM40, shutdown", "EM41, gang", "EM42, gang"})
+    @Tag("campaign")
+    void findsNeedlessEvictions(String mutant, String scene) throws Exception {
+        assertEquals("PL22", Mutants.violatedRule(mutant, EvictionCheckerTest.class, scene));
+        assertEquals("", violatedRule(scene));
+    }
+
+    /** Runs in the program of a mutant too. */
+    static String violatedRule(String scene) {
+        EngineRun run = new EngineRun(EngineMutantTest.calm(3), Course.of(new TreeMap<>()), null);
+        Failure failure = run.play(() -> play(run, scene)).failure();
+        return failure == null ? "" : failure.invariant();
+    }
+
+    private static void play(EngineRun run, String scene) {
+        EngineWorld world = run.world();
+        world.propose(new Command.SetSchedulerConfig(new SchedulerConfig(
+                SchedulerConfig.Algorithm.BINPACK,
+                new SchedulerConfig.Preemption(true, true, true, true),
+                false,
+                false,
+                false)));
+        Job single = service(1, 1);
+        run.jobs().submit(single);
+        run.jobs().submit(service(4, 2).toBuilder().allAtOnce(true).build());
+        world.run(3_000);
+        if (scene.equals("shutdown")) {
+            String nodeId = world.view().allocationsOfJob(single.key()).get(0).nodeId();
+            run.fleet().client(nodeId).fallSilent(SimClient.FOR_EVER, true);
+            world.propose(new Command.StopJob(single.key()));
+            world.run(200);
+        }
+        run.jobs().submit(service(2, scene.equals("gang") ? 2 : 1));
+        world.run(1_000);
+    }
+
+    /** The numbers 1 and 4 have a low priority, and 2 a high one. */
+    private static Job service(int number, int count) {
+        Job job = new RandomJobs(new SeededRandom(1))
+                .plain(RandomJobs.key(JobType.SERVICE, number), JobType.SERVICE, count, 100, 0);
+        NetworkAsk port = new NetworkAsk("", List.of(new NetworkAsk.Port("static", 8_080, 0, "", false)));
+        return job.withGroups(List.of(job.groups().get(0).toBuilder()
+                .needs(new GroupNeeds(port, List.of(), false, false))
+                .build()));
+    }
+}
