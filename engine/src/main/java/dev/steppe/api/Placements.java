@@ -4,6 +4,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.JobState;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where a job runs.
@@ -26,6 +27,17 @@ public record Placements(List<Allocation> running, List<GroupFailure> failures, 
     public Placements {
         running = List.copyOf(running);
         failures = List.copyOf(failures);
+    }
+
+    /** Ignores the {@link #state}, whose times move while a region is down although nothing is placed differently. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Placements that && running.equals(that.running) && failures.equals(that.failures);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * running.hashCode() + failures.hashCode();
     }
 
     private static JobState.Wait waitOf(GroupFailure failure) {
