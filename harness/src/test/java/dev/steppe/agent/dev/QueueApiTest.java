@@ -50,15 +50,18 @@ final class QueueApiTest {
                         .asLong()
                 * 2
                 / 3;
-        client.write(CONFIG, json("{'Reservation': {'After': '0s'}}"));
-        client.write("/v1/jobs", job("running", 1, memoryMb));
+        // A service in the way is waited for ten times as long.
+        client.write(CONFIG, json("{'Reservation': {'After': '3s'}}"));
+        client.write("/v1/jobs", job("running", 1, memoryMb * 3 / 4));
         client.await("/v1/job/running/allocations", rows -> rows.size() == 1);
         client.write("/v1/jobs", job("first", 2, memoryMb));
         client.await(
                 "/v1/queue",
                 queue -> queue.at("/Jobs/0/ReservedNodes/0").asText().equals(nodeId));
 
-        JsonNode plan = client.write("/v1/job/small/plan", job("small", 1, 64));
+        // Half of the node is free, and the first job will leave a third.
+        assertFalse(client.write("/v1/job/tiny/plan", job("tiny", 1, 64)).has("Queue"));
+        JsonNode plan = client.write("/v1/job/small/plan", job("small", 1, memoryMb * 3 / 5));
         assertEquals(
                 json("{'NodePool':'default','Place':2,'QueueLength':2}"),
                 plan.path("Queue").toString());
