@@ -210,7 +210,19 @@ public final class GarbageCollectionRules {
         JobVersion job = state.job(row.job());
         boolean runsToCompletion = job != null && job.spec().type().runsToCompletion();
         return row.modifyIndex() <= (runsToCompletion ? cutoffs.batchIndex() : cutoffs.evaluationIndex())
-                && !state.isPlacedBetween(row.job(), row.createIndex(), row.modifyIndex());
+                && !state.isPlacedBetween(row.job(), row.createIndex(), row.modifyIndex())
+                && (job == null || !isLatestRequest(row, job));
+    }
+
+    /** Whether it records that an operator asked a system job to replace what has crashed or was stopped. */
+    private boolean isLatestRequest(Evaluation row, JobVersion job) {
+        return job.spec().type() == JobType.SYSTEM
+                && !job.stopped()
+                && row.trigger() == Evaluation.Trigger.JOB_REGISTER
+                && row.createIndex() > job.indexes().jobModifyIndex()
+                && state.follows(ApplyRule.REQUESTS_OF_SYSTEM_JOBS_STAY)
+                && state.evaluationsOfJob(row.job()).stream()
+                        .noneMatch(other -> other.trigger() == row.trigger() && other.id() > row.id());
     }
 
     /** Whether a deployment may be collected: it is terminal, and no decision about the existing job depends on it. */

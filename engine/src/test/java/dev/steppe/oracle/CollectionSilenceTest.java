@@ -85,6 +85,12 @@ final class CollectionSilenceTest {
         live(1_000_488);
     }
 
+    /** Found by the extended test: a system job is evaluated by hand after a crash, and its node is full. */
+    @Test
+    void changesNoResponseWhereASystemJobWasAskedToTryAgain() throws OperatingFault {
+        live(1_001_898);
+    }
+
     /** The region itself forgets, nodes too, and goes on: each plan on what is left still holds. */
     @Test
     void leavesRegionsThatGoOn() {

@@ -302,7 +302,13 @@ public enum ApplyRule {
      * An operator may force a launch beside a running child, revert a stopped job to its current version, and scale a
      * stopped job of one region. Before, these are refused.
      */
-    JOB_COMMANDS_REFUSE_LESS(3);
+    JOB_COMMANDS_REFUSE_LESS(3),
+
+    /**
+     * The latest evaluation that an operator requested for a system job is not collected, as planners replace crashed
+     * allocations only after such a request. Before, it was.
+     */
+    REQUESTS_OF_SYSTEM_JOBS_STAY(3);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 3;
