@@ -126,7 +126,12 @@ final class OvertakingChecker {
                     && !other.spec().type().isOnEveryNode()
                     && !staysOnItsNode
                     && !isBackfill
-                    && reservations.isCertain(blocked, job, other, row.history().createTimeMs(), round.index());
+                    && reservations.isCertain(
+                            blocked,
+                            /* holder= */ job,
+                            /* job= */ other,
+                            row.history().createTimeMs(),
+                            round.index());
         }
 
         /** Whether no job ahead can hold its quota, or a node that it could use. */
