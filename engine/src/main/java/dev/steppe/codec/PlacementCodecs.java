@@ -97,9 +97,12 @@ public final class PlacementCodecs {
                         SortedMap<String, Boolean> classes = CLASSES.take(in);
                         boolean escaped = in.flag();
                         List<String> missing = BasicCodecs.TEXTS.take(in);
-                        Blockage.Since since = in.text().equals(AGE_FOLLOWS)
-                                ? new Blockage.Since(in.var(), in.var())
-                                : Blockage.Since.UNKNOWN;
+                        String marker = in.text();
+                        Blockage.Since since =
+                                marker.isEmpty() ? Blockage.Since.UNKNOWN : new Blockage.Since(in.var(), in.var());
+                        if (!marker.equals(since.equals(Blockage.Since.UNKNOWN) ? "" : AGE_FOLLOWS)) {
+                            throw new MalformedBytes("a blockage with a wrong age before byte " + in.offset());
+                        }
                         return new Blockage(classes, escaped, missing, BasicCodecs.RESOURCES.take(in), since);
                     })
             .unless(Blockage.NONE);

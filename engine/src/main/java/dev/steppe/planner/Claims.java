@@ -76,7 +76,7 @@ public final class Claims {
 
     /** What the jobs ahead of {@code job}, which is at {@code position}, claim of the quota. */
     public Usage onQuota(String quota, JobKey job, QueuePosition position) {
-        return future == null ? QuotaClaim.against(job, position, quota, quotaClaims) : future.quotaChange();
+        return QuotaClaim.against(job, position, quota, quotaClaims);
     }
 
     /** Whether shares keep the job off every granted node, because it has no grant of its own. */

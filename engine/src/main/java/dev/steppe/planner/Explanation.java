@@ -1,8 +1,9 @@
 package dev.steppe.planner;
 
-import dev.steppe.reconcile.ReconcileResult.DesiredUpdates;
+import dev.steppe.reconcile.Change;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -34,7 +35,7 @@ public record Explanation(
      * @param preemptions allocations of other jobs to preempt
      */
     public record Counts(
-            SortedMap<String, DesiredUpdates> desiredUpdates,
+            SortedMap<String, Map<Change, Integer>> desiredUpdates,
             SortedMap<String, Integer> queued,
             SortedMap<String, Integer> preemptions) {
         /** For no groups. */

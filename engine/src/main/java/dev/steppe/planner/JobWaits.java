@@ -82,7 +82,7 @@ final class JobWaits {
     }
 
     private void addDeployment(Deployment deployment) {
-        if (deployment.version().equals(new Deployment.Version(job.indexes().createIndex(), job.version()))) {
+        if (deployment.isOf(job)) {
             current = deployment;
         }
         RolloutMembership membership = deployment.membership();

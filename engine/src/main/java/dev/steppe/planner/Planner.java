@@ -292,7 +292,9 @@ public final class Planner {
             claims = ClaimFilter.of(all, job, position, search, proposal);
             all.ended().forEach(search::stop);
             if (quota != null) {
-                quota = quota.after(all.onQuota(quota.quota(), evaluation.job(), position));
+                quota = all.future() != null
+                        ? null
+                        : quota.after(all.onQuota(quota.quota(), evaluation.job(), position));
             }
         }
 

@@ -66,7 +66,7 @@ final class CapacityMatcher {
             read(waiter);
             waiter.demands.forEach(index::add);
         }
-        offerAll();
+        claims.offerAll(view);
     }
 
     /** A node whose next demand is at {@code position} or behind it. */
@@ -77,21 +77,32 @@ final class CapacityMatcher {
 
     void onView(StateView before, StateView after) {
         view = after;
-        FreedNodes.between(before, after).stream().forEach(ordinal -> claims.freed(ordinal, after.index()));
-        if (shares != null) {
-            shares.onView(before, after);
+        boolean haveNodesChanged = before.nodeHash() != after.nodeHash();
+        if (haveNodesChanged) {
+            after.journal().forEachNode(ordinal -> {
+                if (FreedNodes.isNewOrChanged(before, after, ordinal)) {
+                    claims.freed(ordinal, after.index());
+                }
+            });
         }
-        reservations.onView(before, after, quotas.onView(before, after));
+        if (shares != null) {
+            shares.onView(after, haveNodesChanged);
+        }
+        quotas.onView(after);
+        reservations.onView(after, haveNodesChanged);
         Set<Waiter> affected = new LinkedHashSet<>();
         boolean areVolumesFreed = !mounting.isEmpty()
                 && !after.sharesSettingsWith(before)
                 && !after.volumes().equals(before.volumes());
         for (AllocationChanges change = new AllocationChanges(before, after); change.next(); ) {
             AllocationCursor now = change.now();
-            if (now.createIndex() > before.index()) {
-                onPlaced(now);
+            NodeRow node = after.node(now.nodeId());
+            boolean hasFreed = FreedNodes.hasFreed(change);
+            quotas.onChange(now, hasFreed, before);
+            if (node != null) {
+                onChange(change, node, now.createIndex() > before.index(), hasFreed);
             }
-            if (now.isTerminal() && FreedNodes.hasFreed(change)) {
+            if (now.isTerminal() && hasFreed) {
                 // The end of a sibling may satisfy distinct_property on other nodes.
                 Waiter sibling = waiters.get(now.job());
                 if (sibling != null && sibling.demands.stream().anyMatch(CapacityMatcher::dependsOnSiblings)) {
@@ -103,21 +114,27 @@ final class CapacityMatcher {
         if (areVolumesFreed) {
             affected.addAll(mounting);
         }
-        if (!everywhere.isEmpty() && before.nodeHash() != after.nodeHash()) {
+        if (haveNodesChanged) {
             affected.addAll(everywhere);
         }
         affected.forEach(this::reread);
     }
 
-    /** The view counts the allocation from now on, so its grant must not. */
-    private void onPlaced(AllocationCursor placed) {
-        Waiter waiter = waiters.get(placed.job());
-        NodeRow node = waiter == null || waiter.grants.isEmpty() ? null : view.node(placed.nodeId());
-        if (waiter != null && node != null) {
-            ClaimTable.Grant grant = claims.consume(waiter, node.ordinal(), placed.group());
-            if (grant != null) {
-                count(grant.demand, node.ordinal(), -1);
-            }
+    private void onChange(AllocationChanges change, NodeRow node, boolean isNew, boolean hasFreed) {
+        AllocationCursor now = change.now();
+        if (hasFreed && node.isReady()) {
+            claims.freed(node.ordinal(), view.index());
+        }
+        if (shares != null) {
+            shares.onChange(change, node.ordinal());
+        }
+        if (isNew || hasFreed) {
+            reservations.onChange(now, node.ordinal(), isNew);
+        }
+        Waiter waiter = isNew ? waiters.get(now.job()) : null;
+        ClaimTable.Grant grant = waiter == null ? null : claims.consume(waiter, node.ordinal(), now.group());
+        if (grant != null) {
+            count(grant.demand, node.ordinal(), -1); // The view counts the allocation from now on.
         }
     }
 
@@ -142,7 +159,7 @@ final class CapacityMatcher {
         reservations.notePriority(lowestArrival);
         reservations.settle(nowMs);
         if (quotas.takeGrowth()) {
-            offerAll();
+            claims.offerAll(view);
         }
         for (int ordinal = claims.nextOffered(); ordinal >= 0; ordinal = claims.nextOffered()) {
             if (view.nodeAt(ordinal).isReady()) {
@@ -199,12 +216,6 @@ final class CapacityMatcher {
                 && (claims.hasOffers()
                         || (!turns.isEmpty() && turns.peek().position().isBefore(position)))
                 && !index.isFirst(position, partition -> quota.equals(view.quotaOf(partition)));
-    }
-
-    private void offerAll() {
-        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
-            claims.offer(ordinal);
-        }
     }
 
     private void grant(NodeOffering offering, Demand demand) {
@@ -309,10 +320,7 @@ final class CapacityMatcher {
         JobVersion version = view.job(waiter.job);
         return version != null
                 && version.spec().type() == JobType.SERVICE
-                && view.countOfJob(
-                                waiter.job,
-                                row -> !row.isTerminal() && row.origin().jobVersion() != version.version())
-                        > 0;
+                && view.cursorOfJob(waiter.job).hasLive(row -> !row.origin().isOf(version));
     }
 
     private boolean mayMountVolumes(AllocationCursor allocation) {

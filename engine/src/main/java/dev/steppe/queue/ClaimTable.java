@@ -71,6 +71,10 @@ final class ClaimTable {
         offered.set(ordinal);
     }
 
+    void offerAll(StateView view) {
+        offered.set(0, view.nodeCount());
+    }
+
     boolean hasOffers() {
         return !offered.isEmpty();
     }
@@ -108,11 +112,9 @@ final class ClaimTable {
     }
 
     private int grantedTo(JobKey job, int ordinal) {
-        int count = 0;
-        for (Grant grant : grantsOn(ordinal)) {
-            count += grant.demand.waiter.job.equals(job) ? grant.count : 0;
-        }
-        return count;
+        return grantsOn(ordinal).stream()
+                .mapToInt(grant -> grant.demand.waiter.job.equals(job) ? grant.count : 0)
+                .sum();
     }
 
     List<Grant> grantsOn(int ordinal) {

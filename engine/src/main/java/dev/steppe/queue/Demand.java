@@ -64,9 +64,14 @@ final class Demand {
         this.count = count;
     }
 
-    /** The least that all its allocations take from a quota. */
+    /** The least that one allocation takes from a quota. */
+    Usage leastUsage() {
+        return needs == null ? Usage.NONE : needs.usage().least();
+    }
+
+    /** The same for all its allocations. */
     Usage usage() {
-        return needs == null ? Usage.NONE : needs.usage().least().times(count);
+        return leastUsage().times(count);
     }
 
     boolean isAllAtOnce() {

@@ -4,7 +4,6 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
-import java.util.BitSet;
 
 /** Finds the nodes that gained something for waiting jobs between two views. Stateless, any thread. */
 final class FreedNodes {
@@ -26,27 +25,7 @@ final class FreedNodes {
         return isRenumbered;
     }
 
-    /**
-     * The ordinals of the ready nodes that were added, became ready or changed, on which an allocation ended or stopped
-     * holding ports, cores, devices and volumes, or on which one took another version and so perhaps a lower priority.
-     *
-     * @param after directly follows {@code before}, and is not {@linkplain #isRenumbered renumbered}
-     */
-    static BitSet between(StateView before, StateView after) {
-        BitSet freed = new BitSet();
-        if (before.nodeHash() != after.nodeHash()) {
-            after.journal().forEachNode(ordinal -> freed.set(ordinal, isNewOrChanged(before, after, ordinal)));
-        }
-        for (AllocationChanges change = new AllocationChanges(before, after); change.next(); ) {
-            NodeRow node = hasFreed(change) ? after.node(change.now().nodeId()) : null;
-            if (node != null && node.isReady()) {
-                freed.set(node.ordinal());
-            }
-        }
-        return freed;
-    }
-
-    /** Whether the allocation has given up something in this change. */
+    /** Whether the allocation has ended, has given up its parts, or has taken a version of perhaps lower priority. */
     static boolean hasFreed(AllocationChanges change) {
         AllocationCursor now = change.now();
         AllocationCursor old = change.before();
@@ -59,7 +38,8 @@ final class FreedNodes {
         return now.isTerminal() || old.origin().jobVersion() != now.origin().jobVersion();
     }
 
-    private static boolean isNewOrChanged(StateView before, StateView after, int ordinal) {
+    /** Whether the node is ready, and was added, was not ready or has changed. */
+    static boolean isNewOrChanged(StateView before, StateView after, int ordinal) {
         NodeRow now = after.nodeAt(ordinal);
         if (ordinal >= before.nodeCount()) {
             return now.isReady();

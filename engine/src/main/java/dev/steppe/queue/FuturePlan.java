@@ -10,7 +10,6 @@ import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.planner.FutureView;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.queue.NodeOutlook.Horizon;
-import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.table.NodeColumns;
 import java.util.ArrayList;
@@ -65,6 +64,29 @@ final class FuturePlan {
 
     /** At most {@code countMax} allocations, those on the best nodes first. */
     List<Slot> slots(int countMax) {
+        QuotaBudget quota = futureQuota();
+        if (quota == null) {
+            return onNodes(countMax);
+        }
+        int fittingCount = waiter.demands.stream()
+                .mapToInt(demand -> quota.fittingCount(demand.leastUsage(), demand.count))
+                .sum();
+        if (fittingCount < (waiter.isAllAtOnce() ? countMax : 1)) {
+            return List.of();
+        }
+        List<Slot> admitted = new ArrayList<>();
+        for (Slot slot : onNodes(Math.min(countMax, fittingCount))) {
+            if (quota.shortage(slot.usage()) == null) {
+                quota.take(slot.usage());
+                admitted.add(slot);
+            } else if (waiter.isAllAtOnce()) {
+                return List.of();
+            }
+        }
+        return admitted;
+    }
+
+    private List<Slot> onNodes(int countMax) {
         Map<Integer, NodeAmounts> best = new LinkedHashMap<>(); // what should come free on each node
         Set<Integer> others = new LinkedHashSet<>();
         for (Demand demand : waiter.demands) {
@@ -73,18 +95,15 @@ final class FuturePlan {
         if (best.isEmpty()) {
             return List.of();
         }
-        Usage reserved = sources.quotas().reservedBefore(waiter);
-        isBehindOthers |= !reserved.equals(Usage.NONE);
-        Usage quotaChange = reserved.minus(endingUsage(reserved.plus(waiter.usage())));
         // As few allocations as possible are waited for. Only the planner knows whether the job's rules allow that.
-        List<Plan.Place> places = plan(best, quotaChange);
+        List<Plan.Place> places = plan(best);
         if (places.size() < countMax) {
             best.replaceAll((ordinal, need) -> NodeAmounts.ALL);
-            places = plan(best, quotaChange);
+            places = plan(best);
         }
         if (places.size() < countMax && !best.keySet().containsAll(others)) {
             others.forEach(ordinal -> best.put(ordinal, NodeAmounts.ALL));
-            places = plan(best, quotaChange);
+            places = plan(best);
         }
         Map<Integer, List<Slot>> byNode =
                 places.stream().flatMap(this::slotOf).collect(Collectors.groupingBy(Slot::ordinal)); // look-up only
@@ -103,7 +122,7 @@ final class FuturePlan {
         return outlooks.computeIfAbsent(ordinal, unused -> new NodeOutlook(ordinal, horizon));
     }
 
-    private List<Plan.Place> plan(Map<Integer, NodeAmounts> needs, Usage quotaChange) {
+    private List<Plan.Place> plan(Map<Integer, NodeAmounts> needs) {
         List<Allocation> ended = new ArrayList<>();
         Map<Integer, NodeAmounts> claimed = new HashMap<>(); // look-up only
         needs.forEach((ordinal, need) -> {
@@ -112,7 +131,7 @@ final class FuturePlan {
             ended.addAll(view.shuttingDownOn(ordinal));
             claimed.put(ordinal, reserved);
         });
-        return sources.reader().placesIn(new FutureView(ended, claimed, quotaChange), waiter, view);
+        return sources.reader().placesIn(new FutureView(ended, claimed), waiter, view);
     }
 
     /** Nothing if the job has changed since its shortfall was recorded: another evaluation is on its way. */
@@ -129,23 +148,22 @@ final class FuturePlan {
                         needs.usage().on(node.node())));
     }
 
-    /** The usage of allocations under the waiter's quota that can end, as far as {@code need} requires. */
-    private Usage endingUsage(Usage need) {
+    /** What the jobs ahead leave of the waiter's quota once enough allocations have ended; null if it has none. */
+    private @Nullable QuotaBudget futureQuota() {
         QuotaBudget budget = Quota.budgetOf(view, waiter.job.namespace());
-        Usage sum = Usage.NONE;
-        for (int ordinal = 0; budget != null && ordinal < view.nodeCount(); ordinal++) {
-            Usage before = sum;
-            for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
-                if (budget.quota().equals(view.quotaOf(live.job().namespace()))
-                        && horizon.endMs(live) < NodeOutlook.NEVER) {
-                    sum = sum.plus(Usage.of(live.resources(), live.held()));
-                }
-            }
-            if (!sum.equals(before) && budget.after(sum.times(-1)).shortage(need) == null) {
-                break;
-            }
+        if (budget == null) {
+            return null;
         }
-        return sum;
+        Usage reserved = sources.quotas().reservedBefore(waiter);
+        isBehindOthers |= !reserved.equals(Usage.NONE);
+        Usage need = waiter.usage();
+        String quota = budget.quota();
+        budget = budget.after(reserved);
+        for (int ordinal = 0; ordinal < view.nodeCount() && budget.shortage(need) != null; ordinal++) {
+            Usage ending = outlook(ordinal).endingUsage(job -> quota.equals(view.quotaOf(job.namespace())));
+            budget = budget.after(ending.times(-1));
+        }
+        return budget;
     }
 
     /** Spreads {@code count} allocations over the nodes where one can start soonest; {@code others} gets all nodes. */

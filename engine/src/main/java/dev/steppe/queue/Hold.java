@@ -58,11 +58,13 @@ final class Hold {
         return plannedCount > 0 && 2 * count <= plannedCount;
     }
 
-    /** Replaces all slots. An all-at-once job holds nodes for all of them or none, and starts on all at once. */
-    void take(List<Slot> planned, Precedence newPrecedence, Horizon horizon) {
+    /**
+     * Replaces all slots, and returns the former and the new nodes. An all-at-once job holds nodes for all slots or
+     * none, and starts on all at once.
+     */
+    Set<Integer> take(List<Slot> planned, Horizon horizon) {
         Set<Integer> former = new TreeSet<>(nodes());
-        boolean isAllAtOnce = waiter.demands.get(0).isAllAtOnce();
-        precedence = newPrecedence;
+        boolean isAllAtOnce = waiter.isAllAtOnce();
         usage = usageOf(planned.stream());
         slots.clear();
         Usage admitted = Usage.NONE;
@@ -85,16 +87,7 @@ final class Hold {
         former.forEach(ordinal -> claim(ordinal, horizon));
         plannedCount = count;
         sources.quotas().reserve(waiter, precedence, usage);
-    }
-
-    void release() {
-        nodes().forEach(ordinal -> sources.claims().reserve(ordinal, waiter.job, null));
-        slots.clear();
-        startsMs.clear();
-        usage = Usage.NONE;
-        plannedCount = 0;
-        count = 0;
-        sources.quotas().reserve(waiter, precedence, usage);
+        return former;
     }
 
     /** Returns the nodes whose claims are outdated by the change. */
@@ -126,6 +119,7 @@ final class Hold {
     /** Whether it holds nodes for more allocations than the quota has room for. */
     boolean exceedsQuota(StateView view) {
         return !nodes().isEmpty()
+                && sources.quotas().limits(waiter)
                 && !isAdmitted(usageOf(slots.headMap(NO_NODE).values().stream().flatMap(List::stream)), view);
     }
 
@@ -168,7 +162,7 @@ final class Hold {
 
     /** What the waiter needs of the node to start there. */
     private NodeAmounts firstOn(int ordinal) {
-        return waiter.demands.get(0).isAllAtOnce()
+        return waiter.isAllAtOnce()
                 ? allOn(ordinal)
                 : Objects.requireNonNull(slots.get(ordinal)).get(0).amounts();
     }

@@ -2,7 +2,6 @@ package dev.steppe.queue;
 
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.config.ApplyRule;
-import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.NodeClaim;
@@ -171,15 +170,9 @@ final class NodeOffering {
     }
 
     private boolean lacksAllocation(Demand.Needs needs) {
-        JobVersion version = needs.version();
-        for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
-            if (live.job().equals(version.key())
-                    && live.group().equals(needs.group().name())
-                    && live.origin().jobCreateIndex() == version.indexes().createIndex()
-                    && live.origin().jobVersion() == version.version()) {
-                return false;
-            }
-        }
-        return true;
+        return !view.liveCursorOn(ordinal)
+                .hasLive(live -> live.job().equals(needs.version().key())
+                        && live.group().equals(needs.group().name())
+                        && live.origin().isOf(needs.version()));
     }
 }

@@ -1,11 +1,14 @@
 package dev.steppe.queue;
 
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.placement.Usage;
 import dev.steppe.model.time.Timeline;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.state.AllocationCursor;
@@ -13,6 +16,9 @@ import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
 
 /** What can come free on one node for one waiter, and when. Valid for one view. */
 final class NodeOutlook {
@@ -21,46 +27,81 @@ final class NodeOutlook {
     /** When an allocation ends that the waiter must not count on. */
     static final long NEVER = Long.MAX_VALUE;
 
+    private static final Comparator<Ending> BY_TIME = Comparator.comparingLong(Ending::endMs);
+
     private final long nowMs;
     private final NodeAmounts free;
     private final List<Ending> endings = new ArrayList<>(); // by time
 
-    private record Ending(AllocationId id, long endMs, NodeAmounts amounts, Held held) {
+    /** A live allocation. The time of one that is overdue lies in the past. */
+    private record Ending(
+            AllocationId id, JobKey job, long endMs, Resources resources, Held held, NodeAmounts amounts) {
+        Ending at(long newEndMs) {
+            return newEndMs == endMs ? this : new Ending(id, job, newEndMs, resources, held, amounts);
+        }
+
         boolean hasPortOf(NodeAmounts need) {
-            return need.staticPorts().stream().anyMatch(held::hasPort);
+            return !held.isNone() && need.staticPorts().stream().anyMatch(held::hasPort);
         }
     }
+
+    /** What is equal for all waiters, until the node or one of its allocations changes. Only batch work ends here. */
+    record Contents(NodeAmounts free, List<Ending> endings) {}
 
     /**
      * When allocations end, as seen by {@code waiter} at {@code nowMs}.
      *
      * @param gainsShare whether only other namespaces count: capacity of the waiter's own would not raise its share
+     * @param contents a cache, by ordinal
      */
-    record Horizon(Waiter waiter, boolean waitsForServices, boolean gainsShare, StateView view, long nowMs) {
-        /** The time limit of an allocation counts from its placement here; its client begins a little later. */
-        long endMs(AllocationCursor live) {
-            if (gainsShare && live.job().namespace().equals(waiter.job.namespace())) {
+    record Horizon(
+            Waiter waiter,
+            boolean waitsForServices,
+            boolean gainsShare,
+            StateView view,
+            long nowMs,
+            Map<Integer, Contents> contents) {
+        private long endMs(Ending ending) {
+            if (gainsShare && ending.job.namespace().equals(waiter.job.namespace())) {
                 return NEVER;
             }
-            Allocation.Origin origin = live.origin();
-            JobVersion own = view.jobVersion(live.job(), origin.jobCreateIndex(), origin.jobVersion());
-            JobVersion current = view.job(live.job());
-            // A job that was purged and submitted again may keep the allocation for as long as its update is held up.
-            JobVersion version = own == null ? current : own;
-            TaskGroup group =
-                    version == null ? null : version.spec().group(live.group()).orElse(null);
-            if (current == null || current.stopped() || version == null || group == null) {
+            if (ending.endMs < NEVER) {
+                return ending.endMs;
+            }
+            AllocationCursor live = Objects.requireNonNull(view.cursorAt(ending.id));
+            JobVersion job = view.job(ending.job);
+            if (job == null || job.stopped() || job.spec().group(live.group()).isEmpty()) {
                 return nowMs; // A planner is about to stop it.
             }
-            JobType type = version.spec().type();
-            if (!type.runsToCompletion()) {
-                ReclaimRule reclaim = waiter.demands.get(0).lane.reclaim();
-                boolean mayEnd = live.job().equals(waiter.job)
-                        ? reclaim.replaced() != null && origin.jobVersion() != current.version()
-                        : reclaim.covers(live, view) || (waitsForServices && type == JobType.SERVICE);
-                return mayEnd ? SOME_TIME : NEVER;
+            ReclaimRule reclaim = waiter.demands.get(0).lane.reclaim();
+            boolean mayEnd = ending.job.equals(waiter.job)
+                    ? reclaim.replaced() != null && !live.origin().isOf(job)
+                    : reclaim.covers(live, view)
+                            || (waitsForServices && job.spec().type() == JobType.SERVICE);
+            return mayEnd ? SOME_TIME : NEVER;
+        }
+
+        private Contents read(int ordinal) {
+            List<Ending> endings = new ArrayList<>();
+            for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
+                NodeAmounts amounts = NodeAmounts.of(live.resources(), live.held());
+                endings.add(new Ending(live.id(), live.job(), ownEndMs(live), live.resources(), live.held(), amounts));
             }
-            long runMs = group.policies().maxRunDurationMs();
+            endings.sort(BY_TIME);
+            return new Contents(NodeAmounts.freeOn(ordinal, view), endings);
+        }
+
+        /** The time limit of an allocation counts from its placement here; its client begins a little later. */
+        private long ownEndMs(AllocationCursor live) {
+            Allocation.Origin origin = live.origin();
+            JobVersion own = view.jobVersion(live.job(), origin.jobCreateIndex(), origin.jobVersion());
+            // A job that was purged and submitted again may keep the allocation for as long as its update is held up.
+            JobVersion version = own == null ? view.job(live.job()) : own;
+            if (version == null || !version.spec().type().runsToCompletion()) {
+                return NEVER;
+            }
+            TaskGroup group = version.spec().group(live.group()).orElse(null);
+            long runMs = group == null ? 0 : group.policies().maxRunDurationMs();
             Timeline timeline = view.timeline();
             if (runMs == 0 || timeline.markCount() == 0) {
                 return SOME_TIME;
@@ -72,12 +113,18 @@ final class NodeOutlook {
 
     NodeOutlook(int ordinal, Horizon horizon) {
         nowMs = horizon.nowMs();
-        free = NodeAmounts.freeOn(ordinal, horizon.view());
-        for (AllocationCursor live = horizon.view().liveCursorOn(ordinal); live.next(); ) {
-            endings.add(new Ending(
-                    live.id(), horizon.endMs(live), NodeAmounts.of(live.resources(), live.held()), live.held()));
-        }
-        endings.sort(Comparator.comparingLong(Ending::endMs));
+        Contents contents = horizon.contents().computeIfAbsent(ordinal, horizon::read);
+        free = contents.free();
+        contents.endings().forEach(ending -> endings.add(ending.at(horizon.endMs(ending))));
+        endings.sort(BY_TIME);
+    }
+
+    /** What the allocations that can end, of the jobs that {@code isCounted} accepts, have of a quota. */
+    Usage endingUsage(Predicate<JobKey> isCounted) {
+        return endings.stream()
+                .filter(ending -> ending.endMs < NEVER && isCounted.test(ending.job))
+                .map(ending -> Usage.of(ending.resources, ending.held))
+                .reduce(Usage.NONE, Usage::plus);
     }
 
     /** When {@code need} is free at the latest; {@link #NEVER} if it cannot come free. */
@@ -85,8 +132,10 @@ final class NodeOutlook {
         long startMs = nowMs;
         NodeAmounts room = free;
         for (Ending ending : endings) {
-            startMs = !room.covers(need) || ending.hasPortOf(need) ? ending.endMs : startMs;
-            room = room.plus(ending.amounts);
+            if (!room.covers(need) || ending.hasPortOf(need)) {
+                startMs = Math.max(nowMs, ending.endMs);
+                room = room.plus(ending.amounts);
+            }
         }
         return room.covers(need) ? startMs : NEVER;
     }

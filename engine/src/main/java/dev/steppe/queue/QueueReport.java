@@ -1,6 +1,7 @@
 package dev.steppe.queue;
 
 import dev.steppe.capacity.GroupResources;
+import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -8,7 +9,6 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
@@ -22,8 +22,8 @@ import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.Shortfall;
 import dev.steppe.queue.QuotaForecast.WaitingGroup;
-import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -117,13 +117,10 @@ public final class QueueReport {
 
     /** The newest blocked evaluation of the job; an older one is about to be canceled. */
     private static @Nullable Evaluation blockedOf(JobKey job, StateView view) {
-        Evaluation newest = null;
-        for (Evaluation row : view.evaluationsOfJob(job)) {
-            if (row.status() == Evaluation.Status.BLOCKED && (newest == null || row.id() > newest.id())) {
-                newest = row;
-            }
-        }
-        return newest;
+        return view.evaluationsOfJob(job).stream()
+                .filter(row -> row.status() == Evaluation.Status.BLOCKED)
+                .max(Comparator.comparingLong(Evaluation::id))
+                .orElse(null);
     }
 
     private @Nullable Entry entryOf(Evaluation blocked) {
@@ -162,42 +159,30 @@ public final class QueueReport {
     private List<WaitingGroup> groupsOf(Entry entry) {
         Evaluation row = entry.row();
         JobVersion version = view.job(entry.key());
+        // The row does not count the allocations of a gang that found a node, and were dropped with the others.
+        List<Shortfall.Group> dropped = row == null
+                        || version == null
+                        || row.failures().isEmpty()
+                        || !entry.job().isGang()
+                ? List.of()
+                : Shortfall.recover(row, version, view, PluginChecks.installed())
+                        .groups();
         List<WaitingGroup> groups = new ArrayList<>(1);
         for (TaskGroup group : entry.job().groups()) {
-            int count = row == null || version == null ? group.count() : waitingCount(row, version, group);
+            int count = row == null
+                    ? group.count()
+                    : row.failures().stream()
+                            .filter(failure -> failure.group().equals(group.name()))
+                            .mapToInt(failure -> Math.max(1, failure.unplacedCount()))
+                            .sum();
+            for (Shortfall.Group wanted : dropped) {
+                count = wanted.group().name().equals(group.name()) ? Math.max(count, wanted.count()) : count;
+            }
             if (count > 0) {
                 groups.add(new WaitingGroup(group, count));
             }
         }
         return groups;
-    }
-
-    /** How many allocations of the group the blocked evaluation {@code row} of the job waits with. */
-    private int waitingCount(Evaluation row, JobVersion current, TaskGroup group) {
-        int unplacedCount = 0;
-        for (GroupFailure failure : row.failures()) {
-            unplacedCount += failure.group().equals(group.name()) ? Math.max(1, failure.unplacedCount()) : 0;
-        }
-        Job job = current.spec();
-        if (!job.allAtOnce() || job.type().isOnEveryNode() || row.failures().isEmpty()) {
-            return unplacedCount;
-        }
-        // The allocations that found a node were dropped with the others.
-        int placedCount = view.countOfJob(
-                job.key(),
-                allocation -> allocation.group().equals(group.name())
-                        && allocation.origin().jobCreateIndex()
-                                == current.indexes().createIndex()
-                        && allocation.origin().jobVersion() == current.version()
-                        && fillsItsSlot(allocation, job));
-        return Math.max(unplacedCount, group.count() - placedCount);
-    }
-
-    /** Whether the allocation needs no replacement: it is live, or has done the work of a job that completes. */
-    private static boolean fillsItsSlot(AllocationCursor allocation, Job job) {
-        boolean isDone =
-                job.type().runsToCompletion() && allocation.status().client() == Allocation.ClientStatus.COMPLETE;
-        return isDone ? !allocation.isServerTerminal() : !allocation.isTerminal();
     }
 
     private List<Entry> inOrder(List<Entry> entries) {

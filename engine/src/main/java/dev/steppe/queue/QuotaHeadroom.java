@@ -10,7 +10,6 @@ import dev.steppe.planner.Precedence;
 import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.QuotaClaim;
 import dev.steppe.rank.preempt.PreemptionSearch;
-import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -84,28 +83,21 @@ final class QuotaHeadroom {
         return view.quotaOf(waiter.job.namespace()) != null;
     }
 
-    /** Returns whether the usage of a quota with waiters may have changed. */
-    boolean onView(StateView before, StateView after) {
+    void onView(StateView after) {
         view = after;
-        if (accounts.isEmpty()) {
-            return false;
-        }
         accounts.values().forEach(account -> account.evictable.clear());
-        boolean hasChanged = false;
-        for (AllocationChanges change = new AllocationChanges(before, after); change.next(); ) {
-            AllocationCursor now = change.now();
-            String quota = after.quotaOf(now.job().namespace());
-            Account account = quota == null ? null : accounts.get(quota);
-            if (account != null && FreedNodes.hasFreed(change)) {
-                account.freedIndex = after.index();
-                account.onGrowth();
-            }
-            if (account != null && !before.quotaUsage(account.name).equals(after.quotaUsage(account.name))) {
-                account.changedIndex = after.index();
-                hasChanged = true;
-            }
+    }
+
+    /** The allocation has changed since {@code before}. */
+    void onChange(AllocationCursor now, boolean hasFreed, StateView before) {
+        Account account = accounts.isEmpty() ? null : accountOf(now.job().namespace());
+        if (account != null && hasFreed) {
+            account.freedIndex = view.index();
+            account.onGrowth();
         }
-        return hasChanged;
+        if (account != null && !before.quotaUsage(account.name).equals(view.quotaUsage(account.name))) {
+            account.changedIndex = view.index();
+        }
     }
 
     /** Whether all nodes have to be offered; true once for each growth. */

@@ -1,17 +1,18 @@
 package dev.steppe.queue;
 
+import static dev.steppe.model.config.ReservationConfig.OFF;
+
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.planner.Precedence;
 import dev.steppe.queue.NodeOutlook.Horizon;
-import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * grow with the queue, and jobs that wait for one kind of node do not keep the others from reserving.
  */
 final class ReservationTracker {
-    static final int HOLDERS_PER_LINE = 4;
+    static final int HOLDERS_PER_LINE = 16;
     /** Of a namespace that is below its share, as long as it would still be with all that they hold. */
     static final int HOLDERS_FOR_SHARE = 64;
 
@@ -56,6 +57,7 @@ final class ReservationTracker {
     private final Map<JobKey, Member> members = new HashMap<>(); // look-up only, never iterated
     private final TreeSet<Member> notYetDue = new TreeSet<>(
             Comparator.comparingLong((Member member) -> member.dueMs).thenComparing(Member.ORDER));
+    private final Map<Integer, NodeOutlook.Contents> contents = new HashMap<>(); // look-up only
     private final Set<Line> unsettled = new LinkedHashSet<>();
     /** Nodes whose claims have to be written again. */
     private final BitSet outdated = new BitSet();
@@ -65,7 +67,8 @@ final class ReservationTracker {
     private long reviewMs = Long.MAX_VALUE;
     private long reviewedIndex;
     private long serviceStopMs;
-    private boolean mayTurnsHaveChanged;
+    /** Whether the turns of the holders, or the room in their quotas, may have changed. */
+    private boolean needsCheck;
 
     private static final class Line {
         private final WaiterIndex.LaneKey key;
@@ -108,7 +111,6 @@ final class ReservationTracker {
     /** The waiter is new, or has new demands. It keeps its hold while it still needs that much. */
     void update(Waiter waiter) {
         Demand first = waiter.demands.get(0);
-        Demand.Needs needs = first.needs;
         Member member = members.get(waiter.job);
         if (member != null && member.line.key.equals(first.lane)) {
             if (waiter.allocationCount() < member.hold.count() || member.hold.isSpent()) {
@@ -117,9 +119,11 @@ final class ReservationTracker {
             return;
         }
         remove(waiter);
-        if (needs != null && !needs.job().type().isOnEveryNode()) {
-            add(waiter, first.lane, settings.reservationIn(needs.job().nodePool()));
-        }
+        Job job = first.needs == null ? null : first.needs.job();
+        add(
+                waiter,
+                first.lane,
+                job == null || job.type().isOnEveryNode() ? OFF : settings.reservationIn(job.nodePool()));
     }
 
     void remove(Waiter waiter) {
@@ -147,33 +151,27 @@ final class ReservationTracker {
         }
     }
 
-    void onView(StateView before, StateView after, boolean hasQuotaUsageChanged) {
+    void onView(StateView after, boolean haveNodesChanged) {
         view = after;
-        if (reviewMs == Long.MAX_VALUE) {
-            return; // No waiter has planned.
+        needsCheck = true;
+        if (haveNodesChanged) {
+            contents.clear();
         }
-        mayTurnsHaveChanged = true;
-        for (AllocationChanges change = new AllocationChanges(before, after); change.next(); ) {
-            AllocationCursor now = change.now();
-            boolean isNew = now.createIndex() > before.index();
-            NodeRow node = isNew || FreedNodes.hasFreed(change) ? after.node(now.nodeId()) : null;
-            if (node == null) {
-                continue;
-            }
-            outdated.set(node.ordinal());
-            Member member = isNew ? members.get(now.job()) : null;
-            int released = member == null ? -1 : member.hold.onPlaced(node.ordinal(), now.group());
-            if (released >= 0) {
-                outdated.set(released);
-            }
-            JobVersion job = now.isServerTerminal() ? after.job(now.job()) : null;
-            if (now.isServerTerminal()
-                    && (job == null || (job.stopped() && job.spec().type() == JobType.SERVICE))) {
-                serviceStopMs = after.logTimeMs();
-            }
+    }
+
+    /** An allocation of the node is new, or has freed something. */
+    void onChange(AllocationCursor now, int ordinal, boolean isNew) {
+        contents.remove(ordinal);
+        outdated.set(ordinal);
+        Member member = isNew ? members.get(now.job()) : null;
+        int released = member == null ? -1 : member.hold.onPlaced(ordinal, now.group());
+        if (released >= 0) {
+            outdated.set(released);
         }
-        if (hasQuotaUsageChanged) {
-            holders().filter(holder -> holder.hold.exceedsQuota(after)).forEach(this::reconsider);
+        JobVersion job = now.isServerTerminal() ? view.job(now.job()) : null;
+        if (now.isServerTerminal()
+                && (job == null || (job.stopped() && job.spec().type() == JobType.SERVICE))) {
+            serviceStopMs = view.logTimeMs();
         }
     }
 
@@ -187,12 +185,13 @@ final class ReservationTracker {
             member.isDue = true;
             readmit(member);
         }
-        if (mayTurnsHaveChanged && sources.shares() != null) {
+        if (needsCheck && reviewMs != Long.MAX_VALUE && (sources.shares() != null || view.hasQuotas())) {
             holders()
                     .forEach(holder ->
                             holder.hold.setPrecedence(precedenceOf(holder)).forEach(outdated::set));
+            holders().filter(holder -> holder.hold.exceedsQuota(view)).forEach(this::reconsider);
         }
-        mayTurnsHaveChanged = false;
+        needsCheck = false;
         rewrite(null, nowMs);
         for (int plansLeft = PLANS_PER_CYCLE; !unsettled.isEmpty() && plansLeft > 0; ) {
             Line line = unsettled.iterator().next();
@@ -208,15 +207,15 @@ final class ReservationTracker {
     }
 
     private void add(Waiter waiter, WaiterIndex.LaneKey key, ReservationConfig config) {
-        if (config.equals(ReservationConfig.OFF)) {
-            return;
+        if (config.equals(OFF) && sources.shares() == null) {
+            return; // With shares, a waiter that reserves nothing is still a rival.
         }
         boolean hasWait = config.afterMs() != ReservationConfig.NEVER;
         Line line = lines.computeIfAbsent(key, Line::new);
         long dueMs = hasWait ? waiter.sinceMs + config.afterMs() : Long.MAX_VALUE;
         Member member = new Member(waiter, line, new Hold(waiter, sources), dueMs);
         members.put(waiter.job, member);
-        mayTurnsHaveChanged |= ++line.memberCount == 1;
+        needsCheck |= ++line.memberCount == 1;
         if (hasWait) {
             notYetDue.add(member);
         }
@@ -252,8 +251,7 @@ final class ReservationTracker {
     }
 
     private void release(Member member) {
-        member.hold.nodes().forEach(outdated::set);
-        member.hold.release();
+        member.hold.take(List.of(), horizonOf(member, false, view.logTimeMs())).forEach(outdated::set);
         member.hasPlanned = false;
     }
 
@@ -312,9 +310,8 @@ final class ReservationTracker {
                 : List.of();
         FuturePlan plan = new FuturePlan(horizon, sources, member.hold.nodes());
         slots = slots.isEmpty() ? plan.slots(count) : slots;
-        member.hold.nodes().forEach(outdated::set);
-        member.hold.take(slots, precedenceOf(member), horizon);
-        member.hold.nodes().forEach(outdated::set);
+        member.hold.setPrecedence(precedenceOf(member));
+        member.hold.take(slots, horizon).forEach(outdated::set);
         if (slots.isEmpty() && !plan.isBehindOthers()) {
             member.line.candidates.remove(member);
             member.line.unplaceable.add(member);
@@ -325,7 +322,7 @@ final class ReservationTracker {
         boolean waitsForServices = member.isDue
                 && nowMs - Math.max(member.dueMs, serviceStopMs)
                         <= SERVICE_WAIT_FACTOR * Math.max(1_000, member.dueMs - member.waiter.sinceMs);
-        return new Horizon(member.waiter, waitsForServices, gainsShare, view, nowMs);
+        return new Horizon(member.waiter, waitsForServices, gainsShare, view, nowMs, contents);
     }
 
     /** Shares are compared without grants, which come and go while nothing is placed. */
@@ -351,7 +348,7 @@ final class ReservationTracker {
             return wantedCount;
         }
         int countMax = Math.min(wantedCount, PlannerConfig.DEFAULT.rowsMax());
-        Usage each = Objects.requireNonNull(first.needs).usage().least();
+        Usage each = first.leastUsage();
         return IntStream.range(1, isBelowShare ? countMax : 1)
                 .filter(count -> !isBelowShare(member, each.times(count)))
                 .findFirst()

@@ -1,7 +1,6 @@
 package dev.steppe.queue;
 
 import dev.steppe.keyvalue.QueueSettings;
-import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.state.AllocationChanges;
@@ -105,21 +104,24 @@ final class Shares {
         }
     }
 
-    void onView(StateView before, StateView after) {
+    void onView(StateView after, boolean haveNodesChanged) {
         view = after;
-        if (before.nodeHash() != after.nodeHash() || arenas.size() > ARENAS_MAX) {
+        if (haveNodesChanged || arenas.size() > ARENAS_MAX) {
             arenas.clear();
             distinct.clear();
         }
-        for (AllocationChanges change = new AllocationChanges(before, after); change.next(); ) {
-            AllocationCursor now = change.now();
-            AllocationCursor old = change.before();
-            boolean wasLive = old != null && !old.isTerminal();
-            NodeRow node = wasLive == now.isTerminal() ? after.node(now.nodeId()) : null;
-            if (node != null) {
-                Usage usage = Usage.of(now.resources(), now.held());
-                add(now.job().namespace(), node.ordinal(), 0, usage.times(wasLive ? -1 : 1));
-            }
+    }
+
+    void onChange(AllocationChanges change, int ordinal) {
+        AllocationCursor now = change.now();
+        AllocationCursor old = change.before();
+        boolean wasLive = old != null && !old.isTerminal();
+        if (wasLive == now.isTerminal()) {
+            add(
+                    now.job().namespace(),
+                    ordinal,
+                    0,
+                    Usage.of(now.resources(), now.held()).times(wasLive ? -1 : 1));
         }
     }
 

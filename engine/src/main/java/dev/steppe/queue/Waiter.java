@@ -51,6 +51,10 @@ final class Waiter {
         sinceMs = since.evalId() == 0 ? nowMs : since.logTimeMs();
     }
 
+    boolean isAllAtOnce() {
+        return demands.get(0).isAllAtOnce();
+    }
+
     /** How many allocations it waits with. */
     int allocationCount() {
         return demands.stream().mapToInt(demand -> demand.count).sum();

@@ -23,7 +23,7 @@ final class AllocationClassifier {
     /** How early a follow-up may come, as follow-ups that are due within this time are combined. */
     private static final long EARLY_MAX_MS = 5_000;
 
-    private final ReconcileInput reconcileInput;
+    private final ReconcileInput input;
     private final String group;
     private final Map<Allocation.Origin, Optional<TaskGroup>> groups = new HashMap<>(); // never iterated
     private Allocation.@Nullable Origin lastOrigin; // neighbours mostly have the same
@@ -45,8 +45,8 @@ final class AllocationClassifier {
         EXPIRING
     }
 
-    AllocationClassifier(ReconcileInput reconcileInput, String group) {
-        this.reconcileInput = reconcileInput;
+    AllocationClassifier(ReconcileInput input, String group) {
+        this.input = input;
         this.group = group;
     }
 
@@ -63,8 +63,7 @@ final class AllocationClassifier {
     Optional<TaskGroup> groupOf(Allocation allocation) {
         return groups.computeIfAbsent(
                 allocation.origin(),
-                unused ->
-                        groupIn(reconcileInput.versionOf(allocation.origin())).or(() -> groupIn(reconcileInput.job())));
+                unused -> groupIn(input.versionOf(allocation.origin())).or(() -> groupIn(input.job())));
     }
 
     private Optional<TaskGroup> groupIn(@Nullable JobVersion version) {
@@ -76,19 +75,19 @@ final class AllocationClassifier {
      * it, and it is live on a connected node. False leaves that to {@link #of} and {@link RescheduleSplit}.
      */
     boolean isSteady(int position) {
-        AllocationColumns allocations = reconcileInput.allocations();
+        AllocationColumns allocations = input.allocations();
         if (!allocations.hasPlainHistory(position)
                 || allocations.isTerminal(position)
                 || allocations.status(position).client() == ClientStatus.UNKNOWN) {
             return false;
         }
-        NodeRow node = reconcileInput.nodes().node(allocations.nodeId(position));
+        NodeRow node = input.nodes().node(allocations.nodeId(position));
         return node != null && node.status() != NodeStatus.DOWN && node.status() != NodeStatus.DISCONNECTED;
     }
 
     /** Stops an allocation for {@code reason}, or as lost if its client can no longer report its end. */
     void stop(int position, StopReason reason, ReconcileDraft draft) {
-        AllocationColumns allocations = reconcileInput.allocations();
+        AllocationColumns allocations = input.allocations();
         boolean isLost = !isSteady(position)
                 && !allocations.isTerminal(position)
                 && (isGone(allocations.nodeId(position)) || of(allocations.record(position)) == Category.LOST);
@@ -96,7 +95,7 @@ final class AllocationClassifier {
     }
 
     private boolean isGone(String nodeId) {
-        NodeRow node = reconcileInput.nodes().node(nodeId);
+        NodeRow node = input.nodes().node(nodeId);
         return node == null || node.status() == NodeStatus.DOWN;
     }
 
@@ -120,7 +119,7 @@ final class AllocationClassifier {
         if (isExpired(allocation)) {
             return Category.EXPIRING;
         }
-        NodeRow node = reconcileInput.nodes().node(allocation.nodeId());
+        NodeRow node = input.nodes().node(allocation.nodeId());
         if (node != null && node.status() == NodeStatus.DISCONNECTED) {
             return ofDisconnected(allocation);
         }
@@ -157,22 +156,22 @@ final class AllocationClassifier {
     /** Whether this evaluation is the allocation's follow-up. */
     boolean isFollowUpOf(Allocation allocation) {
         long followUpId = allocation.history().followUpEvalId();
-        return followUpId != 0 && followUpId == reconcileInput.evaluation().id();
+        return followUpId != 0 && followUpId == input.evaluation().id();
     }
 
     /** Whether its follow-up is still to come. It may have been deleted, or have passed without effect. */
     boolean awaitsFollowUp(Allocation allocation) {
-        Evaluation followUp = reconcileInput.followUpOf(allocation);
+        Evaluation followUp = input.followUpOf(allocation);
         return followUp != null && !followUp.status().isTerminal();
     }
 
     /** Whether its disconnect timeout is over, or is the reason for this evaluation. */
     private boolean isExpired(Allocation allocation) {
         Disconnect policy = policiesOf(allocation).disconnect();
-        long nowMs = reconcileInput.nowMs();
+        long nowMs = input.nowMs();
         if (isFollowUpOf(allocation)) {
             // The time of a view is that of its last entry, which may be long ago in a quiet region.
-            nowMs = Math.max(nowMs, reconcileInput.evaluation().waitUntilMs()) + EARLY_MAX_MS;
+            nowMs = Math.max(nowMs, input.evaluation().waitUntilMs()) + EARLY_MAX_MS;
         }
         return DisconnectTimeouts.isOver(allocation, policy, nowMs);
     }

@@ -124,13 +124,6 @@ public final class AllocationColumns {
         return record;
     }
 
-    /** All records, ordered by id. */
-    List<Allocation> records() {
-        BitSet all = new BitSet();
-        all.set(0, count());
-        return records(all);
-    }
-
     /** The records of these allocations, ordered by id. The caller owns the list. */
     List<Allocation> records(BitSet positions) {
         List<Allocation> all = new ArrayList<>(positions.cardinality());

@@ -28,7 +28,7 @@ record DeploymentContext(
         List<Deployment> others = new ArrayList<>();
         long cancelId = 0;
         for (Deployment deployment : deployments) {
-            if (job != null && !job.stopped() && isOf(job, deployment)) {
+            if (job != null && !job.stopped() && deployment.isOf(job)) {
                 latest = deployment;
             } else if (deployment.status() != DeploymentStatus.PENDING) {
                 others.add(deployment);
@@ -42,29 +42,21 @@ record DeploymentContext(
         return new DeploymentContext(latest, others, cancelId, isHalted, true);
     }
 
-    private static boolean isOf(JobVersion job, Deployment deployment) {
-        return deployment.version().jobCreateIndex() == job.indexes().createIndex()
-                && deployment.version().jobVersion() == job.version();
-    }
-
     /** The deployment of the current version if it is active, else null. */
     @Nullable
     public Deployment active() {
-        Deployment deployment = current;
-        return deployment != null && deployment.status().isActive() ? deployment : null;
+        return current != null && current.status().isActive() ? current : null;
     }
 
     /** Whether the current version is paused by an operator or by its multiregion rollout. */
     public boolean isPaused() {
-        Deployment deployment = current;
-        return deployment != null
-                && (deployment.status() == DeploymentStatus.PAUSED || deployment.status() == DeploymentStatus.PENDING);
+        return current != null
+                && (current.status() == DeploymentStatus.PAUSED || current.status() == DeploymentStatus.PENDING);
     }
 
     /** Whether the deployment of the current version failed. */
     public boolean isFailed() {
-        Deployment deployment = current;
-        return deployment != null && (deployment.status() == DeploymentStatus.FAILED || isHalted);
+        return current != null && (current.status() == DeploymentStatus.FAILED || isHalted);
     }
 
     /**
@@ -85,11 +77,7 @@ record DeploymentContext(
      * The state of a group in the deployment of the current version; null if the deployment does not include the group.
      */
     Deployment.@Nullable GroupState groupState(String group) {
-        Deployment deployment = current;
-        if (deployment == null) {
-            return null;
-        }
-        for (Deployment.GroupState state : deployment.groups()) {
+        for (Deployment.GroupState state : current == null ? List.<Deployment.GroupState>of() : current.groups()) {
             if (state.group().equals(group)) {
                 return state;
             }

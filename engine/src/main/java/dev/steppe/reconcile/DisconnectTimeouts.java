@@ -1,6 +1,5 @@
 package dev.steppe.reconcile;
 
-import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.placement.Allocation;
@@ -62,17 +61,14 @@ public final class DisconnectTimeouts {
         if (stopAfterMs <= 0) {
             return nowMs;
         }
-        long lostAtMs = nowMs;
-        for (ServerState state : allocation.history().states()) {
-            if (state.client() == ClientStatus.LOST) {
-                lostAtMs = state.atMs();
-                break;
-            }
-        }
-        long endMs = END_MIN_MS;
-        for (Task task : group.tasks()) {
-            endMs = Math.max(endMs, task.life().killTimeoutMs());
-        }
+        long lostAtMs = allocation.history().states().stream()
+                .filter(state -> state.client() == ClientStatus.LOST)
+                .mapToLong(ServerState::atMs)
+                .findFirst()
+                .orElse(nowMs);
+        long endMs = group.tasks().stream()
+                .mapToLong(task -> task.life().killTimeoutMs())
+                .reduce(END_MIN_MS, Math::max);
         return lostAtMs + stopAfterMs + endMs;
     }
 }

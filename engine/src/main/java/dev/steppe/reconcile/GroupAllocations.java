@@ -1,7 +1,5 @@
 package dev.steppe.reconcile;
 
-import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
@@ -27,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The allocations of one group, sorted by what happens to them; see {@code engine/docs/internals/reconciliation.md},
  * Steps. Also stops lost and surplus allocations. Used once.
  */
-final class GroupAllocations {
+final class GroupAllocations extends GroupStep {
     static final Comparator<Allocation> BY_ORDINAL = Comparator.comparingInt(
                     (Allocation allocation) -> allocation.slot().ordinal())
             .thenComparing(Allocation::id);
@@ -46,23 +44,16 @@ final class GroupAllocations {
     /** Positions of the follow-ups of stopped allocations. */
     final Map<AllocationId, Integer> followUps = new LinkedHashMap<>(); // never iterated
 
-    final DesiredUpdateCounts counts = new DesiredUpdateCounts();
     /** The names that ended allocations of a batch job keep; these have no positions. */
     final BitSet endedNames;
 
     final AllocationSlots slots;
-    final AllocationClassifier allocationClassifier;
+    final AllocationClassifier classifier;
     final SpecDifference difference;
     final LostWaits lostWaits;
     /** Whether there are, or were, allocations of the current version. */
     boolean hasCurrent;
 
-    private final ReconcileInput reconcileInput;
-    private final JobVersion job;
-    private final TaskGroup group;
-    private final DeploymentContext deploymentContext;
-    private final ReconcileDraft reconcileDraft;
-    private final AllocationColumns allocations;
     private final BitSet members;
     private final RescheduleSplit split;
     private final boolean isBatch;
@@ -72,30 +63,19 @@ final class GroupAllocations {
     private @Nullable ServingVersion serving; // created on demand
 
     /** {@code members}: all allocations of the group. */
-    GroupAllocations(
-            ReconcileInput reconcileInput,
-            JobVersion job,
-            TaskGroup group,
-            DeploymentContext deploymentContext,
-            ReconcileDraft draft,
-            BitSet members) {
-        this.reconcileInput = reconcileInput;
-        this.job = job;
-        this.group = group;
-        this.deploymentContext = deploymentContext;
-        this.reconcileDraft = draft;
-        allocationClassifier = new AllocationClassifier(reconcileInput, group.name());
-        lostWaits = new LostWaits(reconcileInput, group, allocationClassifier, draft);
+    GroupAllocations(GroupStep whole, BitSet members) {
+        super(whole);
+        classifier = new AllocationClassifier(input, group.name());
+        lostWaits = new LostWaits(this, classifier);
         isBatch = job.spec().type().runsToCompletion();
-        difference = new SpecDifference(reconcileInput, job, group);
-        split = new RescheduleSplit(allocationClassifier, isBatch, reconcileInput.nowMs(), deploymentContext.active());
+        difference = new SpecDifference(this);
+        split = new RescheduleSplit(classifier, isBatch, input.nowMs(), context.active());
         rescheduledNow = split.rescheduledNow;
         rescheduledLater = split.rescheduledLater;
-        Deployment.GroupState state = deploymentContext.groupState(group.name());
+        Deployment.GroupState state = context.groupState(group.name());
         isCanarying = state != null && state.canaries().isWaiting();
-        allocations = reconcileInput.allocations();
         endedNames = allocations.ended.of(group.name()).names;
-        counts.ignore = allocations.ended.of(group.name()).allocationCount;
+        count(Change.IGNORE, allocations.ended.of(group.name()).allocationCount);
         slots = new AllocationSlots(group.count(), endedNames);
         this.members = members;
     }
@@ -104,14 +84,14 @@ final class GroupAllocations {
     void classify() {
         BitSet relevant = new BitSet();
         members.stream().forEach(position -> sortOut(position, relevant));
-        deploymentContext.others().forEach(other -> sortCanaries(other, true, relevant));
-        Deployment current = deploymentContext.current();
+        context.others().forEach(other -> sortCanaries(other, true, relevant));
+        Deployment current = context.current();
         if (current != null) {
-            sortCanaries(current, deploymentContext.isFailed(), relevant);
+            sortCanaries(current, context.isFailed(), relevant);
         }
         for (int position = relevant.nextSetBit(0); position >= 0; position = relevant.nextSetBit(position + 1)) {
             hasCurrent |= allocations.origin(position).isOf(job);
-            untainted.set(position, allocationClassifier.isSteady(position) || sort(allocations.record(position)));
+            untainted.set(position, classifier.isSteady(position) || sort(allocations.record(position)));
         }
         if (!reconnecting.isEmpty()) {
             reconnect();
@@ -126,12 +106,8 @@ final class GroupAllocations {
 
     /** The version that serves while canaries are being tried. */
     ServingVersion serving() {
-        ServingVersion known = serving;
-        if (known == null) {
-            known = new ServingVersion(reconcileInput, job, group, deploymentContext, members);
-            serving = known;
-        }
-        return known;
+        serving = serving == null ? new ServingVersion(this, members) : serving;
+        return serving;
     }
 
     /** Stopped allocations do not count, unless a drain has stopped them for good. */
@@ -140,7 +116,7 @@ final class GroupAllocations {
         if (allocations.isServerTerminal(position)) {
             boolean isDrained = isBatch && !isBeyondCount && EndedAllocations.isDrained(job, allocations.row(position));
             untainted.set(position, isDrained);
-            counts.ignore += isBatch && !isDrained ? 1 : 0;
+            count(Change.IGNORE, isBatch && !isDrained ? 1 : 0);
         } else if (isBeyondCount || isUnstartable(position)) {
             stop(allocations.record(position), StopReason.NOT_NEEDED);
         } else {
@@ -149,9 +125,8 @@ final class GroupAllocations {
     }
 
     private boolean isUnstartable(int position) {
-        ClientStatus client = allocations.status(position).client();
-        return UnstartableAllocations.includes(client, allocations.origin(position), reconcileInput)
-                && allocationClassifier.of(allocations.record(position)) == AllocationClassifier.Category.UNTAINTED;
+        return input.isUnstartable(allocations.status(position), allocations.origin(position))
+                && classifier.of(allocations.record(position)) == AllocationClassifier.Category.UNTAINTED;
     }
 
     /**
@@ -168,7 +143,7 @@ final class GroupAllocations {
                 if (isGivenUp && !state.canaries().promoted()) {
                     relevant.clear(position);
                     stop(allocations.record(position), StopReason.CANARY);
-                } else if (deployment.equals(deploymentContext.current())) {
+                } else if (deployment.equals(context.current())) {
                     sortCanary(position, relevant);
                 }
             }
@@ -177,19 +152,19 @@ final class GroupAllocations {
 
     private void sortCanary(int position, BitSet relevant) {
         Allocation canary = allocations.record(position);
-        AllocationClassifier.Category category = allocationClassifier.of(canary);
+        AllocationClassifier.Category category = classifier.of(canary);
         boolean isLost = category == AllocationClassifier.Category.LOST;
         if (category == AllocationClassifier.Category.UNTAINTED) {
             canaries.put(canary.id(), canary);
         } else if (isLost || category == AllocationClassifier.Category.MIGRATING) {
-            reconcileDraft.stop(canary, isLost ? StopReason.LOST : StopReason.MIGRATING, 0);
+            draft.stop(canary, isLost ? StopReason.LOST : StopReason.MIGRATING, 0);
             relevant.clear(position);
         }
     }
 
     /** Returns whether the allocation is untainted and stays. */
     private boolean sort(Allocation allocation) {
-        switch (allocationClassifier.of(allocation)) {
+        switch (classifier.of(allocation)) {
             case UNTAINTED -> {
                 return split.add(allocation, false);
             }
@@ -221,17 +196,17 @@ final class GroupAllocations {
     private void reconnect() {
         Map<AllocationId, Allocation> everything = new LinkedHashMap<>();
         allocations.records(members).forEach(allocation -> everything.put(allocation.id(), allocation));
-        Reconnection response = new Reconnection(everything, job, allocationClassifier).add(reconnecting.values());
+        Reconnection response = new Reconnection(everything, job, classifier).add(reconnecting.values());
         response.stopped.forEach((id, reason) -> stop(Objects.requireNonNull(everything.get(id)), reason));
-        Deployment.GroupState state = deploymentContext.groupState(group.name());
+        Deployment.GroupState state = context.groupState(group.name());
         response.reconnected.forEach((id, allocation) -> {
             untainted.set(allocations.positionOf(id));
             if (state != null && state.canaries().placed().contains(id)) {
                 canaries.put(id, allocation);
             }
             if (allocation.status().client() == ClientStatus.RUNNING) {
-                reconcileDraft.marks.add(new Plan.Mark(id, MarkKind.RECONNECTED, 0));
-                counts.reconnect++;
+                draft.marks.add(new Plan.Mark(id, MarkKind.RECONNECTED, 0));
+                count(Change.RECONNECT, 1);
             }
         });
     }
@@ -245,31 +220,30 @@ final class GroupAllocations {
         for (Allocation allocation : disconnecting.values()) {
             untainted.set(
                     allocations.positionOf(allocation.id()), !isReplaced(allocation) && split.add(allocation, true));
-            long lostAfterMs =
-                    allocationClassifier.policiesOf(allocation).disconnect().lostAfterMs();
-            dues.add(new Due(allocation, reconcileInput.nowMs() + lostAfterMs));
+            long lostAfterMs = classifier.policiesOf(allocation).disconnect().lostAfterMs();
+            dues.add(new Due(allocation, input.nowMs() + lostAfterMs));
         }
-        Map<AllocationId, Integer> positions = reconcileDraft.scheduleFollowUps(dues, Trigger.MAX_DISCONNECT_TIMEOUT);
+        Map<AllocationId, Integer> positions = draft.scheduleFollowUps(dues, Trigger.MAX_DISCONNECT_TIMEOUT);
         for (AllocationId id : disconnecting.keySet()) {
-            reconcileDraft.marks.add(new Plan.Mark(id, MarkKind.DISCONNECTED, positions.getOrDefault(id, 0)));
+            draft.marks.add(new Plan.Mark(id, MarkKind.DISCONNECTED, positions.getOrDefault(id, 0)));
         }
-        counts.disconnect = disconnecting.size();
+        count(Change.DISCONNECT, disconnecting.size());
     }
 
     /** Schedules follow-ups for the allocations that are rescheduled later. */
     private void scheduleLater() {
         Map<AllocationId, Integer> positions =
-                reconcileDraft.scheduleFollowUps(List.copyOf(rescheduledLater.values()), Trigger.ALLOC_RESCHEDULE);
+                draft.scheduleFollowUps(List.copyOf(rescheduledLater.values()), Trigger.ALLOC_RESCHEDULE);
         for (AllocationId id : rescheduledLater.keySet()) {
             int position = positions.getOrDefault(id, 0);
             if (migrating.containsKey(id)) {
                 followUps.put(id, position);
             } else {
-                reconcileDraft.marks.add(new Plan.Mark(id, MarkKind.FOLLOW_UP, position));
+                draft.marks.add(new Plan.Mark(id, MarkKind.FOLLOW_UP, position));
             }
         }
-        counts.rescheduleNow = rescheduledNow.size();
-        counts.rescheduleLater = rescheduledLater.size();
+        count(Change.RESCHEDULE_NOW, rescheduledNow.size());
+        count(Change.RESCHEDULE_LATER, rescheduledLater.size());
     }
 
     /** The untainted allocations and those of {@code others}. The caller owns the set. */
@@ -325,8 +299,8 @@ final class GroupAllocations {
     /** Stops lost allocations, then those beyond the group's count, the least useful first. */
     private void stopSurplus() {
         for (Allocation allocation : lost.values()) {
-            reconcileDraft.stop(allocation, StopReason.LOST, followUps.getOrDefault(allocation.id(), 0));
-            counts.stop++;
+            draft.stop(allocation, StopReason.LOST, followUps.getOrDefault(allocation.id(), 0));
+            count(Change.STOP, 1);
         }
         if (untainted.cardinality() + migrating.size() + rescheduledNow.size() > openCount()) {
             BitSet holders = untaintedAnd(List.of(migrating, rescheduledNow));
@@ -450,8 +424,8 @@ final class GroupAllocations {
      */
     private boolean triesCanaries() {
         return isCanarying
-                || (deploymentContext.allowsCanaries(group)
-                        && !deploymentContext.isHalted()
+                || (context.allowsCanaries(group)
+                        && !context.isHalted()
                         && untainted.stream()
                                 .filter(position -> isWorking(position) && !isLeaving(position))
                                 .anyMatch(position -> difference.of(position) == SpecDifference.Verdict.DESTRUCTIVE));
@@ -482,14 +456,14 @@ final class GroupAllocations {
             stop(allocation, StopReason.NOT_NEEDED);
             slots.release(allocation.slot().ordinal());
         }
-        holders.removeIf(allocation -> reconcileDraft.isStopped(allocation.id()));
+        holders.removeIf(allocation -> draft.isStopped(allocation.id()));
         return surplus - stopped.size();
     }
 
     private void stop(Allocation allocation, StopReason reason) {
         int position = allocations.positionOf(allocation.id());
-        allocationClassifier.stop(position, reason, reconcileDraft);
-        counts.stop++;
+        classifier.stop(position, reason, draft);
+        count(Change.STOP, 1);
         untainted.clear(position);
         for (Map<AllocationId, ?> set :
                 List.of(migrating, lost, disconnecting, rescheduledNow, rescheduledLater, canaries)) {

@@ -29,17 +29,10 @@ import org.jspecify.annotations.Nullable;
  * Decides what one group with a count above 0 places, updates and migrates; see
  * {@code engine/docs/internals/reconciliation.md}, Steps. Used once.
  */
-final class GroupReconciler {
-    private final ReconcileInput reconcileInput;
-    private final JobVersion job;
-    private final TaskGroup group;
-    private final DeploymentContext deploymentContext;
-    private final ReconcileDraft reconcileDraft;
-    private final AllocationColumns allocations;
-    private final BitSet members;
-    private final GroupAllocations groupAllocations;
+final class GroupReconciler extends GroupStep {
+    private final BitSet positions;
+    private final GroupAllocations members;
     private final GroupUpdate update;
-    private final DesiredUpdateCounts counts;
     private final BitSet destructive = new BitSet();
     private final BitSet inPlace = new BitSet();
     private final List<Item> items = new ArrayList<>();
@@ -64,32 +57,22 @@ final class GroupReconciler {
         }
     }
 
-    /** {@code members}: all allocations of the group. */
+    /** {@code positions}: all allocations of the group. */
     GroupReconciler(
-            ReconcileInput reconcileInput,
-            JobVersion job,
-            TaskGroup group,
-            DeploymentContext deploymentContext,
-            ReconcileDraft draft,
-            BitSet members) {
-        this.reconcileInput = reconcileInput;
-        this.job = job;
-        this.group = group;
-        this.deploymentContext = deploymentContext;
-        this.reconcileDraft = draft;
-        allocations = reconcileInput.allocations();
-        this.members = members;
-        groupAllocations = new GroupAllocations(reconcileInput, job, group, deploymentContext, draft, members);
-        counts = groupAllocations.counts;
-        update = new GroupUpdate(reconcileInput, job, group, deploymentContext);
+            ReconcileInput input, TaskGroup group, DeploymentContext context, ReconcileDraft draft, BitSet positions) {
+        super(input, group, context, draft);
+        this.positions = positions;
+        members = new GroupAllocations(this, positions);
+        update = new GroupUpdate(this);
     }
 
     /** Adds the changes of the group to the draft; returns whether the group is complete and healthy. */
     boolean add() {
-        groupAllocations.classify();
+        members.classify();
         compareVersions();
+        int comparedCount = members.untainted.cardinality();
         if (update.isCanarying()) {
-            removeCanaries(groupAllocations.untainted);
+            removeCanaries(members.untainted);
         }
         int missingCanaries = missingCanaries();
         int[] canaryNames = canaryNames(missingCanaries);
@@ -98,11 +81,11 @@ final class GroupReconciler {
         if (isReady) {
             replaceRevived();
             if (mayRename()) {
-                groupAllocations.misnamed(destructive).forEach(this::replace);
+                members.misnamed(destructive).forEach(this::replace);
             }
             makeUpForGoal();
         }
-        groupAllocations.lostWaits.renew();
+        members.lostWaits.renew();
         beginDeployment();
         List<ReconcileResult.Placement> places = new ArrayList<>();
         for (Item item : items) {
@@ -113,18 +96,18 @@ final class GroupReconciler {
         updateDestructively(isReady && !destructive.isEmpty() ? Math.max(0, limit() - placeableCount()) : 0);
         migrate(places);
         placeCanaries(canaryNames, places); // last, so that the serving version gets scarce capacity first
-        reconcileDraft.places.addAll(places);
+        draft.places.addAll(places);
         inPlace.stream()
-                .forEach(position -> reconcileDraft.updates.add(
+                .forEach(position -> draft.updates.add(
                         new Plan.InPlace(allocations.record(position).id(), update.isCounted())));
-        counts.inPlace = inPlace.cardinality();
-        reconcileDraft.desiredUpdates.put(group.name(), counts.total());
+        count(Change.IN_PLACE_UPDATE, inPlace.cardinality());
+        count(Change.IGNORE, comparedCount - inPlace.cardinality());
         return missingCanaries == 0 && places.isEmpty() && isQuiet() && update.isHealthy();
     }
 
     /** A unique name is not worth the work of a batch allocation, or an update whose health nobody watches. */
     private boolean mayRename() {
-        boolean isWatched = deploymentContext.active() != null
+        boolean isWatched = context.active() != null
                 || (job.spec().multiregion() == null && group.update().health() != HealthSource.MANUAL);
         return isWatched && !job.spec().type().runsToCompletion();
     }
@@ -132,8 +115,7 @@ final class GroupReconciler {
     /** Missing allocations that wait for their quota must not stall the update, which may be what makes room. */
     private int placeableCount() {
         int freshCount = countOf(item -> item.cause() == Cause.FRESH);
-        return countOf(item -> item.cause() != Cause.FRESH)
-                + reconcileInput.nodes().admittedByQuota(job, group, freshCount);
+        return countOf(item -> item.cause() != Cause.FRESH) + input.nodes().admittedByQuota(job, group, freshCount);
     }
 
     private int countOf(Predicate<Item> kind) {
@@ -141,7 +123,7 @@ final class GroupReconciler {
     }
 
     private void removeCanaries(BitSet positions) {
-        positions.andNot(AllocationColumns.where(positions, groupAllocations::isCanary));
+        positions.andNot(AllocationColumns.where(positions, members::isCanary));
     }
 
     /**
@@ -149,14 +131,12 @@ final class GroupReconciler {
      * more.
      */
     private void compareVersions() {
-        BitSet untainted = groupAllocations.untainted;
+        BitSet untainted = members.untainted;
         for (int position = untainted.nextSetBit(0); position >= 0; position = untainted.nextSetBit(position + 1)) {
             // An unknown allocation with a running replacement is not updated: it will be stopped when it reconnects.
-            boolean isLeft = deploymentContext.isHalted()
-                    || groupAllocations.isDoubled(position)
-                    || groupAllocations.isLeaving(position);
-            switch (isLeft ? SpecDifference.Verdict.NONE : groupAllocations.difference.of(position)) {
-                case NONE -> counts.ignore++;
+            boolean isLeft = context.isHalted() || members.isDoubled(position) || members.isLeaving(position);
+            switch (isLeft ? SpecDifference.Verdict.NONE : members.difference.of(position)) {
+                case NONE -> {}
                 case IN_PLACE -> inPlace.set(position);
                 case DESTRUCTIVE -> destructive.set(position);
             }
@@ -166,7 +146,6 @@ final class GroupReconciler {
     /** Has an allocation updated destructively, although its version does not require that. */
     private void replace(Allocation allocation) {
         int position = allocations.positionOf(allocation.id());
-        counts.ignore -= inPlace.get(position) ? 0 : 1;
         inPlace.clear(position);
         destructive.set(position);
     }
@@ -174,17 +153,12 @@ final class GroupReconciler {
     /** Replaces the failed allocations that their own version does not reschedule, but the current one would. */
     private void replaceRevived() {
         BitSet outdated = AllocationColumns.where(
-                groupAllocations.untainted,
+                members.untainted,
                 position -> allocations.status(position).client() == ClientStatus.FAILED
                         && !allocations.origin(position).isOf(job)
                         && !destructive.get(position));
         for (Allocation failed : allocations.records(outdated)) {
-            if (Rescheduling.isLastAttempt(
-                            groupAllocations
-                                    .allocationClassifier
-                                    .policiesOf(failed)
-                                    .reschedule(),
-                            failed)
+            if (Rescheduling.isLastAttempt(members.classifier.policiesOf(failed).reschedule(), failed)
                     && !Rescheduling.isLastAttempt(group.policies().reschedule(), failed)) {
                 replace(failed);
             }
@@ -196,14 +170,14 @@ final class GroupReconciler {
      * allocation that has failed since, and is neither rescheduled nor updated in place.
      */
     private void makeUpForGoal() {
-        Deployment active = deploymentContext.active();
+        Deployment active = context.active();
         Deployment.GroupState state = update.state;
         if (active == null || state == null || state.isComplete() || !isQuiet()) {
             return;
         }
         int lackingCount = state.desiredTotal();
         List<Allocation> failed = new ArrayList<>();
-        BitSet untainted = groupAllocations.untainted;
+        BitSet untainted = members.untainted;
         for (int position = untainted.nextSetBit(0); position >= 0; position = untainted.nextSetBit(position + 1)) {
             if (allocations.origin(position).deploymentId() == active.id()) {
                 lackingCount--;
@@ -220,8 +194,8 @@ final class GroupReconciler {
         if (!update.wantsCanaries(!destructive.isEmpty())) {
             return 0;
         }
-        Set<AllocationId> there = new HashSet<>(groupAllocations.canaries.keySet());
-        groupAllocations.rescheduledNow.values().stream()
+        Set<AllocationId> there = new HashSet<>(members.canaries.keySet());
+        members.rescheduledNow.values().stream()
                 .filter(allocation -> allocation.origin().canary())
                 .forEach(allocation -> there.add(allocation.id()));
         if (there.size() >= wanted) {
@@ -230,18 +204,18 @@ final class GroupReconciler {
         update.awaitCanaries(wanted);
         if (update.state != null) {
             // A deployment for a staged version was created when it was unknown whether canaries would be needed.
-            update.adjust(update.state.desiredTotal(), reconcileDraft);
+            update.adjust(update.state.desiredTotal());
         }
         return wanted - there.size();
     }
 
     private int limit() {
-        for (Allocation allocation : groupAllocations.migrating.values()) {
+        for (Allocation allocation : members.migrating.values()) {
             if (allocation.status().health() == Health.UNKNOWN) { // Its replacement takes over its turn.
                 update.note(allocation.origin(), Health.UNKNOWN);
             }
         }
-        BitSet untainted = groupAllocations.untainted;
+        BitSet untainted = members.untainted;
         for (int position = untainted.nextSetBit(0); position >= 0; position = untainted.nextSetBit(position + 1)) {
             update.note(
                     allocations.origin(position), allocations.status(position).health());
@@ -251,26 +225,25 @@ final class GroupReconciler {
 
     /** Collects what to place: replacements for failed and lost allocations, then allocations for free names. */
     private void collectItems() {
-        BitSet held =
-                groupAllocations.untaintedAnd(List.of(groupAllocations.migrating, groupAllocations.rescheduledNow));
+        BitSet held = members.untaintedAnd(List.of(members.migrating, members.rescheduledNow));
         if (update.isCanarying()) {
             removeCanaries(held);
         }
-        held.andNot(AllocationColumns.where(held, groupAllocations::isDoubled));
-        int keptCount = held.cardinality() + groupAllocations.endedNames.cardinality();
+        held.andNot(AllocationColumns.where(held, members::isDoubled));
+        int keptCount = held.cardinality() + members.endedNames.cardinality();
         int heldCount = keptCount;
         List<Allocation> lost = new ArrayList<>();
-        for (Allocation allocation : sorted(groupAllocations.lost)) {
-            boolean waits = groupAllocations.lostWaits.hasBegun(allocation);
+        for (Allocation allocation : sorted(members.lost)) {
+            boolean waits = members.lostWaits.hasBegun(allocation);
             if (allocation.history().next() == null && !waits && heldCount < countMax(allocation)) {
                 heldCount++;
                 lost.add(allocation);
             } else if (allocation.history().next() == null) {
                 // The second holder of another name may move there.
-                groupAllocations.slots.release(allocation.slot().ordinal());
+                members.slots.release(allocation.slot().ordinal());
             }
         }
-        for (Allocation allocation : sorted(groupAllocations.rescheduledNow)) {
+        for (Allocation allocation : sorted(members.rescheduledNow)) {
             items.add(new Item(nameOf(allocation), allocation, Cause.RESCHEDULED));
         }
         for (Allocation allocation : lost) {
@@ -286,7 +259,7 @@ final class GroupReconciler {
      */
     private int countMax(@Nullable Allocation previous) {
         return update.isCanarying()
-                ? groupAllocations.serving().countMax(groupAllocations.serving().versionFor(previous))
+                ? members.serving().countMax(members.serving().versionFor(previous))
                 : group.count();
     }
 
@@ -295,10 +268,9 @@ final class GroupReconciler {
      * share an item, so the cost does not depend on how many are missing.
      */
     private void addMissing(int heldCount) {
-        boolean isBeside = update.isCanarying()
-                && !deploymentContext.isHalted()
-                && groupAllocations.serving().hasVersionFor(null);
-        int servingCount = isBeside ? Math.min(groupAllocations.serving().count(), countMax(null)) : 0;
+        boolean isBeside =
+                update.isCanarying() && !context.isHalted() && members.serving().hasVersionFor(null);
+        int servingCount = isBeside ? Math.min(members.serving().count(), countMax(null)) : 0;
         int wantedCount = Math.max(group.count(), servingCount);
         if (heldCount >= wantedCount) {
             return;
@@ -306,23 +278,22 @@ final class GroupReconciler {
         NavigableMap<Integer, Allocation> predecessors = predecessors();
         int waitingCount = 0;
         for (Allocation predecessor : predecessors.values()) {
-            if (groupAllocations.lostWaits.holdsName(predecessor)) {
-                groupAllocations.slots.take(predecessor.slot().ordinal());
+            if (members.lostWaits.holdsName(predecessor)) {
+                members.slots.take(predecessor.slot().ordinal());
                 waitingCount++;
             }
         }
         for (int count = heldCount + waitingCount; count < wantedCount; count++) {
             boolean isExtra = count >= group.count();
-            int ordinal = isExtra ? groupAllocations.slots.nextBeyond(servingCount) : groupAllocations.slots.next();
+            int ordinal = isExtra ? members.slots.nextBeyond(servingCount) : members.slots.next();
             Allocation previous = predecessors.remove(ordinal);
             boolean isLost = previous != null && isLeftUnreplaced(previous);
-            boolean isServing =
-                    count < servingCount && groupAllocations.serving().hasVersionFor(previous);
+            boolean isServing = count < servingCount && members.serving().hasVersionFor(previous);
             int furtherCount = 0;
             if (previous == null && !isExtra) {
                 int alikeCount = (isServing ? Math.min(servingCount, group.count()) : group.count()) - count;
                 int end = Objects.requireNonNullElse(predecessors.higherKey(ordinal), Integer.MAX_VALUE);
-                furtherCount = groupAllocations.slots.takeAfter(ordinal, Math.min(end, ordinal + alikeCount));
+                furtherCount = members.slots.takeAfter(ordinal, Math.min(end, ordinal + alikeCount));
             }
             if (isServing || !isExtra) {
                 items.add(new Item(ordinal, 1 + furtherCount, previous, isLost ? Cause.LOST : Cause.FRESH, isServing));
@@ -347,8 +318,8 @@ final class GroupReconciler {
      */
     private NavigableMap<Integer, Allocation> predecessors() {
         Int2IntHashMap last = new Int2IntHashMap(-1); // its order has no effect
-        for (int position = members.nextSetBit(0); position >= 0; position = members.nextSetBit(position + 1)) {
-            if (!groupAllocations.slots.isHeld(allocations.ordinal(position))
+        for (int position = positions.nextSetBit(0); position >= 0; position = positions.nextSetBit(position + 1)) {
+            if (!members.slots.isHeld(allocations.ordinal(position))
                     && !allocations.origin(position).canary()) {
                 last.put(allocations.ordinal(position), position);
             }
@@ -356,8 +327,7 @@ final class GroupReconciler {
         NavigableMap<Integer, Allocation> predecessors = new TreeMap<>();
         last.forEachInt((ordinal, position) -> {
             Allocation holder = allocations.record(position);
-            if (holder.history().next() == null
-                    && (isLeftUnreplaced(holder) || reconcileDraft.isStopped(holder.id()))) {
+            if (holder.history().next() == null && (isLeftUnreplaced(holder) || draft.isStopped(holder.id()))) {
                 predecessors.put(ordinal, holder);
             }
         });
@@ -370,23 +340,19 @@ final class GroupReconciler {
 
     private int nameOf(Allocation allocation) {
         int ordinal = allocation.slot().ordinal();
-        return update.isCanarying() && groupAllocations.isCanary(allocation)
-                ? ordinal
-                : groupAllocations.slots.forReplacement(ordinal);
+        return update.isCanarying() && members.isCanary(allocation) ? ordinal : members.slots.forReplacement(ordinal);
     }
 
     private static List<Allocation> sorted(Map<AllocationId, Allocation> allocations) {
-        List<Allocation> sorted = new ArrayList<>(allocations.values());
-        sorted.sort(GroupAllocations.BY_ORDINAL);
-        return sorted;
+        return allocations.values().stream().sorted(GroupAllocations.BY_ORDINAL).toList();
     }
 
     /** Adds the group's goal if it needs a new deployment. */
     private void beginDeployment() {
         int desiredTotal = destructive.cardinality() + inPlace.cardinality() + countOf(item -> true) - extraCount;
         boolean isUpdating = !destructive.isEmpty() || !inPlace.isEmpty();
-        if (update.needsDeployment(isUpdating, desiredTotal != 0, groupAllocations.hasCurrent)) {
-            update.begin(desiredTotal, reconcileDraft);
+        if (update.needsDeployment(isUpdating, desiredTotal != 0, members.hasCurrent)) {
+            update.begin(desiredTotal);
         }
     }
 
@@ -398,12 +364,9 @@ final class GroupReconciler {
         BitSet replaced = new BitSet();
         destructive.stream().map(allocations::ordinal).forEach(replaced::set);
         BitSet lost = new BitSet(); // lost ones are replaced beside the canaries, and updated later
-        groupAllocations
-                .lost
-                .values()
-                .forEach(allocation -> lost.set(allocation.slot().ordinal()));
+        members.lost.values().forEach(allocation -> lost.set(allocation.slot().ordinal()));
         int[] ordinals = new int[missingCount];
-        Arrays.setAll(ordinals, unused -> groupAllocations.slots.nextForCanary(replaced, lost));
+        Arrays.setAll(ordinals, unused -> members.slots.nextForCanary(replaced, lost));
         return ordinals;
     }
 
@@ -411,7 +374,7 @@ final class GroupReconciler {
         for (int ordinal : ordinals) {
             places.add(wanted(new Item(ordinal, null, Cause.CANARY), null));
         }
-        counts.canary = ordinals.length;
+        count(Change.CANARY, ordinals.length);
     }
 
     /**
@@ -420,13 +383,11 @@ final class GroupReconciler {
      */
     private boolean isRepair(Item item) {
         Allocation previous = item.previous();
-        Deployment current = deploymentContext.current();
+        Deployment current = context.current();
         if (previous == null || item.cause() != Cause.RESCHEDULED) {
             return item.cause() == Cause.LOST || item.isServing();
         }
-        return !deploymentContext.isFailed()
-                || current == null
-                || previous.origin().deploymentId() != current.id();
+        return !context.isFailed() || current == null || previous.origin().deploymentId() != current.id();
     }
 
     private void place(Item item, List<ReconcileResult.Placement> places) {
@@ -434,10 +395,10 @@ final class GroupReconciler {
         Plan.Stop stop = null;
         if (previous != null && item.cause() == Cause.RESCHEDULED && isStoppedOnReplacement(previous)) {
             stop = new Plan.Stop(previous.id(), false, StopReason.RESCHEDULED);
-            counts.stop++;
+            count(Change.STOP, 1);
         }
         places.add(wanted(item, stop));
-        counts.place += item.count();
+        count(Change.PLACE, item.count());
     }
 
     /**
@@ -445,8 +406,8 @@ final class GroupReconciler {
      * elsewhere.
      */
     private boolean isStoppedOnReplacement(Allocation allocation) {
-        return !groupAllocations.disconnecting.containsKey(allocation.id())
-                && !groupAllocations.migrating.containsKey(allocation.id())
+        return !members.disconnecting.containsKey(allocation.id())
+                && !members.migrating.containsKey(allocation.id())
                 && allocation.status().client() != ClientStatus.UNKNOWN;
     }
 
@@ -458,21 +419,21 @@ final class GroupReconciler {
         int count = Math.min(Math.min(allowedCount, group.count()), destructive.cardinality());
         for (int position : count == 0 ? List.<Integer>of() : firstOf(allocations.byOrdinal(destructive), count)) {
             AllocationId id = allocations.id(position);
-            int ordinal = groupAllocations.slots.forReplacement(allocations.ordinal(position));
+            int ordinal = members.slots.forReplacement(allocations.ordinal(position));
             boolean isCurrent = allocations.origin(position).isOf(job);
             Plan.Stop stop = new Plan.Stop(id, false, isCurrent ? StopReason.NOT_NEEDED : StopReason.UPDATED);
-            reconcileDraft.destructive.add(new ReconcileResult.Placement(
+            draft.destructive.add(new ReconcileResult.Placement(
                     group.name(), ordinal, job, update.isCounted(), id, stop, false, false, ""));
         }
-        counts.destructive = count;
-        counts.ignore += destructive.cardinality() - count;
+        count(Change.DESTRUCTIVE_UPDATE, count);
+        count(Change.IGNORE, -count);
     }
 
     private List<Integer> firstOf(int[] sorted, int count) {
         List<Integer> first = new ArrayList<>(count);
         List<Integer> last = new ArrayList<>();
         for (int i = 0; i < sorted.length && first.size() < count; i++) {
-            NodeRow node = reconcileInput.nodes().node(allocations.nodeId(sorted[i]));
+            NodeRow node = input.nodes().node(allocations.nodeId(sorted[i]));
             (node != null && node.isReady() ? first : last).add(sorted[i]);
         }
         first.addAll(last.subList(0, Math.max(0, count - first.size())));
@@ -481,11 +442,10 @@ final class GroupReconciler {
 
     /** Stops migrating allocations, and replaces them unless they are rescheduled, or a drain only stops them. */
     private void migrate(List<ReconcileResult.Placement> places) {
-        for (Allocation allocation : sorted(groupAllocations.migrating)) {
-            reconcileDraft.stop(
-                    allocation, StopReason.MIGRATING, groupAllocations.followUps.getOrDefault(allocation.id(), 0));
-            boolean isRescheduled = groupAllocations.rescheduledNow.containsKey(allocation.id())
-                    || groupAllocations.rescheduledLater.containsKey(allocation.id());
+        for (Allocation allocation : sorted(members.migrating)) {
+            draft.stop(allocation, StopReason.MIGRATING, members.followUps.getOrDefault(allocation.id(), 0));
+            boolean isRescheduled = members.rescheduledNow.containsKey(allocation.id())
+                    || members.rescheduledLater.containsKey(allocation.id());
             boolean isDrained = job.spec().type().runsToCompletion()
                     && allocation.origin().isOf(job)
                     && allocation.history().transition().migrateDisablePlacement()
@@ -494,7 +454,7 @@ final class GroupReconciler {
                 places.add(wanted(new Item(nameOf(allocation), allocation, Cause.MIGRATED), null));
             }
         }
-        counts.migrate = groupAllocations.migrating.size();
+        count(Change.MIGRATE, members.migrating.size());
     }
 
     private ReconcileResult.Placement wanted(Item item, Plan.@Nullable Stop stop) {
@@ -503,9 +463,9 @@ final class GroupReconciler {
                 || (update.isCanarying()
                         && previous != null
                         && item.cause() != Cause.LOST
-                        && groupAllocations.isCanary(previous));
-        boolean isBeside = update.isCanarying() && !isCanary && !deploymentContext.isHalted();
-        JobVersion version = isBeside ? groupAllocations.serving().versionFor(previous) : update.version();
+                        && members.isCanary(previous));
+        boolean isBeside = update.isCanarying() && !isCanary && !context.isHalted();
+        JobVersion version = isBeside ? members.serving().versionFor(previous) : update.version();
         return new ReconcileResult.Placement(
                 group.name(),
                 item.ordinal(),
@@ -523,9 +483,9 @@ final class GroupReconciler {
     private boolean isQuiet() {
         return destructive.isEmpty()
                 && inPlace.isEmpty()
-                && groupAllocations.migrating.isEmpty()
-                && groupAllocations.rescheduledNow.isEmpty()
-                && groupAllocations.rescheduledLater.isEmpty()
+                && members.migrating.isEmpty()
+                && members.rescheduledNow.isEmpty()
+                && members.rescheduledLater.isEmpty()
                 && items.isEmpty();
     }
 }

@@ -16,14 +16,10 @@ import org.jspecify.annotations.Nullable;
  * be replaced now, and when it is complete or has failed; see {@code engine/docs/jobs/deployments.md}. The group's
  * reconciler chooses the allocations. Used for one reconciliation.
  */
-public final class GroupUpdate {
+public final class GroupUpdate extends GroupStep {
     /** Null if the current version has no unfinished deployment that includes the group. */
     final Deployment.@Nullable GroupState state;
 
-    private final ReconcileInput input;
-    private final JobVersion job;
-    private final TaskGroup group;
-    private final DeploymentContext context;
     private int desiredTotal;
     private int desiredCanaries;
     private boolean isCanarying;
@@ -31,11 +27,8 @@ public final class GroupUpdate {
     private int waitingCount;
     private boolean hasUnhealthy;
 
-    GroupUpdate(ReconcileInput input, JobVersion job, TaskGroup group, DeploymentContext context) {
-        this.input = input;
-        this.job = job;
-        this.group = group;
-        this.context = context;
+    GroupUpdate(GroupStep whole) {
+        super(whole);
         state = context.groupState(group.name());
         desiredTotal = state == null ? 0 : state.desiredTotal();
         desiredCanaries = state == null ? 0 : state.canaries().desiredCount();
@@ -113,15 +106,15 @@ public final class GroupUpdate {
         return mayBegin() && (isUpdating || (isPlacing && !hasCurrent && !context.isDeployed()));
     }
 
-    /** Includes the group in the deployment that {@code draft} creates. */
-    void begin(int total, ReconcileDraft draft) {
+    /** Includes the group in the deployment that the draft creates. */
+    void begin(int total) {
         isCounted = true;
         desiredTotal = total;
         draft.goals.add(new Plan.GroupGoal(group.name(), total, desiredCanaries));
     }
 
     /** Corrects the goal of the active deployment, if it has other numbers of allocations or canaries. */
-    void adjust(int total, ReconcileDraft draft) {
+    void adjust(int total) {
         desiredTotal = total;
         if (state != null
                 && isCounted

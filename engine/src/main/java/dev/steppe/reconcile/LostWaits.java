@@ -1,6 +1,5 @@
 package dev.steppe.reconcile;
 
-import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
@@ -15,23 +14,14 @@ import java.util.Map;
  * The lost allocations of one group that their clients may still run ({@code stop_on_client_after}), so that their
  * replacements must wait. A follow-up evaluation ends each wait. Used once.
  */
-final class LostWaits {
-    private final ReconcileInput reconcileInput;
-    private final TaskGroup group;
-    private final AllocationClassifier allocationClassifier;
-    private final ReconcileDraft reconcileDraft;
+final class LostWaits extends GroupStep {
+    private final AllocationClassifier classifier;
     private final List<Due> renewals = new ArrayList<>();
     private Map<AllocationId, Integer> begun = Map.of(); // never iterated
 
-    LostWaits(
-            ReconcileInput reconcileInput,
-            TaskGroup group,
-            AllocationClassifier allocationClassifier,
-            ReconcileDraft reconcileDraft) {
-        this.reconcileInput = reconcileInput;
-        this.group = group;
-        this.allocationClassifier = allocationClassifier;
-        this.reconcileDraft = reconcileDraft;
+    LostWaits(GroupStep whole, AllocationClassifier classifier) {
+        super(whole);
+        this.classifier = classifier;
     }
 
     /** Begins the waits for allocations that this evaluation finds lost; returns the positions of their follow-ups. */
@@ -39,11 +29,11 @@ final class LostWaits {
         List<Due> dues = new ArrayList<>();
         for (Allocation allocation : lost) {
             long endedByMs = endedByMs(allocation);
-            if (endedByMs > reconcileInput.nowMs()) {
+            if (endedByMs > input.nowMs()) {
                 dues.add(new Due(allocation, endedByMs));
             }
         }
-        begun = reconcileDraft.scheduleFollowUps(dues, Trigger.ALLOC_FAILURE);
+        begun = draft.scheduleFollowUps(dues, Trigger.ALLOC_FAILURE);
         return begun;
     }
 
@@ -60,18 +50,17 @@ final class LostWaits {
         if (!allocation.isServerTerminal()) {
             return hasBegun(allocation);
         }
-        if (allocation.history().followUpEvalId() == 0 || allocationClassifier.isFollowUpOf(allocation)) {
+        if (allocation.history().followUpEvalId() == 0 || classifier.isFollowUpOf(allocation)) {
             return false;
         }
-        Evaluation followUp = reconcileInput.followUpOf(allocation);
+        Evaluation followUp = input.followUpOf(allocation);
         if (followUp != null && !followUp.status().isTerminal()) {
-            return followUp.trigger() != Trigger.MAX_DISCONNECT_TIMEOUT
-                    && followUp.waitUntilMs() > reconcileInput.nowMs();
+            return followUp.trigger() != Trigger.MAX_DISCONNECT_TIMEOUT && followUp.waitUntilMs() > input.nowMs();
         }
         long endedByMs = endedByMs(allocation);
         if (allocation.status().client() != Allocation.ClientStatus.LOST
-                || reconcileInput.versionOf(allocation.origin()) == null
-                || endedByMs <= reconcileInput.nowMs()) {
+                || input.versionOf(allocation.origin()) == null
+                || endedByMs <= input.nowMs()) {
             return false;
         }
         renewals.add(new Due(allocation, endedByMs));
@@ -80,13 +69,11 @@ final class LostWaits {
 
     /** Schedules follow-ups for the waits that nothing else would end. */
     void renew() {
-        if (!renewals.isEmpty()) {
-            reconcileDraft.scheduleFollowUps(renewals, Trigger.ALLOC_FAILURE);
-        }
+        draft.scheduleFollowUps(renewals, Trigger.ALLOC_FAILURE);
     }
 
     private long endedByMs(Allocation allocation) {
         return DisconnectTimeouts.endedByMs(
-                allocation, allocationClassifier.groupOf(allocation).orElse(group), reconcileInput.nowMs());
+                allocation, classifier.groupOf(allocation).orElse(group), input.nowMs());
     }
 }

@@ -12,6 +12,7 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +34,7 @@ final class ReconcileDraft {
     final List<Plan.FollowUp> followUps = new ArrayList<>();
     final List<Plan.GroupGoal> goals = new ArrayList<>();
     final List<Plan.GroupGoal> adjusted = new ArrayList<>();
-    final SortedMap<String, ReconcileResult.DesiredUpdates> desiredUpdates = new TreeMap<>();
+    private final SortedMap<String, Map<Change, Integer>> desiredUpdates = new TreeMap<>();
     private final Set<AllocationId> stopped = new HashSet<>(); // never iterated
 
     /** Stops an allocation unless the draft already does; one that was stopped before can only be marked as lost. */
@@ -67,6 +68,12 @@ final class ReconcileDraft {
         }
     }
 
+    void count(String group, Change change, int amount) {
+        desiredUpdates
+                .computeIfAbsent(group, unused -> new EnumMap<>(Change.class))
+                .merge(change, amount, Integer::sum);
+    }
+
     boolean isStopped(AllocationId id) {
         return stopped.contains(id);
     }
@@ -81,10 +88,8 @@ final class ReconcileDraft {
         sorted.sort(Comparator.comparingLong(RescheduleSplit.Due::atMs));
         Map<AllocationId, Integer> positions = new HashMap<>();
         long openedMs = 0;
-        boolean isOpen = false;
         for (RescheduleSplit.Due due : sorted) {
-            if (!isOpen || due.atMs() - openedMs >= BATCH_MS) {
-                isOpen = true;
+            if (positions.isEmpty() || due.atMs() - openedMs >= BATCH_MS) {
                 openedMs = due.atMs();
                 followUps.add(new Plan.FollowUp(trigger, openedMs));
             }

@@ -53,6 +53,17 @@ public record ReconcileInput(
                 : versions.earlier(origin.jobCreateIndex(), origin.jobVersion());
     }
 
+    /**
+     * Whether the allocation is pending for a job that was purged and submitted again. Its client can no longer read
+     * what to start. It serves nobody, so it does not wait for its turn in an update, which may never come.
+     */
+    boolean isUnstartable(Allocation.Status status, Allocation.Origin origin) {
+        return status.client() == Allocation.ClientStatus.PENDING
+                && job != null
+                && origin.jobCreateIndex() != job.indexes().createIndex()
+                && versionOf(origin) == null;
+    }
+
     /** The evaluation that was scheduled for the allocation; null if there is none, or it is no longer stored. */
     @Nullable
     Evaluation followUpOf(Allocation allocation) {

@@ -1,13 +1,13 @@
 package dev.steppe.reconcile;
 
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.rollout.Deployment;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ public record ReconcileResult(
         List<Plan.FollowUp> followUps,
         Plan.DeploymentChange deployment,
         @Nullable Deployment active,
-        SortedMap<String, DesiredUpdates> desiredUpdates) {
+        SortedMap<String, Map<Change, Integer>> desiredUpdates) {
     /** Takes ordered copies. */
     public ReconcileResult {
         placements = List.copyOf(placements);
@@ -39,9 +39,7 @@ public record ReconcileResult(
         updates = List.copyOf(updates);
         marks = List.copyOf(marks);
         followUps = List.copyOf(followUps);
-        desiredUpdates = desiredUpdates.isEmpty()
-                ? Collections.emptySortedMap()
-                : Collections.unmodifiableSortedMap(new TreeMap<>(desiredUpdates));
+        desiredUpdates = OrderedCopy.of(desiredUpdates);
     }
 
     /** Whether the job needs no change. */
@@ -87,18 +85,4 @@ public record ReconcileResult(
             this(group, ordinal, version, inDeployment, previous, stop, canary, rescheduled, onlyNodeId, 1);
         }
     }
-
-    /** Numbers of changes of one group, as shown to operators. */
-    public record DesiredUpdates(
-            int place,
-            int stop,
-            int ignore,
-            int migrate,
-            int inPlace,
-            int destructive,
-            int canary,
-            int disconnect,
-            int reconnect,
-            int rescheduleNow,
-            int rescheduleLater) {}
 }

@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
  * {@code engine/docs/internals/reconciliation.md}, Service and batch jobs.
  */
 public final class Reconciler {
-    private final ReconcileInput reconcileInput;
+    private final ReconcileInput input;
     private final AllocationColumns allocations;
-    private final ReconcileDraft reconcileDraft = new ReconcileDraft();
+    private final ReconcileDraft draft = new ReconcileDraft();
 
-    private Reconciler(ReconcileInput reconcileInput) {
-        this.reconcileInput = reconcileInput;
-        allocations = reconcileInput.allocations();
+    private Reconciler(ReconcileInput input) {
+        this.input = input;
+        allocations = input.allocations();
     }
 
     /** The changes for the job. Equal inputs give equal results. */
-    public static ReconcileResult reconcile(ReconcileInput reconcileInput) {
-        return new Reconciler(reconcileInput).result();
+    public static ReconcileResult reconcile(ReconcileInput input) {
+        return new Reconciler(input).result();
     }
 
     /**
@@ -60,22 +60,20 @@ public final class Reconciler {
     }
 
     private ReconcileResult result() {
-        JobVersion job = reconcileInput.job();
-        DeploymentContext deploymentContext = DeploymentContext.of(job, deployments(job));
+        JobVersion job = input.job();
+        DeploymentContext context = DeploymentContext.of(job, deployments(job));
         Map<String, BitSet> byGroup = allocations.byGroup();
-        reconcileDraft.markStoppedAsLost(reconcileInput);
+        draft.markStoppedAsLost(input);
         if (job == null || job.stopped()) {
             stopJob(job, byGroup);
-            return reconcileDraft.result(deploymentContext, false);
+            return draft.result(context, false);
         }
         boolean isComplete = true;
         for (TaskGroup group : job.spec().groups()) {
             BitSet members = byGroup.computeIfAbsent(group.name(), unused -> new BitSet());
             if (group.count() > 0) {
                 TaskGroup wanted = job.spec().type().runsToCompletion() ? group.withUpdate(Update.NONE) : group;
-                isComplete &= new GroupReconciler(
-                                reconcileInput, job, wanted, deploymentContext, reconcileDraft, members)
-                        .add();
+                isComplete &= new GroupReconciler(input, wanted, context, draft, members).add();
                 byGroup.remove(group.name());
             }
         }
@@ -83,7 +81,7 @@ public final class Reconciler {
                 group,
                 AllocationColumns.where(members, position -> !allocations.isServerTerminal(position)),
                 StopReason.NOT_NEEDED));
-        return reconcileDraft.result(deploymentContext, isComplete);
+        return draft.result(context, isComplete);
     }
 
     /**
@@ -94,11 +92,11 @@ public final class Reconciler {
         boolean isOfItsOwn = job != null
                 && job.spec().type().runsToCompletion()
                 && job.spec().multiregion() == null;
-        return isOfItsOwn && !reconcileInput.deployments().isEmpty()
-                ? reconcileInput.deployments().stream()
+        return isOfItsOwn && !input.deployments().isEmpty()
+                ? input.deployments().stream()
                         .filter(deployment -> deployment.status().isActive())
                         .toList()
-                : reconcileInput.deployments();
+                : input.deployments();
     }
 
     /** Stops all allocations of a stopped or purged job. */
@@ -113,10 +111,8 @@ public final class Reconciler {
 
     /** Stops the allocations of a group that is no longer wanted. */
     private void stopGroup(String group, BitSet unwanted, StopReason reason) {
-        AllocationClassifier allocationClassifier = new AllocationClassifier(reconcileInput, group);
-        unwanted.stream().forEach(position -> allocationClassifier.stop(position, reason, reconcileDraft));
-        DesiredUpdateCounts counts = new DesiredUpdateCounts();
-        counts.stop = unwanted.cardinality();
-        reconcileDraft.desiredUpdates.put(group, counts.total());
+        AllocationClassifier classifier = new AllocationClassifier(input, group);
+        unwanted.stream().forEach(position -> classifier.stop(position, reason, draft));
+        draft.count(group, Change.STOP, unwanted.cardinality());
     }
 }

@@ -8,6 +8,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan.StopReason;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * {@code engine/docs/jobs/disconnects.md}, Reconnection.
  */
 final class Reconnection {
+    static final Comparator<Allocation.Origin> BY_VERSION = Comparator.comparingLong(Allocation.Origin::jobCreateIndex)
+            .thenComparingLong(Allocation.Origin::jobVersion);
+
     /** The allocations that go on. */
     final Map<AllocationId, Allocation> reconnected = new LinkedHashMap<>();
     /** The allocations to stop, with the reasons. */
@@ -24,13 +28,13 @@ final class Reconnection {
 
     private final Map<AllocationId, Allocation> group;
     private final JobVersion job;
-    private final AllocationClassifier allocationClassifier;
+    private final AllocationClassifier classifier;
 
     /** @param group all allocations of the group, including terminal ones */
-    Reconnection(Map<AllocationId, Allocation> group, JobVersion job, AllocationClassifier allocationClassifier) {
+    Reconnection(Map<AllocationId, Allocation> group, JobVersion job, AllocationClassifier classifier) {
         this.group = group;
         this.job = job;
-        this.allocationClassifier = allocationClassifier;
+        this.classifier = classifier;
     }
 
     Reconnection add(Collection<Allocation> reconnecting) {
@@ -94,22 +98,16 @@ final class Reconnection {
         if (client == ClientStatus.FAILED || client == ClientStatus.LOST) {
             return false; // otherwise both would be stopped
         }
-        if (isNewer(successor.origin(), original.origin())) {
+        if (BY_VERSION.compare(successor.origin(), original.origin()) > 0) {
             return true;
         }
-        Disconnect.Keep keep =
-                allocationClassifier.policiesOf(original).disconnect().reconcile();
+        Disconnect.Keep keep = classifier.policiesOf(original).disconnect().reconcile();
         return switch (keep) {
             case KEEP_ORIGINAL -> false;
             case KEEP_REPLACEMENT -> true;
             case BEST_SCORE -> scoresBetter(original, successor);
             case LONGEST_RUNNING -> hasRunLonger(original, successor);
         };
-    }
-
-    private static boolean isNewer(Allocation.Origin origin, Allocation.Origin than) {
-        return origin.jobCreateIndex() > than.jobCreateIndex()
-                || (origin.jobCreateIndex() == than.jobCreateIndex() && origin.jobVersion() > than.jobVersion());
     }
 
     private static boolean scoresBetter(Allocation original, Allocation successor) {

@@ -23,7 +23,7 @@ final class RescheduleSplit {
     final Map<AllocationId, Allocation> rescheduledNow = new LinkedHashMap<>();
     final Map<AllocationId, Due> rescheduledLater = new LinkedHashMap<>();
 
-    private final AllocationClassifier allocationClassifier;
+    private final AllocationClassifier classifier;
     private final boolean isBatch;
     private final long nowMs;
     private final @Nullable Deployment active;
@@ -35,9 +35,8 @@ final class RescheduleSplit {
      * @param active the active deployment of the current version, which decides itself when its allocations are
      *     rescheduled
      */
-    RescheduleSplit(
-            AllocationClassifier allocationClassifier, boolean isBatch, long nowMs, @Nullable Deployment active) {
-        this.allocationClassifier = allocationClassifier;
+    RescheduleSplit(AllocationClassifier classifier, boolean isBatch, long nowMs, @Nullable Deployment active) {
+        this.classifier = classifier;
         this.isBatch = isBatch;
         this.nowMs = nowMs;
         this.active = active;
@@ -55,13 +54,13 @@ final class RescheduleSplit {
         }
         long dueMs = dueMs(allocation, disconnecting);
         // A follow-up may come early. If it finds no node, no other one follows.
-        boolean hasHadItsTurn = allocationClassifier.isFollowUpOf(allocation)
+        boolean hasHadItsTurn = classifier.isFollowUpOf(allocation)
                 || allocation.history().tracker().last() == History.Last.FOUND_NO_NODE;
         if (dueMs != Rescheduling.NEVER && (hasHadItsTurn || dueMs - nowMs <= NEAR_MS)) {
             rescheduledNow.put(allocation.id(), allocation);
             return false;
         }
-        if (dueMs != Rescheduling.NEVER && !allocationClassifier.awaitsFollowUp(allocation)) {
+        if (dueMs != Rescheduling.NEVER && !classifier.awaitsFollowUp(allocation)) {
             rescheduledLater.put(allocation.id(), new Due(allocation, dueMs));
         }
         return true;
@@ -76,7 +75,7 @@ final class RescheduleSplit {
         if (transition.forceReschedule() && allocation.status().client().isTerminal()) {
             return nowMs;
         }
-        GroupPolicies policies = allocationClassifier.policiesOf(allocation);
+        GroupPolicies policies = classifier.policiesOf(allocation);
         List<History.Attempt> attempts = allocation.history().tracker().attempts();
         boolean isUnknown = allocation.status().client() == ClientStatus.UNKNOWN;
         if (isUnknown && allocation.history().next() != null) {
@@ -87,7 +86,7 @@ final class RescheduleSplit {
                     && Rescheduling.hasAttemptLeft(policies.reschedule(), attempts, nowMs);
             return isReplaced ? nowMs : Rescheduling.NEVER;
         }
-        if (isUnknown && allocationClassifier.isFollowUpOf(allocation)) {
+        if (isUnknown && classifier.isFollowUpOf(allocation)) {
             return policies.disconnect().replace()
                     ? Rescheduling.dueMs(policies.reschedule(), attempts, DisconnectTimeouts.sinceMs(allocation))
                     : Rescheduling.NEVER;

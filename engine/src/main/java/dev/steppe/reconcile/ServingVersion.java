@@ -8,6 +8,7 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,45 +19,28 @@ import org.jspecify.annotations.Nullable;
  * allocations are replaced in addition to the canaries. After the promotion the current version's count applies, and
  * the surplus is stopped. A count of 0 stops the group at once, as there is nothing to try canaries for.
  */
-final class ServingVersion {
-    private final ReconcileInput reconcileInput;
-    private final JobVersion job;
-    private final TaskGroup group;
-    private final DeploymentContext deploymentContext;
+final class ServingVersion extends GroupStep {
     private final List<Allocation.Origin> origins; // of all allocations of the group, each once
     private long released = Long.MIN_VALUE; // not computed yet
     private int count = -1;
 
-    /** The version beside {@code job}; {@code members}: all allocations of the group. */
-    ServingVersion(
-            ReconcileInput reconcileInput,
-            JobVersion job,
-            TaskGroup group,
-            DeploymentContext deploymentContext,
-            BitSet members) {
-        this.reconcileInput = reconcileInput;
-        this.job = job;
-        this.group = group;
-        this.deploymentContext = deploymentContext;
-        origins = members.stream()
-                .mapToObj(reconcileInput.allocations()::origin)
-                .distinct()
-                .toList();
+    /** {@code members}: all allocations of the group. */
+    ServingVersion(GroupStep whole, BitSet members) {
+        super(whole);
+        origins = members.stream().mapToObj(allocations::origin).distinct().toList();
     }
 
     /** The count of the serving version; that of the current version if no other one ran. */
     int count() {
         if (count < 0) {
-            JobVersion newest = null;
-            for (Allocation.Origin origin : origins) {
-                JobVersion version = origin.canary() ? null : reconcileInput.versionOf(origin);
-                boolean isNewer = version != null
-                        && !isSame(version, job)
-                        && (newest == null || isAbove(version, newest))
-                        && version.spec().group(group.name()).isPresent();
-                newest = isNewer ? version : newest;
-            }
-            count = newest == null ? group.count() : countIn(newest);
+            count = origins.stream()
+                    .filter(origin -> !origin.canary() && !origin.isOf(job))
+                    .sorted(Reconnection.BY_VERSION.reversed())
+                    .flatMap(origin -> Stream.ofNullable(input.versionOf(origin)))
+                    .flatMap(version -> version.spec().group(group.name()).stream())
+                    .findFirst()
+                    .orElse(group)
+                    .count();
         }
         return count;
     }
@@ -66,23 +50,12 @@ final class ServingVersion {
      * {@link ApplyRule}.
      */
     int countMax(JobVersion version) {
-        boolean keepsCount = reconcileInput.rules().test(ApplyRule.SERVING_VERSION_KEEPS_ITS_COUNT);
+        boolean keepsCount = input.rules().test(ApplyRule.SERVING_VERSION_KEEPS_ITS_COUNT);
         return keepsCount ? Math.max(group.count(), countIn(version)) : group.count();
     }
 
     private int countIn(JobVersion version) {
         return version.spec().group(group.name()).map(TaskGroup::count).orElse(0);
-    }
-
-    private static boolean isSame(JobVersion left, JobVersion right) {
-        return left.version() == right.version()
-                && left.indexes().createIndex() == right.indexes().createIndex();
-    }
-
-    private static boolean isAbove(JobVersion left, JobVersion right) {
-        long createIndex = left.indexes().createIndex();
-        long otherCreateIndex = right.indexes().createIndex();
-        return createIndex == otherCreateIndex ? left.version() > right.version() : createIndex > otherCreateIndex;
     }
 
     /**
@@ -101,20 +74,19 @@ final class ServingVersion {
         if (released == Long.MIN_VALUE) {
             released = Math.max(lastDeployed(), lastWithoutDeployments());
         }
-        JobVersion version =
-                released < leastVersion ? null : reconcileInput.versions().version(released);
+        JobVersion version = released < leastVersion ? null : input.versions().version(released);
         return version != null && version.spec().group(group.name()).isPresent() ? version : job;
     }
 
     /** Whether {@link #versionFor} returns another version than the current one. */
     boolean hasVersionFor(@Nullable Allocation previous) {
-        return !isSame(versionFor(previous), job);
+        return versionFor(previous).version() != job.version();
     }
 
     private long lastDeployed() {
         long found = -1;
-        Deployment current = deploymentContext.current(); // may not be marked yet as waiting for its canaries
-        for (Deployment deployment : reconcileInput.deployments()) {
+        Deployment current = context.current(); // may not be marked yet as waiting for its canaries
+        for (Deployment deployment : input.deployments()) {
             boolean mayServe = (current == null || deployment.id() != current.id())
                     && deployment.version().jobCreateIndex() == job.indexes().createIndex()
                     && deployment.version().jobVersion() <= job.version();
@@ -132,11 +104,10 @@ final class ServingVersion {
      * stable. Its allocations stay, and are replaced in the newest stable version.
      */
     private boolean isGivenUp(long version) {
-        JobVersion stable = reconcileInput.stable();
+        JobVersion stable = input.stable();
         boolean isUnproven = stable != null && stable.version() < version;
         boolean isFailed = false;
-        for (Deployment deployment :
-                job.spec().multiregion() == null ? List.<Deployment>of() : reconcileInput.deployments()) {
+        for (Deployment deployment : job.spec().multiregion() == null ? List.<Deployment>of() : input.deployments()) {
             long other = deployment.version().jobVersion();
             boolean hasFailed = deployment.status() == DeploymentStatus.FAILED;
             if (deployment.version().jobCreateIndex() != job.indexes().createIndex()) {
@@ -153,7 +124,7 @@ final class ServingVersion {
 
     /** Whether the version was current at some time; one that was only staged has no row. */
     private boolean hasRun(long version) {
-        return reconcileInput.versions().version(version) != null;
+        return input.versions().version(version) != null;
     }
 
     /** A deployment that was staged learns of its canaries with its first plan, and may have ended before. */
@@ -172,7 +143,7 @@ final class ServingVersion {
                     && origin.jobCreateIndex() == job.indexes().createIndex()
                     && origin.jobVersion() < job.version()
                     && origin.jobVersion() > found;
-            JobVersion version = mayServe ? reconcileInput.versionOf(origin) : null;
+            JobVersion version = mayServe ? input.versionOf(origin) : null;
             boolean isPlain = version != null
                     && version.spec()
                             .group(group.name())

@@ -20,10 +20,7 @@ import org.jspecify.annotations.Nullable;
  * meta, configuration, or of what the group needs of a node are destructive. Changes of counts, constraints, priorities
  * and policies are made in place. Used for one group of one version.
  */
-public final class SpecDifference {
-    private final ReconcileInput reconcileInput;
-    private final JobVersion job;
-    private final TaskGroup group;
+public final class SpecDifference extends GroupStep {
     private final Map<Allocation.Origin, Verdict> verdicts = new HashMap<>(); // never iterated
     private Allocation.@Nullable Origin lastOrigin; // neighbours mostly have the same
     private Verdict lastVerdict = Verdict.NONE;
@@ -38,11 +35,8 @@ public final class SpecDifference {
         DESTRUCTIVE
     }
 
-    /** Compares allocations with {@code group} of {@code job}. */
-    SpecDifference(ReconcileInput reconcileInput, JobVersion job, TaskGroup group) {
-        this.reconcileInput = reconcileInput;
-        this.job = job;
-        this.group = group;
+    SpecDifference(GroupStep whole) {
+        super(whole);
     }
 
     /** The update that this allocation needs. */
@@ -54,27 +48,38 @@ public final class SpecDifference {
         if (allocation.isTerminal()) {
             return Verdict.NONE;
         }
-        return changesOnlyTimeLimit(allocation) || reconcileInput.nodes().canUpdateInPlace(allocation, job, group)
+        return changesOnlyTimeLimit(allocation) || input.nodes().canUpdateInPlace(allocation, job, group)
                 ? Verdict.IN_PLACE
                 : Verdict.DESTRUCTIVE;
     }
 
     /** The same for the allocation at this position; only an update in place needs its record. */
     Verdict of(int position) {
-        AllocationColumns allocations = reconcileInput.allocations();
         Verdict bySpec = bySpec(allocations.origin(position), allocations.status(position));
         return bySpec == Verdict.IN_PLACE ? of(allocations.record(position)) : bySpec;
     }
 
-    /**
-     * Whether only its time limit changes, and its node is still in the datacenters and pool; then the node need not be
-     * checked.
-     */
+    /** Then its node need not be checked. */
     private boolean changesOnlyTimeLimit(Allocation allocation) {
-        JobVersion old = job.spec().type().runsToCompletion() ? reconcileInput.versionOf(allocation.origin()) : null;
+        JobVersion old = input.versionOf(allocation.origin());
         return old != null
-                && RunLimit.isOnlyRelevantChange(old.spec(), job.spec(), group.name())
-                && reconcileInput.nodes().node(allocation.nodeId()) != null;
+                && changesOnlyTimeLimit(old.spec(), job.spec(), group.name())
+                && input.nodes().node(allocation.nodeId()) != null;
+    }
+
+    /**
+     * Whether a batch allocation of {@code group} gets another time limit under {@code to}, in the same datacenters and
+     * pool. Its client enforces the limit. The caller must check that no other change requires a restart.
+     */
+    public static boolean changesOnlyTimeLimit(Job from, Job to, String group) {
+        TaskGroup before = from.group(group).orElse(null);
+        TaskGroup after = to.group(group).orElse(null);
+        return to.type().runsToCompletion()
+                && before != null
+                && after != null
+                && before.policies().maxRunDurationMs() != after.policies().maxRunDurationMs()
+                && from.datacenters().equals(to.datacenters())
+                && from.nodePool().equals(to.nodePool());
     }
 
     private Verdict bySpec(Allocation.Origin origin, Allocation.Status status) {
@@ -86,10 +91,10 @@ public final class SpecDifference {
         if (hasEnded
                 && job.spec().type() == JobType.SYSBATCH
                 && origin.jobCreateIndex() == job.indexes().createIndex()) {
-            long firstOfRun = reconcileInput.allocations().ended.firstOfRun;
-            JobVersion beforeRun = reconcileInput.versions().version(firstOfRun - 1);
+            long firstOfRun = input.allocations().ended.firstOfRun;
+            JobVersion beforeRun = input.versions().version(firstOfRun - 1);
             // After a stop the versions may be equal; a version that is gone can be judged only by its run.
-            if ((beforeRun != null && beforeRun.stopped()) || reconcileInput.versionOf(origin) == null) {
+            if ((beforeRun != null && beforeRun.stopped()) || input.versionOf(origin) == null) {
                 return origin.jobVersion() < firstOfRun ? Verdict.DESTRUCTIVE : Verdict.NONE;
             }
         }
@@ -104,7 +109,7 @@ public final class SpecDifference {
         if (origin.isOf(job)) {
             return Verdict.NONE;
         }
-        JobVersion old = reconcileInput.versionOf(origin);
+        JobVersion old = input.versionOf(origin);
         if (old == null) {
             return Verdict.DESTRUCTIVE; // it is unknown what it runs
         }
@@ -172,11 +177,9 @@ public final class SpecDifference {
     }
 
     private static @Nullable Task taskOf(TaskGroup group, String name) {
-        for (Task task : group.tasks()) {
-            if (task.name().equals(name)) {
-                return task;
-            }
-        }
-        return null;
+        return group.tasks().stream()
+                .filter(task -> task.name().equals(name))
+                .findFirst()
+                .orElse(null);
     }
 }

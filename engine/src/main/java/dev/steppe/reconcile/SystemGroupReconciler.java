@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Reconciles one group of a system or sysbatch job on all nodes; see {@code engine/docs/jobs/system-jobs.md}. Used
  * once: {@link #classify} every allocation, then {@link #evaluate}, then {@link #add}.
  */
-final class SystemGroupReconciler {
+final class SystemGroupReconciler extends GroupStep {
     private static final Comparator<Allocation> BY_AGE = Comparator.comparingLong(Allocation::createIndex)
             .thenComparingLong(allocation -> allocation.history().createTimeMs())
             .thenComparing(Allocation::id);
@@ -44,13 +44,7 @@ final class SystemGroupReconciler {
     /** The placements whose nodes lack capacity. */
     final List<Placement> waiting = new ArrayList<>();
 
-    private final ReconcileInput input;
-    private final JobVersion job;
-    private final TaskGroup group;
-    private final DeploymentContext context;
-    private final ReconcileDraft draft;
     private final long requestIndex;
-    private final DesiredUpdateCounts counts = new DesiredUpdateCounts();
     private final Set<Name> live = new HashSet<>(); // never iterated
     private final Map<Name, Allocation> ended = new HashMap<>(); // never iterated
     private final Set<AllocationId> reconnected = new LinkedHashSet<>();
@@ -77,19 +71,10 @@ final class SystemGroupReconciler {
 
     /** {@code requestIndex}: the last entry that created a version, or in which an operator evaluated the job. */
     SystemGroupReconciler(
-            ReconcileInput input,
-            JobVersion job,
-            TaskGroup group,
-            DeploymentContext context,
-            ReconcileDraft draft,
-            long requestIndex) {
-        this.input = input;
-        this.job = job;
-        this.group = group;
-        this.context = context;
-        this.draft = draft;
+            ReconcileInput input, TaskGroup group, DeploymentContext context, ReconcileDraft draft, long requestIndex) {
+        super(input, group, context, draft);
         this.requestIndex = requestIndex;
-        update = new GroupUpdate(input, job, group, context);
+        update = new GroupUpdate(this);
     }
 
     /** Applies the first matching rule of {@code engine/docs/jobs/system-jobs.md}, What happens to an allocation. */
@@ -108,8 +93,7 @@ final class SystemGroupReconciler {
         } else if (allocation.history().transition().migrate()) {
             stop(allocation, StopReason.MIGRATING);
             end(name, allocation);
-        } else if (node.isReady()
-                && UnstartableAllocations.includes(allocation.status().client(), allocation.origin(), input)) {
+        } else if (node.isReady() && input.isUnstartable(allocation.status(), allocation.origin())) {
             stop(allocation, StopReason.NOT_NEEDED);
         } else {
             live.add(name);
@@ -122,7 +106,8 @@ final class SystemGroupReconciler {
         boolean isDisconnected = node.status() == NodeStatus.DISCONNECTED;
         if (isDisconnected && client == ClientStatus.RUNNING) {
             draft.marks.add(new Plan.Mark(allocation.id(), Plan.MarkKind.DISCONNECTED, 0));
-            counts.disconnect++;
+            count(Change.DISCONNECT, 1);
+            count(Change.IGNORE, -1); // It is among the kept allocations.
         }
         if (isDisconnected || client == ClientStatus.UNKNOWN || node.eligibility() == NodeRow.Eligibility.DRAINING) {
             kept.add(allocation);
@@ -152,13 +137,12 @@ final class SystemGroupReconciler {
     private void stop(Allocation allocation, StopReason reason) {
         draft.stop(allocation, reason, 0);
         stopsMember |= isMember(allocation);
-        counts.migrate += reason == StopReason.MIGRATING ? 1 : 0;
-        counts.stop += reason == StopReason.MIGRATING ? 0 : 1;
+        count(reason == StopReason.MIGRATING ? Change.MIGRATE : Change.STOP, 1);
     }
 
     /** Finds out what to place on the {@code nodes} that should run the group, and which of them have capacity. */
     void evaluate(List<NodeRow> nodes, NodeCheck check) {
-        SpecDifference difference = new SpecDifference(input, job, group);
+        SpecDifference difference = new SpecDifference(this);
         for (Allocation allocation : outdated) {
             NodeRow node = input.nodes().node(allocation.nodeId());
             if (difference.of(allocation) != SpecDifference.Verdict.DESTRUCTIVE) {
@@ -243,9 +227,9 @@ final class SystemGroupReconciler {
         int desiredTotal =
                 changeCount() + (int) kept.stream().filter(this::isMember).count();
         if (begins) {
-            update.begin(desiredTotal, draft);
+            update.begin(desiredTotal);
         }
-        update.adjust(desiredTotal, draft); // Nodes come and go.
+        update.adjust(desiredTotal); // Nodes come and go.
         inPlace.forEach(allocation -> draft.updates.add(new Plan.InPlace(allocation.id(), update.isCounted())));
         for (Target target : missing) {
             place(target, update.isCanarying() && update.isCounted() && isCanary(target.previous()));
@@ -262,14 +246,12 @@ final class SystemGroupReconciler {
             closed.forEach(allocation -> stop(allocation, StopReason.NOT_NEEDED));
         }
         reconnected.forEach(id -> draft.marks.add(new Plan.Mark(id, Plan.MarkKind.RECONNECTED, 0)));
-        counts.reconnect = reconnected.size();
-        counts.ignore = kept.size() - counts.disconnect;
-        counts.ignore -= (int)
-                kept.stream().filter(row -> reconnected.contains(row.id())).count();
-        counts.inPlace = inPlace.size();
-        counts.destructive = replacedCount;
-        counts.place = missing.size() + destructive.size() - replacedCount;
-        draft.desiredUpdates.put(group.name(), counts.total());
+        count(Change.RECONNECT, reconnected.size());
+        count(Change.IGNORE, (int)
+                kept.stream().filter(row -> !reconnected.contains(row.id())).count());
+        count(Change.IN_PLACE_UPDATE, inPlace.size());
+        count(Change.DESTRUCTIVE_UPDATE, replacedCount);
+        count(Change.PLACE, missing.size() + destructive.size() - replacedCount);
         return changeCount() == 0 && !stopsMember && update.isHealthy();
     }
 
@@ -325,7 +307,7 @@ final class SystemGroupReconciler {
                 nodeId);
         (!target.fits() ? waiting : stop == null ? draft.places : draft.destructive).add(placement);
         reconnected.remove(id);
-        counts.canary += isCanary ? 1 : 0;
+        count(Change.CANARY, isCanary ? 1 : 0);
     }
 
     private boolean isRunning(@Nullable Allocation allocation) {

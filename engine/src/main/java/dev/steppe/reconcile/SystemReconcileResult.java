@@ -1,9 +1,8 @@
 package dev.steppe.reconcile;
 
-import java.util.Collections;
+import dev.steppe.model.job.OrderedCopy;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The changes that bring a SYSTEM or SYSBATCH job to its desired state.
@@ -23,7 +22,7 @@ public record SystemReconcileResult(
         String blockedNodeId) {
     /** Takes ordered copies. */
     public SystemReconcileResult {
-        queued = Collections.unmodifiableSortedMap(new TreeMap<>(queued));
+        queued = OrderedCopy.of(queued);
         ruledOut = List.copyOf(ruledOut);
     }
 }

@@ -47,10 +47,11 @@ public final class SystemReconciler {
                 .reduce(job.indexes().jobModifyIndex(), Math::max);
         boolean runsOnce = job.spec().type().runsToCompletion();
         Function<TaskGroup, SystemGroupReconciler> reconciler = group -> new SystemGroupReconciler(
-                input, job, runsOnce ? group.withUpdate(Update.NONE) : group, context, draft, requestIndex);
+                input, runsOnce ? group.withUpdate(Update.NONE) : group, context, draft, requestIndex);
         Map<String, SystemGroupReconciler> groups = new LinkedHashMap<>();
         job.spec().groups().forEach(group -> groups.put(group.name(), reconciler.apply(group)));
-        for (Allocation allocation : input.allocations().records()) {
+        for (int position = 0; position < input.allocations().count(); position++) {
+            Allocation allocation = input.allocations().record(position);
             groups.computeIfAbsent(allocation.slot().group(), name -> reconciler.apply(removedGroup(name)))
                     .classify(allocation, systemNodes);
         }

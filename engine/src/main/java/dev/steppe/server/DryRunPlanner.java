@@ -30,10 +30,10 @@ import dev.steppe.planner.Remedy;
 import dev.steppe.queue.QueueReport;
 import dev.steppe.queue.QueueView;
 import dev.steppe.rank.Shard;
-import dev.steppe.reconcile.ReconcileResult.DesiredUpdates;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -171,20 +171,11 @@ final class DryRunPlanner {
 
     private SortedMap<Change, Integer> changes(String group) {
         SortedMap<Change, Integer> changes = new TreeMap<>();
-        DesiredUpdates wanted = explanation.counts().desiredUpdates().get(group);
-        if (wanted != null) {
-            changes.put(Change.PLACE, wanted.place());
-            changes.put(Change.CANARY, wanted.canary());
-            changes.put(Change.IN_PLACE_UPDATE, wanted.inPlace());
-            changes.put(Change.DESTRUCTIVE_UPDATE, wanted.destructive());
-            changes.put(Change.MIGRATE, wanted.migrate());
-            changes.put(Change.RESCHEDULE_NOW, wanted.rescheduleNow());
-            changes.put(Change.RESCHEDULE_LATER, wanted.rescheduleLater());
-            changes.put(Change.DISCONNECT, wanted.disconnect());
-            changes.put(Change.RECONNECT, wanted.reconnect());
-            changes.put(Change.STOP, wanted.stop());
-            changes.put(Change.IGNORE, wanted.ignore());
-        }
+        explanation
+                .counts()
+                .desiredUpdates()
+                .getOrDefault(group, Map.of())
+                .forEach((change, count) -> changes.put(Change.valueOf(change.name()), count));
         changes.put(Change.PREEMPT, explanation.counts().preemptions().getOrDefault(group, 0));
         changes.values().removeIf(count -> count == 0);
         return changes;

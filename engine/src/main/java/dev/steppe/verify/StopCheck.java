@@ -11,7 +11,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
-import dev.steppe.reconcile.RunLimit;
+import dev.steppe.reconcile.SpecDifference;
 import dev.steppe.state.AllocationCursor;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +111,7 @@ final class StopCheck {
         JobVersion own = spec.type().runsToCompletion()
                 ? context.view().jobVersion(row.job(), origin.jobCreateIndex(), origin.jobVersion())
                 : null;
-        return own != null && RunLimit.isOnlyRelevantChange(own.spec(), spec, wanted.name());
+        return own != null && SpecDifference.changesOnlyTimeLimit(own.spec(), spec, wanted.name());
     }
 
     /** Leaves the cursor at the allocation, unless there is a reason. */

@@ -7,10 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import dev.steppe.command.Command;
+import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Blockage;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.PlanSize;
+import dev.steppe.model.placement.Waiting;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -165,6 +169,20 @@ final class CommandCodecTest {
             leastBytes = Math.min(leastBytes, threads.getCurrentThreadAllocatedBytes() - before);
         }
         return leastBytes;
+    }
+
+    @Test
+    void refusesAnotherTextBeforeTheAgeOfABlockage() {
+        Waiting waiting = new Waiting(Blockage.NONE.withSince(new Blockage.Since(1, 1)), "", null);
+        Conclusion conclusion = new Conclusion(1, Evaluation.Status.BLOCKED, 0, List.of(), waiting);
+        byte[] bytes = bytes(new Command.ConcludeEvaluations(0, List.of(conclusion)));
+        for (int at = 0; at < bytes.length; at++) {
+            for (byte value = 0; value < 16; value++) {
+                byte[] damaged = bytes.clone();
+                damaged[at] = value;
+                staysCanonical(damaged);
+            }
+        }
     }
 
     @Provide

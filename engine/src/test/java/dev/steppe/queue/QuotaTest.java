@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ReservationConfig;
@@ -198,6 +199,32 @@ final class QuotaTest {
         limitCores(12);
         world.run(batch("first", 2, 1), batch("wide", 1, 11), batch("huge", 1, 13), batch("small", 8, 1));
         assertEquals(8, world.live("small").size());
+    }
+
+    @Test
+    void aJobThatMayPreemptReservesNoMoreThanItsQuota() {
+        world.register(node("n", 100));
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        SchedulerConfig.Preemption all = new SchedulerConfig.Preemption(true, true, true, true);
+        world.apply(new Command.SetSchedulerConfig(
+                new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, all, false, false, false)));
+        limitCores(12);
+        world.run(batch("first", 4, 1).withPriority(10), batch("huge", 1, 13).withPriority(90));
+        world.run(batch("small", 8, 1).withPriority(10));
+        assertEquals(8, world.live("small").size());
+    }
+
+    @Test
+    void aSystemJobOfTheSmallerShareIsNotKeptFromItsQuota() {
+        world.register(node("n", 100));
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.write(Quota.ASSIGNMENTS.put("other", "q", Command.ANY_INDEX));
+        world.write(QueueSettings.WEIGHTS.put("other", 1, Command.ANY_INDEX));
+        limitCores(12);
+        world.run(batch("first", 10, 1), batch("next", 1, 4));
+        world.run(QueueWorld.in(
+                "other", batch("agent", 1, 1).toBuilder().type(JobType.SYSBATCH).build()));
+        assertEquals(11, world.live().size());
     }
 
     @Test

@@ -3,7 +3,6 @@ package dev.steppe.reconcile;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
-import dev.steppe.reconcile.ReconcileResult.DesiredUpdates;
 import dev.steppe.reconcile.ReconcileResult.Placement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -113,19 +112,19 @@ final class CaseAnswer {
     }
 
     /** The counters other than 0, by the names that they have in the document of {@code steppe place}. */
-    static String counts(DesiredUpdates tally) {
+    static String counts(Map<Change, Integer> tally) {
         Map<String, Integer> counts = new LinkedHashMap<>();
-        counts.put("Place", tally.place());
-        counts.put("Stop", tally.stop());
-        counts.put("Ignore", tally.ignore());
-        counts.put("Migrate", tally.migrate());
-        counts.put("DestructiveUpdate", tally.destructive());
-        counts.put("InPlaceUpdate", tally.inPlace());
-        counts.put("Canary", tally.canary());
-        counts.put("Disconnect", tally.disconnect());
-        counts.put("Reconnect", tally.reconnect());
-        counts.put("RescheduleNow", tally.rescheduleNow());
-        counts.put("RescheduleLater", tally.rescheduleLater());
+        counts.put("Place", tally.getOrDefault(Change.PLACE, 0));
+        counts.put("Stop", tally.getOrDefault(Change.STOP, 0));
+        counts.put("Ignore", tally.getOrDefault(Change.IGNORE, 0));
+        counts.put("Migrate", tally.getOrDefault(Change.MIGRATE, 0));
+        counts.put("DestructiveUpdate", tally.getOrDefault(Change.DESTRUCTIVE_UPDATE, 0));
+        counts.put("InPlaceUpdate", tally.getOrDefault(Change.IN_PLACE_UPDATE, 0));
+        counts.put("Canary", tally.getOrDefault(Change.CANARY, 0));
+        counts.put("Disconnect", tally.getOrDefault(Change.DISCONNECT, 0));
+        counts.put("Reconnect", tally.getOrDefault(Change.RECONNECT, 0));
+        counts.put("RescheduleNow", tally.getOrDefault(Change.RESCHEDULE_NOW, 0));
+        counts.put("RescheduleLater", tally.getOrDefault(Change.RESCHEDULE_LATER, 0));
         return counts.entrySet().stream()
                 .filter(count -> count.getValue() != 0)
                 .map(count -> count.getKey() + "=" + count.getValue())

@@ -21,10 +21,10 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
-import dev.steppe.reconcile.ReconcileResult.DesiredUpdates;
 import dev.steppe.reconcile.ReconcileResult.Placement;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -252,8 +252,13 @@ final class ReconcilerPropertyTest {
             long placedCount = result.placements().stream()
                     .filter(placement -> placement.group().equals(name))
                     .count();
-            long movedCount = placedCount - tally.place() - tally.canary() - tally.destructive();
-            assertTrue(movedCount >= 0 && movedCount <= tally.migrate(), "the tally differs from the placements");
+            long movedCount = placedCount
+                    - tally.getOrDefault(Change.PLACE, 0)
+                    - tally.getOrDefault(Change.CANARY, 0)
+                    - tally.getOrDefault(Change.DESTRUCTIVE_UPDATE, 0);
+            assertTrue(
+                    movedCount >= 0 && movedCount <= tally.getOrDefault(Change.MIGRATE, 0),
+                    "the tally differs from the placements");
         });
     }
 
@@ -270,9 +275,9 @@ final class ReconcilerPropertyTest {
                 .orElse(0);
     }
 
-    private static void checkTally(DesiredUpdates tally, int count, int canaryCount) {
-        assertTrue(tally.place() <= count + canaryCount, "places more than are wanted");
-        assertTrue(tally.canary() <= canaryCount, "more canaries than are wanted");
-        assertTrue(tally.destructive() <= count, "updates more than are wanted");
+    private static void checkTally(Map<Change, Integer> tally, int count, int canaryCount) {
+        assertTrue(tally.getOrDefault(Change.PLACE, 0) <= count + canaryCount, "places more than are wanted");
+        assertTrue(tally.getOrDefault(Change.CANARY, 0) <= canaryCount, "more canaries than are wanted");
+        assertTrue(tally.getOrDefault(Change.DESTRUCTIVE_UPDATE, 0) <= count, "updates more than are wanted");
     }
 }

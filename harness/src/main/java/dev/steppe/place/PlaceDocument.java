@@ -18,7 +18,7 @@ import dev.steppe.place.PlaceResult.Stopped;
 import dev.steppe.place.world.World;
 import dev.steppe.place.world.WorldIds;
 import dev.steppe.planner.NodeVerdict;
-import dev.steppe.reconcile.ReconcileResult.DesiredUpdates;
+import dev.steppe.reconcile.Change;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -91,19 +91,19 @@ public final class PlaceDocument {
         return position == 0 ? null : "new-" + position;
     }
 
-    private void counts(ObjectNode node, String group, DesiredUpdates tally) {
-        node.put("Place", tally.place());
-        node.put("Stop", tally.stop());
-        node.put("Ignore", tally.ignore());
-        node.put("Migrate", tally.migrate());
-        node.put("InPlaceUpdate", tally.inPlace());
-        node.put("DestructiveUpdate", tally.destructive());
-        node.put("Canary", tally.canary());
+    private void counts(ObjectNode node, String group, Map<Change, Integer> tally) {
+        node.put("Place", tally.getOrDefault(Change.PLACE, 0));
+        node.put("Stop", tally.getOrDefault(Change.STOP, 0));
+        node.put("Ignore", tally.getOrDefault(Change.IGNORE, 0));
+        node.put("Migrate", tally.getOrDefault(Change.MIGRATE, 0));
+        node.put("InPlaceUpdate", tally.getOrDefault(Change.IN_PLACE_UPDATE, 0));
+        node.put("DestructiveUpdate", tally.getOrDefault(Change.DESTRUCTIVE_UPDATE, 0));
+        node.put("Canary", tally.getOrDefault(Change.CANARY, 0));
         node.put("Preemptions", result.preemptions().getOrDefault(group, 0));
-        node.put("Disconnect", tally.disconnect());
-        node.put("Reconnect", tally.reconnect());
-        node.put("RescheduleNow", tally.rescheduleNow());
-        node.put("RescheduleLater", tally.rescheduleLater());
+        node.put("Disconnect", tally.getOrDefault(Change.DISCONNECT, 0));
+        node.put("Reconnect", tally.getOrDefault(Change.RECONNECT, 0));
+        node.put("RescheduleNow", tally.getOrDefault(Change.RESCHEDULE_NOW, 0));
+        node.put("RescheduleLater", tally.getOrDefault(Change.RESCHEDULE_LATER, 0));
     }
 
     private void placements(ArrayNode list) {

@@ -8,8 +8,9 @@ import dev.steppe.model.placement.Plan;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.planner.NodeVerdict;
 import dev.steppe.planner.Remedy;
-import dev.steppe.reconcile.ReconcileResult.DesiredUpdates;
+import dev.steppe.reconcile.Change;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public record PlaceResult(
         Evaluation.Status status,
         SortedMap<String, Integer> queued,
-        SortedMap<String, DesiredUpdates> desiredUpdates,
+        SortedMap<String, Map<Change, Integer>> desiredUpdates,
         SortedMap<String, Integer> preemptions,
         List<Placement> placements,
         List<AllocationId> annotated,

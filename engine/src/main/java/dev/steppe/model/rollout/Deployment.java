@@ -1,6 +1,7 @@
 package dev.steppe.model.rollout;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.AllocationId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -198,6 +199,11 @@ public record Deployment(
         public boolean isWaiting() {
             return desiredCount != 0 && !promoted;
         }
+    }
+
+    /** Whether it rolls out this version of its job. */
+    public boolean isOf(JobVersion row) {
+        return version.jobCreateIndex() == row.indexes().createIndex() && version.jobVersion() == row.version();
     }
 
     /** Whether an operator has paused it while it waited for its turn, or for other regions. */

@@ -21,6 +21,8 @@ enum EngineMark {
     EVALUATION_BLOCKED,
     /** A job still waited for capacity at the end of the run. */
     FLEET_FULL_AT_REST,
+    /** The evaluation of a job at rest was concluded before anything else had happened. */
+    EVALUATED_AT_REST,
     DEPLOYMENT_PROMOTED,
     DEPLOYMENT_SUCCESSFUL,
     DEPLOYMENT_FAILED,

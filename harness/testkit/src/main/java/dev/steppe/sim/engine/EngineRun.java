@@ -91,6 +91,7 @@ final class EngineRun {
                         () -> Reservations.configOf(world.view()).equals(ReservationConfig.OFF));
                 rest.awaitRest();
             }
+            rest.evaluateAll();
         } catch (InvariantViolated violation) {
             failure = world.failure(violation);
         } catch (InvariantBroken broken) {

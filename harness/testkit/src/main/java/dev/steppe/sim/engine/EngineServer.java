@@ -276,6 +276,11 @@ final class EngineServer implements ServerProgram.ServerProcess {
         }
 
         @Override
+        public void repaired(JobKey job, String change) {
+            world.findings().violate("PL23", "only the sweep has found that " + job + " has to " + change);
+        }
+
+        @Override
         public void written(int writerId, long lastIndex, int byteCount) {
             EngineServer.this.reached(Step.WRITTEN);
         }

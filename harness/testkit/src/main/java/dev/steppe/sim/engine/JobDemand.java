@@ -4,6 +4,7 @@ import dev.steppe.keyvalue.BatchRun;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.node.NodeRow;
@@ -12,6 +13,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.Plan;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.state.StateView;
@@ -19,8 +21,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +96,10 @@ final class JobDemand {
         if (hasUnfinishedDeployment(view, job)) {
             return "";
         }
+        if (staysDown(job)) {
+            boolean runs = live.stream().anyMatch(row -> row.status().client() != ClientStatus.UNKNOWN);
+            return runs ? "a gang that has lost a member for good has " + live : "";
+        }
         for (TaskGroup group : job.spec().groups()) {
             String problem = problem(job, group);
             if (!problem.isEmpty()) {
@@ -99,6 +107,15 @@ final class JobDemand {
             }
         }
         return "";
+    }
+
+    /** Whether the job restarts as a whole, and a member of its current version has failed for good. */
+    private boolean staysDown(JobVersion current) {
+        return MemberLoss.of(current.spec()) == MemberLoss.RESTART
+                && allocations.stream()
+                        .filter(row -> row.status().client() == ClientStatus.FAILED
+                                && row.origin().isOf(current))
+                        .anyMatch(row -> keepsItsName(row, Objects.requireNonNull(groupOf(row))));
     }
 
     private String problem(JobVersion current, TaskGroup group) {
@@ -149,7 +166,8 @@ final class JobDemand {
                 && row.origin().jobVersion() >= firstOfRun;
         boolean isDrained = history.transition().migrateDisablePlacement()
                 && !history.transition().reschedule()
-                && history.next() == null;
+                && history.next() == null
+                && !row.status().description().equals(Plan.StopReason.MEMBER_LOST.text());
         return (row.slot().ordinal() < group.count() || firstOfRun == BatchRun.UNRECORDED)
                 && (isDone || (row.origin().isOf(job) && (isDrained || hasFailedForGood)));
     }
@@ -160,7 +178,7 @@ final class JobDemand {
         if (job == null || job.stopped() || job.spec().lineage().isParent()) {
             return null;
         }
-        if (job.spec().allAtOnce() && !fitsAtOnce(job, outlook)) {
+        if (job.spec().allAtOnce() && (staysDown(job) || !fitsAtOnce(job, outlook))) {
             return null;
         }
         for (TaskGroup group : job.spec().groups()) {
@@ -235,7 +253,21 @@ final class JobDemand {
             return lacksCanaries(current, active, group);
         }
         return missingCount(group) > awaitedCount(group, nowMs)
-                && (isRunning || !hasUnfinishedDeployment(view, current));
+                && (isRunning || !hasUnfinishedDeployment(view, current) || hasLostAName(current, group, nowMs));
+    }
+
+    /** A deployment that is paused or has failed holds back no replacement of a lost allocation of its version. */
+    private boolean hasLostAName(JobVersion current, TaskGroup group, long nowMs) {
+        Map<Integer, Allocation> lastByName = new TreeMap<>();
+        NodeUsage.ofGroup(allocations, current.key(), group.name())
+                .forEach(row -> lastByName.put(row.slot().ordinal(), row));
+        return !current.spec().allAtOnce()
+                && group.update().canary() == 0
+                && lastByName.values().stream()
+                        .anyMatch(row -> row.status().description().equals(Plan.StopReason.LOST.text())
+                                && row.origin().isOf(current)
+                                && row.history().next() == null
+                                && !mayStillRun(row, nowMs));
     }
 
     /** Canaries are placed only for outdated allocations. */

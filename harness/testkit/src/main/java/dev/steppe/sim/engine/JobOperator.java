@@ -3,6 +3,7 @@ package dev.steppe.sim.engine;
 import dev.steppe.command.Command;
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -10,6 +11,7 @@ import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
@@ -168,8 +170,14 @@ final class JobOperator {
         });
     }
 
-    /** Stops the batch jobs that are about as large as the fleet. */
-    void stopFillingBatchJobs() {
+    /** Stops the batch jobs that are about as large as the fleet, and lifts the limits of the quotas. */
+    void shortenBacklog() {
+        for (String quota : Quota.TABLE.keys(world.view())) {
+            if (!Quota.limitOf(world.view(), quota).equals(QuotaLimit.NONE)) {
+                propose(new Command.WriteKeyValues(
+                        List.of(Quota.TABLE.put(quota, Quota.of(QuotaLimit.NONE), Command.ANY_INDEX))));
+            }
+        }
         for (int number : FILLING_NUMBERS) {
             JobVersion job = world.view().job(RandomJobs.key(JobType.BATCH, number));
             if (job != null && !job.stopped()) {

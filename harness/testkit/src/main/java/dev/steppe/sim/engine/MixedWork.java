@@ -7,6 +7,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Lineage;
+import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -16,6 +17,7 @@ import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.job.need.TaskNeeds;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.job.policy.GroupPolicies;
+import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.workload.Workload;
@@ -75,6 +77,9 @@ final class MixedWork {
     /** Key, priority, pool and sizes depend on kind and ordinal alone; policies and times are drawn anew. */
     Job job(long ordinal, Workload.Kind kind, SeededRandom random) {
         Job job = workload.job(ordinal, kind);
+        if (job.isGang() && random.hits(400)) {
+            job = job.toBuilder().onMemberLoss(MemberLoss.RESTART).build();
+        }
         long runMs = job.type().runsToCompletion() ? 200 + Math.min(RUN_MAX_MS, Workload.runMs(job) / TIME_DIVISOR) : 0;
         boolean promotesItself = random.hits(500);
         List<TaskGroup> groups = new ArrayList<>();
@@ -126,9 +131,13 @@ final class MixedWork {
         GroupPolicies drawn = basic.policies(type);
         // Only a limit of the run time lets a job backfill reserved nodes.
         long runMaxMs = runMs > 0 && random.hits(400) ? 2 * runMs + 1_000 : 0;
+        Update update = basic.update(type);
+        if (type == JobType.SYSTEM && !update.isNone() && random.hits(400)) {
+            update = update.withCanary((int) random.between(10, 100), false); // in percent
+        }
         TaskGroup.Builder quick = withEnv(group, RandomJobs.RUN_MS, Long.toString(runMs)).toBuilder()
                 .count(Math.min(group.count(), COUNT_MAX))
-                .update(basic.update(type))
+                .update(update)
                 .policies(new GroupPolicies(drawn.reschedule(), drawn.migrate(), drawn.disconnect(), runMaxMs, null));
         if (!type.isOnEveryNode() && random.hits(120)) {
             VolumeAsk exclusive = new VolumeAsk(

@@ -55,9 +55,9 @@ final class ReferenceReplica {
         return view;
     }
 
-    /** Passes each further entry and its bytes to {@code newListener}. */
+    /** Passes each further entry and its bytes to {@code newListener} too. */
     void listen(BiConsumer<AppliedEntry, DirectBuffer> newListener) {
-        listener = newListener;
+        listener = listener.andThen(newListener);
     }
 
     /** A server has applied an entry, perhaps not as the first. */

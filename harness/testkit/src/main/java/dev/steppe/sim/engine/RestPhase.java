@@ -1,6 +1,7 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.check.InvariantViolated;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
@@ -29,7 +30,7 @@ final class RestPhase {
     private static final long SILENCE_MAX_MS = 100_000;
     /** Longer than the follow-up of a failed evaluation and the damping of a node that was often lost. */
     private static final long REST_MAX_MS = 900_000;
-    /** On a fleet that services have filled, a batch job of hundreds may run one allocation at a time. */
+    /** Where services have filled the fleet or a quota, hundreds of batch allocations may run one at a time. */
     private static final long FILLING_MAX_MS = 200_000;
 
     private final EngineWorld world;
@@ -76,7 +77,7 @@ final class RestPhase {
                 throw new InvariantViolated(unrest.rule(), "the region does not come to rest: " + unrest.detail());
             }
             if (world.nowMs() > endMs - REST_MAX_MS + FILLING_MAX_MS) {
-                operator.stopFillingBatchJobs();
+                operator.shortenBacklog();
             }
             long hash = world.view().stateHash();
             operator.releaseDeployments();
@@ -87,6 +88,24 @@ final class RestPhase {
         world.view().forEachOpenEvaluation(blocked -> world.findings().met(EngineMark.FLEET_FULL_AT_REST));
         world.reference().compareAll(world.servers());
         world.findings().throwViolation();
+    }
+
+    /** Evaluates every job once nothing has happened for a while. An upgrade may leave work for that evaluation. */
+    void evaluateAll() {
+        if (world.setup().firstLevel() < ApplyRule.NEWEST_LEVEL) {
+            return;
+        }
+        long hash;
+        do {
+            hash = world.view().stateHash();
+            world.run(CHECK_EVERY_MS);
+            awaitRest();
+        } while (world.view().stateHash() != hash);
+        FixedPointChecker checker = new FixedPointChecker(world.findings(), world.view());
+        world.reference().listen((entry, bytes) -> checker.check(entry));
+        checker.evaluations().forEach(world::propose);
+        world.run(CHECK_EVERY_MS);
+        awaitRest();
     }
 
     /** From now on no job may wait for long while a node has capacity for it. The servers must be healthy. */

@@ -81,6 +81,14 @@ class EngineMutantTest {
         assertEquals("", violatedRule("system " + fate));
     }
 
+    @ParameterizedTest
+    @CsvSource({"EM51, PL19, batch", "EM52, PL23, join"})
+    @Tag("campaign")
+    void findsWhatDoesNotConverge(String mutant, String rule, String scene) throws Exception {
+        assertEquals(rule, Mutants.violatedRule(mutant, EngineMutantTest.class, scene));
+        assertEquals("", violatedRule(scene));
+    }
+
     /** Scenes, since every change of the generator gives a seed another history. */
     static String violatedRule(String scene) {
         EngineRun run = new EngineRun(calm(3), Course.of(new TreeMap<>()), null);
@@ -95,6 +103,18 @@ class EngineMutantTest {
             world.run(3_000);
             run.jobs().submit(system(scene.substring("system ".length())));
             world.run(3_000);
+            return;
+        }
+        if (scene.equals("batch")) {
+            run.jobs().submit(plain(JobType.BATCH, 1, 100));
+            world.run(1_000);
+            return;
+        }
+        if (scene.equals("join")) {
+            run.jobs().submit(system(SimClient.Fate.WORKS.name()));
+            world.run(3_000);
+            run.fleet().add();
+            world.run(12_000);
             return;
         }
         Job job = service(100);
@@ -122,15 +142,17 @@ class EngineMutantTest {
                 .findFirst();
     }
 
+    private static Job plain(JobType type, int count, int cpuMhz) {
+        return new RandomJobs(new SeededRandom(1)).plain(RandomJobs.key(type, 0), type, count, cpuMhz, 0);
+    }
+
     private static Job service(int cpuMhz) {
-        Job job = new RandomJobs(new SeededRandom(1))
-                .plain(RandomJobs.key(JobType.SERVICE, 0), JobType.SERVICE, 4, cpuMhz, 0);
+        Job job = plain(JobType.SERVICE, 4, cpuMhz);
         return job.withGroups(List.of(job.groups().get(0).withUpdate(new Update(2, 500, 5_000, 60_000, false))));
     }
 
     private static Job system(String fate) {
-        Job job =
-                new RandomJobs(new SeededRandom(1)).plain(RandomJobs.key(JobType.SYSTEM, 0), JobType.SYSTEM, 1, 100, 0);
+        Job job = plain(JobType.SYSTEM, 1, 100);
         TaskGroup web = job.groups().get(0).withUpdate(new Update(1, 500, 5_000, 60_000, true));
         Task task = web.tasks().get(0).withEnv(new TreeMap<>(Map.of(RandomJobs.FATE, fate)));
         return job.withGroups(List.of(web.withTasks(List.of(task))));

@@ -45,6 +45,7 @@ class MixedSimulationTest {
     @Tag("campaign")
     void keepsRulesInSeedsThatUseEveryFeature() {
         Map<String, Long> coverage = assertClean(LongStream.rangeClosed(1, 12));
+        assertNotEquals(0L, coverage.getOrDefault(Findings.label(EngineMark.EVALUATED_AT_REST), 0L));
         for (EngineMark mark : EngineMark.ONLY_MIXED) {
             assertNotEquals(0L, coverage.getOrDefault(Findings.label(mark), 0L), mark.name());
         }

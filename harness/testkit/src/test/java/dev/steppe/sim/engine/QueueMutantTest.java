@@ -28,6 +28,7 @@ import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.sim.Course;
 import dev.steppe.sim.Mutants;
@@ -48,7 +49,7 @@ class QueueMutantTest {
     @CsvSource({
         "QM5, PL13, quota",
         "QM6, PL13, volume",
-        "QM7, PL13, reservation all-at-once deployment canary system sysbatch failure",
+        "QM7, PL13, reservation all-at-once deployment paused canary system sysbatch failure",
         "QM8, PL13, delay",
         "EM27, PL13, loss",
         "QM9, PL20, gpus",
@@ -129,6 +130,15 @@ class QueueMutantTest {
                             .allAtOnce(true)
                             .build());
                 case "deployment" -> submit(changed(service("web", 3, NODE_MHZ), group -> group.withUpdate(ROLLING)));
+                case "paused" -> {
+                    Update slow = new Update(1, 50_000, 55_000, 60_000, false);
+                    submit(changed(service("web", 1, NODE_MHZ), group -> group.withUpdate(slow)));
+                    Deployment deployment =
+                            world.view().deploymentsOfJob(JobKey.of("web")).get(0);
+                    world.propose(new Command.PauseDeployment(deployment.id(), true));
+                    run.fleet().client("b").fallSilent(SimClient.FOR_EVER, true);
+                    world.run(20_000);
+                }
                 case "canary" -> {
                     UnaryOperator<TaskGroup> withCanary = group -> group.withUpdate(ROLLING.withCanary(1, true));
                     submit(changed(service("web", 2, NODE_MHZ), withCanary));
