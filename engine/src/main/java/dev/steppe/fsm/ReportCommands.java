@@ -4,7 +4,10 @@ import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
@@ -124,7 +127,32 @@ final class ReportCommands {
             triggers.put(row.job(), Trigger.RECONNECT);
         } else if (wasLive && client.isTerminal() && row.followUpEvalId() == 0 && !isDone(row)) {
             triggers.putIfAbsent(row.job(), Trigger.ALLOC_FAILURE);
+        } else if (before.client() == ClientStatus.PENDING && client != ClientStatus.PENDING && isStartAwaited(row)) {
+            triggers.putIfAbsent(row.job(), Trigger.NODE_UPDATE);
         }
+    }
+
+    /**
+     * Whether a planner has to learn of the first report: of a stopped allocation on a node that is down, or of one
+     * whose start ends its turn in a system job's update without a deployment.
+     */
+    private boolean isStartAwaited(AllocationCursor row) {
+        if (!entry.state().follows(ApplyRule.LEADERS_SWEEP_JOBS)) {
+            return false;
+        }
+        if (row.isServerTerminal()) {
+            NodeRow node = entry.state().node(row.nodeId());
+            return row.isShuttingDown() && node != null && node.status() == NodeStatus.DOWN;
+        }
+        JobVersion job = row.previous() == null || row.origin().deploymentId() != 0
+                ? null
+                : entry.state().job(row.job());
+        return job != null
+                && job.spec().type() == JobType.SYSTEM
+                && job.spec()
+                        .group(row.group())
+                        .filter(group -> !group.update().isNone())
+                        .isPresent();
     }
 
     /**

@@ -33,9 +33,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /**
  * Random events in one region whose agents work in a random order: jobs are submitted, changed and stopped, nodes fail
@@ -53,7 +55,19 @@ final class LongRunTest {
     /** Longer than any deadline, and than the delay of any follow-up. */
     private static final int QUIET_ROUNDS = 40;
 
-    @Property(tries = 200, seed = "20261218", shrinking = ShrinkingMode.OFF)
+    @Property(tries = 1_000, seed = "20261218", shrinking = ShrinkingMode.OFF)
+    @Tag("extended")
+    void endsSoInManyLives(@ForAll long seed) {
+        endsWithWhatIsWantedOrSaysWhyNot(seed);
+    }
+
+    /** A stopped allocation is first reported after its node has gone down. */
+    @Example
+    void endsSoAfterALateReport() {
+        endsWithWhatIsWantedOrSaysWhyNot(-101_550);
+    }
+
+    @Property(tries = 50, seed = "20261218", shrinking = ShrinkingMode.OFF)
     void endsWithWhatIsWantedOrSaysWhyNot(@ForAll long seed) {
         Life life = new Life(seed);
         try (CheckedRegion region = life.region) {
@@ -64,6 +78,7 @@ final class LongRunTest {
                 region.step(life.random);
             }
             life.comeToRest();
+            assertEquals(0, region.repairCount(), "only the sweep creates an evaluation");
             for (int i = 0; i < JOBS; i++) {
                 checkAtRest(region.view(), JobKey.of("job" + i));
             }
@@ -104,6 +119,7 @@ final class LongRunTest {
                 case 10 -> fail(key);
                 default -> {
                     if (random.nextInt(4) == 0) {
+                        assertEquals(0, region.repairCount(), "only the sweep creates an evaluation");
                         region.restart();
                     }
                 }

@@ -14,9 +14,12 @@ import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow.Eligibility;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.server.ServerFixture;
@@ -25,6 +28,8 @@ import dev.steppe.server.planning.ServerWatch;
 import dev.steppe.state.TableIndexes.Table;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,6 +92,29 @@ final class JobSweepTest {
         withoutEvaluations(new Command.RegisterNodes(List.of(ServerFixture.node("n2"))));
         pass(10_000);
         assertEquals(2, liveCount(WEB));
+    }
+
+    @Test
+    void isNotNeededByASystemUpdateWithoutADeployment() {
+        for (String id : List.of("n1", "n2")) {
+            Node node = ServerFixture.node(id);
+            SortedMap<String, String> attributes = new TreeMap<>(node.attributes());
+            attributes.put("nomad.version", "1.10.0");
+            region.write(new Command.RegisterNodes(
+                    List.of(node.toBuilder().attributes(attributes).build())));
+        }
+        for (int cpuMhz : List.of(500, 600)) {
+            Job job = job("web", 1, cpuMhz).withType(JobType.SYSTEM);
+            run(job.withGroups(List.of(job.groups().get(0).withUpdate(new Update(1, 500, 5_000, 60_000, false)))));
+            assertEquals(cpuMhz == 500 ? 2 : 3, region.view().allocationCountOf(WEB));
+            for (Allocation row : region.view().allocationsOfJob(WEB)) {
+                Report started = new Report(row.id(), ClientStatus.RUNNING, Health.UNKNOWN);
+                region.write(new Command.ReportAllocations(row.nodeId(), List.of(started)));
+            }
+            region.settle();
+        }
+        assertEquals(4, region.view().allocationCountOf(WEB));
+        assertEquals(List.of(), repairs);
     }
 
     @Test

@@ -253,7 +253,7 @@ public enum ApplyRule {
 
     /**
      * The leader creates the evaluations that jobs lack, and the state records which jobs are older than this rule.
-     * Before, an evaluation has no such trigger.
+     * Before, an evaluation has no such trigger, and the start of an allocation never evaluates its job.
      */
     LEADERS_SWEEP_JOBS(3),
 
