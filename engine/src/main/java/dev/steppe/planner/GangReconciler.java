@@ -309,7 +309,8 @@ final class GangReconciler {
                             placement.stop(),
                             placement.canary(),
                             true,
-                            placement.onlyNodeId())
+                            placement.onlyNodeId(),
+                            1)
                     : placement;
         }
     }

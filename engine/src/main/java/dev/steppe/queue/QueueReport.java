@@ -44,7 +44,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes the queue for people, from a view. The cost grows with the number of open evaluations. Any thread. */
 public final class QueueReport {
-    private static final long WHOLE_DEVICE = 1_000;
     private static final Comparator<Shape> LARGEST_FIRST = Comparator.comparingInt(
                     (Shape shape) -> shape.resources().cpuMhz())
             .thenComparingInt(shape -> shape.resources().memoryMb())
@@ -283,7 +282,8 @@ public final class QueueReport {
         SortedMap<String, Long> devices = new TreeMap<>();
         for (Task task : group.tasks()) {
             for (DeviceAsk device : task.needs().devices()) {
-                devices.merge(device.name(), WHOLE_DEVICE * device.count() + device.thousandths(), Long::sum);
+                devices.merge(
+                        device.name(), (long) Usage.WHOLE_DEVICE * device.count() + device.thousandths(), Long::sum);
             }
         }
         GroupResources resources = GroupResources.of(group);

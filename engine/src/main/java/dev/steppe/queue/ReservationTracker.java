@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -40,7 +41,10 @@ import org.jspecify.annotations.Nullable;
  * grow with the queue, and jobs that wait for one kind of node do not keep the others from reserving.
  */
 final class ReservationTracker {
-    static final int HOLDERS_PER_LINE = 16;
+    static final int HOLDERS_PER_LINE = 4;
+
+    /** Once they have waited for {@code After}. With fewer, small jobs pass the large ones behind them too often. */
+    static final int HOLDERS_WHEN_DUE = 16;
     /** Of a namespace that is below its share, as long as it would still be with all that they hold. */
     static final int HOLDERS_FOR_SHARE = 64;
 
@@ -58,6 +62,7 @@ final class ReservationTracker {
     private final TreeSet<Member> notYetDue = new TreeSet<>(
             Comparator.comparingLong((Member member) -> member.dueMs).thenComparing(Member.ORDER));
     private final Map<Integer, NodeOutlook.Contents> contents = new HashMap<>(); // look-up only
+    private final Map<String, Integer> waiterCounts = new TreeMap<>(); // by namespace
     private final Set<Line> unsettled = new LinkedHashSet<>();
     /** Nodes whose claims have to be written again. */
     private final BitSet outdated = new BitSet();
@@ -137,6 +142,7 @@ final class ReservationTracker {
         line.candidates.remove(member);
         line.unplaceable.remove(member);
         line.holders.remove(member);
+        waiterCounts.computeIfPresent(waiter.job.namespace(), (namespace, count) -> count == 1 ? null : count - 1);
         if (--line.memberCount == 0) {
             lines.remove(line.key);
         }
@@ -215,7 +221,8 @@ final class ReservationTracker {
         long dueMs = hasWait ? waiter.sinceMs + config.afterMs() : Long.MAX_VALUE;
         Member member = new Member(waiter, line, new Hold(waiter, sources), dueMs);
         members.put(waiter.job, member);
-        needsCheck |= ++line.memberCount == 1;
+        line.memberCount++;
+        needsCheck |= waiterCounts.merge(waiter.job.namespace(), 1, Integer::sum) == 1;
         if (hasWait) {
             notYetDue.add(member);
         }
@@ -287,7 +294,7 @@ final class ReservationTracker {
             boolean isEntitled =
                     member.isDue || sources.shares() != null || member.waiter.position.priority() > lowestPriority;
             if (!isEntitled
-                    || (holders.size() >= HOLDERS_PER_LINE
+                    || (holders.size() >= (member.isDue ? HOLDERS_WHEN_DUE : HOLDERS_PER_LINE)
                             && (holders.size() == HOLDERS_FOR_SHARE || !isBelowShare(member, held)))) {
                 break;
             }
@@ -355,6 +362,11 @@ final class ReservationTracker {
                 .orElse(countMax);
     }
 
+    /** The other namespaces that have waiters. */
+    private Stream<String> rivalsOf(Member member) {
+        return waiterCounts.keySet().stream().filter(namespace -> !namespace.equals(member.waiter.job.namespace()));
+    }
+
     /** Whether a rival would still have the larger share if it lost {@code gain} to the member's namespace. */
     private boolean isBelowShare(Member member, Usage gain) {
         Shares shares = sources.shares();
@@ -364,13 +376,5 @@ final class ReservationTracker {
         Shares.Arena arena = shares.arenaOf(member.waiter.demands.get(0), sources.reader());
         long own = arena.share(member.waiter.job.namespace(), gain);
         return rivalsOf(member).anyMatch(rival -> arena.share(rival, gain.times(-1)) > own);
-    }
-
-    /** The other namespaces that have waiters. */
-    private Stream<String> rivalsOf(Member member) {
-        return lines.keySet().stream()
-                .map(WaiterIndex.LaneKey::partition)
-                .filter(namespace -> !namespace.equals(member.waiter.job.namespace()))
-                .distinct();
     }
 }

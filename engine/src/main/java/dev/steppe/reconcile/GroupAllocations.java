@@ -323,8 +323,8 @@ final class GroupAllocations extends GroupStep {
 
     /** The unknown allocations that have no replacement. The caller owns the list. */
     private List<Allocation> awaited() {
-        List<Allocation> awaited = new ArrayList<>(allocations.records(AllocationColumns.where(
-                untainted, position -> allocations.status(position).client() == ClientStatus.UNKNOWN)));
+        List<Allocation> awaited = allocations.records(AllocationColumns.where(
+                untainted, position -> allocations.status(position).client() == ClientStatus.UNKNOWN));
         awaited.removeIf(allocation -> allocation.history().next() != null);
         return awaited;
     }

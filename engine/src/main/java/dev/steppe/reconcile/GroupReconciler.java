@@ -423,7 +423,7 @@ final class GroupReconciler extends GroupStep {
             boolean isCurrent = allocations.origin(position).isOf(job);
             Plan.Stop stop = new Plan.Stop(id, false, isCurrent ? StopReason.NOT_NEEDED : StopReason.UPDATED);
             draft.destructive.add(new ReconcileResult.Placement(
-                    group.name(), ordinal, job, update.isCounted(), id, stop, false, false, ""));
+                    group.name(), ordinal, job, update.isCounted(), id, stop, false, false, "", 1));
         }
         count(Change.DESTRUCTIVE_UPDATE, count);
         count(Change.IGNORE, -count);

@@ -69,20 +69,5 @@ public record ReconcileResult(
             boolean canary,
             boolean rescheduled,
             String onlyNodeId,
-            int count) {
-
-        /** One allocation. */
-        public Placement(
-                String group,
-                int ordinal,
-                JobVersion version,
-                boolean inDeployment,
-                @Nullable AllocationId previous,
-                Plan.@Nullable Stop stop,
-                boolean canary,
-                boolean rescheduled,
-                String onlyNodeId) {
-            this(group, ordinal, version, inDeployment, previous, stop, canary, rescheduled, onlyNodeId, 1);
-        }
-    }
+            int count) {}
 }

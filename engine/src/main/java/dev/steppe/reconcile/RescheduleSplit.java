@@ -46,9 +46,9 @@ final class RescheduleSplit {
     boolean add(Allocation allocation, boolean disconnecting) {
         ClientStatus client = allocation.status().client();
         boolean isDone = isBatch && client == ClientStatus.COMPLETE;
-        // If it has reconnected, its replacement was stopped then.
-        boolean isReplaced =
-                allocation.history().next() != null && !(isDone && DisconnectTimeouts.hasReconnected(allocation));
+        boolean isReplaced = isDone
+                ? !classifier.hasOutlastedReplacements(allocation)
+                : allocation.history().next() != null;
         if (client.isTerminal() && (isReplaced || (client != ClientStatus.FAILED && !isDone))) {
             return false;
         }

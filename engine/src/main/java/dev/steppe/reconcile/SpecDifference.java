@@ -126,21 +126,13 @@ public final class SpecDifference extends GroupStep {
     static boolean isDestructive(Job from, Job to, String group) {
         TaskGroup before = from.group(group).orElse(null);
         TaskGroup after = to.group(group).orElse(null);
-        if (before == null || after == null) {
-            return true;
-        }
-        if (before.diskMb() != after.diskMb()
+        return before == null
+                || after == null
+                || before.diskMb() != after.diskMb()
                 || !before.opaque().equals(after.opaque())
                 || !before.needs().equals(after.needs())
-                || before.tasks().size() != after.tasks().size()) {
-            return true;
-        }
-        for (Task task : after.tasks()) {
-            if (isDestructive(from, to, group, task.name())) {
-                return true;
-            }
-        }
-        return false;
+                || before.tasks().size() != after.tasks().size()
+                || after.tasks().stream().anyMatch(task -> isDestructive(from, to, group, task.name()));
     }
 
     /** Whether the change of {@code task} alone is destructive; true also if it is in only one of the jobs. */

@@ -304,7 +304,8 @@ final class SystemGroupReconciler extends GroupStep {
                 stop,
                 isCanary,
                 false,
-                nodeId);
+                nodeId,
+                1);
         (!target.fits() ? waiting : stop == null ? draft.places : draft.destructive).add(placement);
         reconnected.remove(id);
         count(Change.CANARY, isCanary ? 1 : 0);

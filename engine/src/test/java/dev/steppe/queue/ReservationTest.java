@@ -175,7 +175,7 @@ final class ReservationTest {
         world.register(node("a", 2), node("b", 2));
         Constraint elsewhere = new Constraint("${node.datacenter}", Constraint.Operator.EQUAL, "dc2");
         IntStream.range(0, 10).forEach(i -> world.run(batch("huge" + i, 1, 3)));
-        for (int i = 0; i < ReservationTracker.HOLDERS_PER_LINE; i++) {
+        for (int i = 0; i < ReservationTracker.HOLDERS_WHEN_DUE; i++) {
             world.run(batch("gang" + i, 3, 2).toBuilder().allAtOnce(true).build());
         }
         world.run(batch("picky", 1, 1).withConstraints(List.of(elsewhere)), batch("small", 2, 1.5));

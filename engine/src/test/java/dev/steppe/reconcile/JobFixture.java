@@ -74,7 +74,8 @@ public final class JobFixture {
                         all.stop(),
                         all.canary(),
                         all.rescheduled(),
-                        all.onlyNodeId()));
+                        all.onlyNodeId(),
+                        1));
             }
         }
         return new ReconcileResult(
