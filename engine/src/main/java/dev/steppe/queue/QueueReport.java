@@ -282,8 +282,7 @@ public final class QueueReport {
         SortedMap<String, Long> devices = new TreeMap<>();
         for (Task task : group.tasks()) {
             for (DeviceAsk device : task.needs().devices()) {
-                devices.merge(
-                        device.name(), (long) Usage.WHOLE_DEVICE * device.count() + device.thousandths(), Long::sum);
+                devices.merge(device.name(), Usage.WHOLE_DEVICE * device.count() + device.thousandths(), Long::sum);
             }
         }
         GroupResources resources = GroupResources.of(group);

@@ -50,8 +50,7 @@ final class PlanMembersTest {
             evictions.id foreign                    | another one on that node is as unimportant, and as large
             evictions.place less                    | an earlier place is on the same node
             evictions.place more                    | a later place is the first that needs the room
-            followUps.trigger ALLOC_FAILURE         | a look that no row names any more does no harm
-            followUps.trigger ALLOC_RESCHEDULE      | the same
+            followUps.trigger ALLOC_RESCHEDULE      | a look that no row names any more does no harm
             followUps.trigger MAX_DISCONNECT_TIMEOUT | the same
             followUps.waitUntilMs less              | looks within five seconds are one
             followUps.waitUntilMs more              | the same, or nobody names it
