@@ -316,7 +316,7 @@ final class FaultInjector {
         world.tell(member, "has a thread that hangs: " + slot.agent.roleName());
         world.coverage.met(CoverageMark.STALLED);
         slot.readyNs = Math.max(slot.readyNs, world.nowNs() + random.skewed(3 * SECOND_NS));
-        slot.isAwake = true;
+        slot.setAwake(true);
     }
 
     private void pause(SimMember member) {

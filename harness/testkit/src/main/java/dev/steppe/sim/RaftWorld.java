@@ -309,7 +309,7 @@ final class RaftWorld {
             SimMember member = members.get(i);
             if (member.isUp() && member.pausedUntilNs <= nowNs) {
                 member.wakeInTime(nowNs);
-                addReady(member, nowNs);
+                member.addReady(nowNs, ready);
             }
         }
         int networkCount = (int) Math.min(NETWORK_SHARE, network.readyCount());
@@ -323,16 +323,6 @@ final class RaftWorld {
             network.deliverOne(random.below(1 << 20));
         }
         return true;
-    }
-
-    private void addReady(SimMember member, long nowNs) {
-        List<SimMember.Slot> slots = member.slots;
-        for (int i = 0; i < slots.size(); i++) {
-            SimMember.Slot slot = slots.get(i);
-            if (slot.isAwake && slot.readyNs <= nowNs) {
-                ready.add(slot);
-            }
-        }
     }
 
     private void jump(long endNs) {
@@ -378,7 +368,7 @@ final class RaftWorld {
             coverage.met(CoverageMark.DISK_FREED);
         }
         member.forgetDeadline();
-        slot.isAwake = workCount > 0;
+        slot.setAwake(workCount > 0);
         if (workCount > 0) {
             member.wake(nowNs());
         }
@@ -386,7 +376,7 @@ final class RaftWorld {
         for (long i = 0; i < steps; i++) {
             slot.readyNs += random.entropy().nextBelow(2 * swarm.pace().forceNs());
         }
-        if (slot.isAtDisk()) {
+        if (slot.isAtDisk) {
             slot.readyNs = Math.max(slot.readyNs, member.diskStalledUntilNs);
         }
     }

@@ -73,7 +73,7 @@ public final class SimGroup {
             if (slot.agent.roleName().equals(roleName)) {
                 world.tell(member, "has a thread that hangs for " + durationMs + " ms: " + roleName);
                 slot.readyNs = Math.max(slot.readyNs, world.nowNs() + TimeUnit.MILLISECONDS.toNanos(durationMs));
-                slot.isAwake = true;
+                slot.setAwake(true);
             }
         }
     }

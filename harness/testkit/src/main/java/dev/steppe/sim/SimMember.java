@@ -76,6 +76,9 @@ final class SimMember {
     private @Nullable RaftNode<?> node;
     private @Nullable Transport transport;
     private HaltSwitch.Recorder halts = new HaltSwitch.Recorder();
+    /** A bit for each slot whose agent may have work. */
+    private long awake;
+
     private long crashAtStep = NEVER;
     private long deadlineNs;
     private boolean isDeadlineKnown;
@@ -91,7 +94,9 @@ final class SimMember {
         /** Whether the agent belongs to the log, and not to the program on top of it. */
         final boolean isOfNode;
 
-        boolean isAwake = true;
+        /** Whether the agent may access the disk. */
+        final boolean isAtDisk;
+
         long readyNs;
 
         Slot(SimMember member, Agent agent, int ordinal, long readyNs) {
@@ -99,13 +104,13 @@ final class SimMember {
             this.agent = agent;
             this.ordinal = ordinal;
             isOfNode = ordinal < member.node().agents().size();
+            isAtDisk = List.of("log", "supply", "snapshot").contains(agent.roleName());
             this.readyNs = readyNs;
+            setAwake(true);
         }
 
-        /** Whether the agent may access the disk. */
-        boolean isAtDisk() {
-            String role = agent.roleName();
-            return role.equals("log") || role.equals("supply") || role.equals("snapshot");
+        void setAwake(boolean isAwake) {
+            member.awake = isAwake ? member.awake | 1L << ordinal : member.awake & ~(1L << ordinal);
         }
     }
 
@@ -149,6 +154,7 @@ final class SimMember {
         process = null;
         node = null;
         slots.clear();
+        awake = 0;
         crashAtStep = NEVER;
         expectsFault = false;
         diskStalledUntilNs = 0;
@@ -256,21 +262,28 @@ final class SimMember {
         }
     }
 
-    private static void wake(Slot slot, long nowNs) {
-        if (!slot.isAwake) {
-            slot.isAwake = true;
+    private void wake(Slot slot, long nowNs) {
+        if ((awake & 1L << slot.ordinal) == 0) {
+            slot.setAwake(true);
             slot.readyNs = Math.max(slot.readyNs, nowNs);
+        }
+    }
+
+    /** Adds the agents that can run now to {@code ready}. */
+    void addReady(long nowNs, List<Slot> ready) {
+        for (long left = awake; left != 0; left &= left - 1) {
+            Slot slot = slots.get(Long.numberOfTrailingZeros(left));
+            if (slot.readyNs <= nowNs) {
+                ready.add(slot);
+            }
         }
     }
 
     /** The earliest time at which an agent is ready to run. */
     long nextTurnNs(long nowNs) {
         long earliestNs = Long.MAX_VALUE;
-        for (int i = 0; i < slots.size(); i++) {
-            Slot slot = slots.get(i);
-            if (slot.isAwake && slot.readyNs < earliestNs) {
-                earliestNs = slot.readyNs;
-            }
+        for (long left = awake; left != 0; left &= left - 1) {
+            earliestNs = Math.min(earliestNs, slots.get(Long.numberOfTrailingZeros(left)).readyNs);
         }
         return Math.min(earliestNs, deadlineNs(nowNs));
     }
@@ -284,7 +297,7 @@ final class SimMember {
 
     /** When the node must be woken without a message; never while its consensus agent is awake. */
     private long deadlineNs(long nowNs) {
-        if (node == null || slots.get(0).isAwake) {
+        if (node == null || (awake & 1) != 0) {
             return Long.MAX_VALUE;
         }
         if (!isDeadlineKnown) {

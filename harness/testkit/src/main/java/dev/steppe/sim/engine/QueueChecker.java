@@ -33,6 +33,9 @@ final class QueueChecker {
     /** Since when each waiting job has had a node. */
     private SortedMap<JobKey, Idle> idle = new TreeMap<>();
 
+    private @Nullable Reservations reservations;
+    private long reservedIndex;
+
     /** A node that a job could use, and the rule that says so. */
     record Unused(String rule, String nodeId) {}
 
@@ -86,7 +89,7 @@ final class QueueChecker {
                 .filter(holder -> !holder.job().equals(key) && holder.priority() >= priorityMin)
                 .flatMap(holder -> holder.reserved().nodeIds().stream())
                 .collect(Collectors.toSet());
-        Load held = new Load(row -> true, new Reservations(view).possibleAgainst(job, nowMs));
+        Load held = new Load(row -> true, reservationsIn(view).possibleAgainst(job, nowMs));
         String unreservedId = demand.unusedNode(new Outlook(view, Load.PRESENT, held, reserved), nowMs);
         if (unreservedId != null) {
             return new Unused("PL13", unreservedId);
@@ -94,6 +97,14 @@ final class QueueChecker {
         findings.met(reserved.contains(nodeId) ? EngineMark.NODE_RESERVED : EngineMark.QUOTA_RESERVED);
         String unneededId = demand.unusedNode(new Outlook(view, held, held, Set.of()), nowMs);
         return unneededId == null ? null : new Unused("PL20", unneededId);
+    }
+
+    private Reservations reservationsIn(StateView view) {
+        if (reservations == null || reservedIndex != view.index()) {
+            reservations = new Reservations(view);
+            reservedIndex = view.index();
+        }
+        return reservations;
     }
 
     private static boolean runsBatchWork(StateView view) {

@@ -13,7 +13,9 @@ import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.sim.engine.Outlook.Hold;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -26,6 +28,9 @@ final class Reservations {
     private final StateView view;
     private final ReservationConfig config;
     private final boolean hasWeights;
+
+    /** By the id of the blocked evaluation, and whether it has waited for {@code After}. Look-up only. */
+    private final Map<List<Object>, List<Hold>> known = new HashMap<>();
 
     Reservations(StateView view) {
         this.view = view;
@@ -47,7 +52,9 @@ final class Reservations {
                     && !row.job().equals(job.key())
                     && !isCertainlyBefore(job, holder, Long.MAX_VALUE)
                     && (isTimed(row, nowMs) || holdsAtOnce(holder, job))) {
-                holds.addAll(holdsOf(row, holder, isTimed(row, nowMs)));
+                boolean isTimed = isTimed(row, nowMs);
+                holds.addAll(
+                        known.computeIfAbsent(List.of(row.id(), isTimed), unused -> holdsOf(row, holder, isTimed)));
             }
         });
         return holds;
