@@ -88,15 +88,17 @@ final class ClaimTable {
         return ordinal;
     }
 
-    /** Whether the node may have more for the waiter than when a planner last found no node for it. */
-    boolean isNewTo(Waiter waiter, int ordinal) {
+    /**
+     * Whether the node may have more than the waiter's planner found; through ended claims only if {@code mayRetry}.
+     */
+    boolean isNewTo(Waiter waiter, int ordinal, boolean mayRetry) {
         Claims failedUnder = waiter.failedUnder;
         long freedIndex = Math.max(firstIndex, ordinal < freedIndexes.length ? freedIndexes[ordinal] : 0);
         if (failedUnder == null || freedIndex > failedUnder.viewIndex()) {
             return true;
         }
         NodeClaim then = failedUnder.on(ordinal);
-        if (then == null) {
+        if (then == null || !mayRetry) {
             return false;
         }
         // While the jobs ahead have all that they had, another attempt would fail as the last one did.

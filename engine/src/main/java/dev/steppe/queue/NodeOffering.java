@@ -105,7 +105,8 @@ final class NodeOffering {
 
     /** Whether one more allocation of a demand whose requirements the node meets is worth a planner's attempt. */
     boolean accepts(Demand demand) {
-        if (!claims.isNewTo(demand.waiter, ordinal) && !quotas.isNewTo(demand.waiter)) {
+        boolean mayRetry = !quotas.isContended(demand.waiter);
+        if (!claims.isNewTo(demand.waiter, ordinal, mayRetry) && !quotas.isNewTo(demand.waiter, mayRetry)) {
             return false;
         }
         Demand.Needs needs = demand.needs;

@@ -161,8 +161,8 @@ final class QuotaHeadroom {
                 && (!demand.waiter.grants.isEmpty() || budget.shortage(gangUsage(demand.waiter)) == null);
     }
 
-    /** Whether the quota may have more for the waiter than when it kept a planner from placing anything. */
-    boolean isNewTo(Waiter waiter) {
+    /** Like {@link ClaimTable#isNewTo}, for the quota of the waiter. */
+    boolean isNewTo(Waiter waiter, boolean mayRetry) {
         Claims failedUnder = waiter.failedUnder;
         Account account = accountOf(waiter.job.namespace());
         if (account == null || failedUnder == null) {
@@ -171,19 +171,20 @@ final class QuotaHeadroom {
         account.hasRefused = true;
         Usage claimedThen = failedUnder.onQuota(account.name, waiter.job, waiter.position);
         return account.freedIndex > failedUnder.viewIndex()
-                || (Objects.requireNonNull(waiter.shortfall).lacksQuota()
+                || (mayRetry
+                        && Objects.requireNonNull(waiter.shortfall).lacksQuota()
                         && !claimedThen.equals(Usage.NONE)
                         && !claimedThen.equals(
-                                QuotaClaim.against(waiter.job, waiter.position, account.name, snapshot()))
-                        && !isBoundByYounger(waiter, account));
+                                QuotaClaim.against(waiter.job, waiter.position, account.name, snapshot())));
     }
 
-    /** With shares grants hold against each other, so two waiters that fail together must try again in turn. */
-    private boolean isBoundByYounger(Waiter waiter, Account account) {
-        return grants.values().stream()
-                .anyMatch(grant -> grant.quota().equals(account.name)
-                        && grant.precedence().binds(waiter.job, waiter.position)
-                        && !grant.precedence().position().isBefore(waiter.position));
+    /** With shares grants hold against each other, so waiters that have failed must try again one at a time. */
+    boolean isContended(Waiter waiter) {
+        String quota = hasShares && waiter.failedUnder != null ? view.quotaOf(waiter.job.namespace()) : null;
+        return quota != null
+                && grants.values().stream()
+                        .anyMatch(grant -> grant.quota().equals(quota)
+                                && grant.precedence().binds(waiter.job, waiter.position));
     }
 
     /** Whether the quota lacks room for some allocations of the waiter, and its last planner saw another usage. */
@@ -215,7 +216,7 @@ final class QuotaHeadroom {
 
     void revokeGrants(Waiter waiter) {
         QuotaClaim claim = grants.remove(waiter);
-        if (claim != null && !claim.amounts().equals(Usage.NONE)) {
+        if (claim != null) {
             Account account = Objects.requireNonNull(accounts.get(claim.quota()));
             account.granted = account.granted.minus(claim.amounts());
             account.onGrowth();

@@ -98,12 +98,17 @@ final class ReservationTracker {
         private final long dueMs;
         private boolean isDue;
         private boolean hasPlanned;
+        private int plannedFor; // how many allocations the waiter lacked then; -1 if it outranked nobody
 
         Member(Waiter waiter, Line line, Hold hold, long dueMs) {
             this.waiter = waiter;
             this.line = line;
             this.hold = hold;
             this.dueMs = dueMs;
+        }
+
+        boolean outranks(int lowestPriority) {
+            return isDue || waiter.position.priority() > lowestPriority;
         }
     }
 
@@ -291,9 +296,7 @@ final class ReservationTracker {
         List<Member> holders = new ArrayList<>();
         Usage held = Usage.NONE;
         for (Member member : line.candidates) {
-            boolean isEntitled =
-                    member.isDue || sources.shares() != null || member.waiter.position.priority() > lowestPriority;
-            if (!isEntitled
+            if ((sources.shares() == null && !member.outranks(lowestPriority))
                     || (holders.size() >= (member.isDue ? HOLDERS_WHEN_DUE : HOLDERS_PER_LINE)
                             && (holders.size() == HOLDERS_FOR_SHARE || !isBelowShare(member, held)))) {
                 break;
@@ -316,7 +319,11 @@ final class ReservationTracker {
                 ? new FuturePlan(horizonOf(member, true, nowMs), sources, member.hold.nodes()).slots(count)
                 : List.of();
         FuturePlan plan = new FuturePlan(horizon, sources, member.hold.nodes());
-        slots = slots.isEmpty() ? plan.slots(count) : slots;
+        // A waiter that gets nothing does not leave its nodes for a better share: it would start over again and again.
+        Set<Integer> kept = member.plannedFor == member.waiter.allocationCount() ? member.hold.nodes() : Set.of();
+        boolean isBetter = slots.stream().anyMatch(slot -> kept.isEmpty() || kept.contains(slot.ordinal()));
+        slots = isBetter ? slots : plan.slots(count);
+        member.plannedFor = member.outranks(lowestPriority) ? member.waiter.allocationCount() : -1;
         member.hold.setPrecedence(precedenceOf(member));
         member.hold.take(slots, horizon).forEach(outdated::set);
         if (slots.isEmpty() && !plan.isBehindOthers()) {

@@ -51,6 +51,13 @@ class MixedSimulationTest {
         }
     }
 
+    /** Under a quota with shares, waiters woke each other for ever; a waiter left its node for a better share. */
+    @Test
+    @Tag("campaign")
+    void keepsRulesInSeedsOfPastFailures() {
+        assertClean(LongStream.of(1713, 1820, 2051));
+    }
+
     /** CI derives the property from the commit, so that each commit meets other histories. */
     @Test
     @Tag("campaign")
