@@ -23,10 +23,20 @@ final class FleetNodes implements SystemNodes {
             new Constraint("${attr.nomad.version}", Constraint.Operator.VERSION, "< 1.11.0"), ConditionParser.FIRST);
 
     private final StateView view;
+    private final @Nullable JoinedNodes joined;
     private final @Nullable GroupContext groupContext;
 
-    /** {@code job}: null if it was purged; then it wants no node. */
-    FleetNodes(StateView view, ProposedState proposal, @Nullable JobVersion job, PlanDraft.TermsSource source) {
+    /**
+     * @param job null if it was purged; then it wants no node
+     * @param joined the only nodes to list; null = all
+     */
+    FleetNodes(
+            StateView view,
+            ProposedState proposal,
+            @Nullable JobVersion job,
+            PlanDraft.TermsSource source,
+            @Nullable JoinedNodes joined) {
+        this.joined = joined;
         this.view = view;
         List<TaskGroup> groups = job == null ? List.of() : job.spec().groups();
         // Candidates depend only on the job, so any group will do.
@@ -40,6 +50,9 @@ final class FleetNodes implements SystemNodes {
 
     @Override
     public List<NodeRow> nodes() {
+        if (joined != null) {
+            return joined.nodes();
+        }
         List<NodeRow> nodes = new ArrayList<>(view.nodeCount());
         for (int ordinal = 0; ordinal < view.nodes().nodeCount(); ordinal++) {
             nodes.add(view.nodeAt(ordinal));

@@ -1,9 +1,12 @@
 package dev.steppe.planner;
 
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Waiting;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.state.StateView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -91,5 +94,24 @@ public record PlanAttempt(
         int exhaustedCount =
                 failures.stream().mapToInt(GroupFailure::nodesExhausted).sum();
         return exhaustedCount <= 1 ? waiting : new Waiting(waiting.blockage(), "", waiting.trigger());
+    }
+
+    /**
+     * Such a plan changes the grounds of its own decisions: the policies of allocations, the room for an update in
+     * place, the health of the deployment. The evaluation ends only with a pass that changes nothing.
+     */
+    static boolean isStepOfUpdate(JobVersion job, Plan plan, StateView view) {
+        if (plan.isEmpty() || view.allocationCountOf(plan.job()) == 0) {
+            return false;
+        }
+        Deployment active = view.deployment(plan.basis().deploymentId());
+        return (active != null
+                        && ((active.isHealthy() && !plan.deployment().complete())
+                                || !plan.stops().isEmpty()
+                                || !plan.marks().isEmpty()))
+                || !plan.deployment().create().isEmpty()
+                || view.cursorOfJob(job.key()).hasLive(row -> !row.origin().isOf(job))
+                || plan.places().stream()
+                        .anyMatch(place -> place.jobVersion() != plan.basis().jobVersion());
     }
 }

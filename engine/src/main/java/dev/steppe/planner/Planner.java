@@ -22,7 +22,6 @@ import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.PlanSize;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.model.quota.QuotaBudget;
-import dev.steppe.model.rollout.Deployment;
 import dev.steppe.planner.Explanation.Counts;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Scorer;
@@ -268,6 +267,7 @@ public final class Planner {
         private QueuePosition position = QueuePosition.LAST;
         private @Nullable ClaimFilter claims;
         private @Nullable GroupOrder groupOrder; // null unless the job is a gang
+        private @Nullable JoinedNodes joined; // null unless only they are reconciled
         private @Nullable QuotaBudget quota;
         private @Nullable GroupContext inPlaceTerms; // of the last allocation that was checked for an update in place
 
@@ -338,11 +338,14 @@ public final class Planner {
 
         /** The reconciler needs to know which nodes have capacity: {@code engine/docs/jobs/system-jobs.md}. */
         private SystemReconcileResult onEveryNode(@Nullable JobVersion job) {
+            joined = job == null || isAccount ? null : JoinedNodes.of(evaluation, job, view);
+            JobKey key = evaluation.job();
             return SystemReconciler.reconcile(
-                    reconcileInput(job, view.cursorOfJob(evaluation.job())),
-                    new FleetNodes(view, proposal, job, this),
+                    reconcileInput(
+                            job, joined == null ? view.cursorOfJob(key) : AllocationCursor.of(joined.examples())),
+                    new FleetNodes(view, proposal, job, this, joined),
                     new SystemNodeCheck(proposal, search(), job, this),
-                    view.evaluationsOfJob(evaluation.job()));
+                    joined == null ? view.evaluationsOfJob(key) : List.of());
         }
 
         /** Only {@link #wanted} begins before the search has seen a view. */
@@ -458,7 +461,11 @@ public final class Planner {
                     view.index(),
                     true,
                     plan.isEmpty() ? null : plan,
-                    draft.hasMore() || (job != null && !job.stopped() && isStepOfUpdate(job, plan)),
+                    draft.hasMore()
+                            || (job != null
+                                    && !job.stopped()
+                                    && joined == null
+                                    && PlanAttempt.isStepOfUpdate(job, plan, view)),
                     failures,
                     waits ? waiting(draft, fullNodeId) : Waiting.NONE,
                     staysBlocked ? Evaluation.Status.BLOCKED : Evaluation.Status.COMPLETE,
@@ -470,26 +477,6 @@ public final class Planner {
             boolean isBlocked = evaluation.status() == Evaluation.Status.BLOCKED;
             return new Waiting(
                     BlockedReasons.of(draft, view), nodeId, isBlocked ? null : Evaluation.Trigger.QUEUED_ALLOCS);
-        }
-
-        /**
-         * Such a plan changes the grounds of its own decisions: the policies of allocations, the room for an update in
-         * place, the health of the deployment. The evaluation ends only with a pass that changes nothing.
-         */
-        private boolean isStepOfUpdate(JobVersion job, Plan plan) {
-            if (plan.isEmpty() || view.allocationCountOf(plan.job()) == 0) {
-                return false;
-            }
-            Deployment active = view.deployment(plan.basis().deploymentId());
-            return (active != null
-                            && ((active.isHealthy() && !plan.deployment().complete())
-                                    || !plan.stops().isEmpty()
-                                    || !plan.marks().isEmpty()))
-                    || !plan.deployment().create().isEmpty()
-                    || view.cursorOfJob(job.key()).hasLive(row -> !row.origin().isOf(job))
-                    || plan.places().stream()
-                            .anyMatch(
-                                    place -> place.jobVersion() != plan.basis().jobVersion());
         }
 
         /** Collects the verdicts of the nodes before anything is placed. */
@@ -521,7 +508,9 @@ public final class Planner {
         private ReconcileInput reconcileInput(@Nullable JobVersion job, AllocationCursor allocations) {
             JobKey key = evaluation.job();
             long firstOfRun = job == null ? BatchRun.UNRECORDED : BatchRun.firstVersionWith(view, job);
-            boolean isStored = submitted == null && (job == null || MemberLoss.of(job.spec()) == MemberLoss.REPLACE);
+            boolean isStored = submitted == null
+                    && joined == null
+                    && (job == null || MemberLoss.of(job.spec()) == MemberLoss.REPLACE);
             EndedAllocations ended =
                     isStored ? endedCache.of(job, firstOfRun, view) : new EndedAllocations(job, firstOfRun);
             return new ReconcileInput(
