@@ -11,8 +11,14 @@ import java.util.function.IntFunction;
  * unplaced groups ({@code engine/docs/jobs/queue.md#blocked-evaluations}). A class is eligible if it is feasible for
  * some group, and ineligible if the job's own constraints exclude it. Constraints on properties that differ within a
  * class do not decide about classes.
+ *
+ * <p>The verdicts are only shown. A fleet may have as many classes as nodes, so only the oldest {@link #CLASSES_MAX}
+ * are recorded.
  */
 public final class ClassVerdicts {
+    /** The most classes that one evaluation records. */
+    static final int CLASSES_MAX = 16;
+
     private final SortedMap<String, Boolean> ofJob = new TreeMap<>();
     private final SortedMap<String, Boolean> ofGroups = new TreeMap<>();
 
@@ -24,19 +30,27 @@ public final class ClassVerdicts {
      * @param className name of a class by its number
      */
     public static SortedMap<String, Boolean> of(List<GroupFeasibility> groups, IntFunction<String> className) {
+        BitSet seen = new BitSet();
+        for (GroupFeasibility group : groups) {
+            seen.or(group.survey().seenByJob());
+            seen.or(group.survey().seenByGroup());
+        }
+        int[] listed = seen.stream().limit(CLASSES_MAX).toArray();
         ClassVerdicts verdicts = new ClassVerdicts();
         for (GroupFeasibility group : groups) {
             FleetFeasibility fleet = group.survey();
-            add(fleet.seenByJob(), fleet.metForJob(), className, verdicts.ofJob);
-            add(fleet.seenByGroup(), fleet.metForGroup(), className, verdicts.ofGroups);
+            for (int number : listed) {
+                if (fleet.seenByJob().get(number)) {
+                    verdicts.ofJob.merge(
+                            className.apply(number), fleet.metForJob().get(number), Boolean::logicalOr);
+                }
+                if (fleet.seenByGroup().get(number)) {
+                    verdicts.ofGroups.merge(
+                            className.apply(number), fleet.metForGroup().get(number), Boolean::logicalOr);
+                }
+            }
         }
         return verdicts.merged();
-    }
-
-    private static void add(BitSet seen, BitSet met, IntFunction<String> className, SortedMap<String, Boolean> into) {
-        for (int index = seen.nextSetBit(0); index >= 0; index = seen.nextSetBit(index + 1)) {
-            into.merge(className.apply(index), met.get(index), Boolean::logicalOr);
-        }
     }
 
     private SortedMap<String, Boolean> merged() {

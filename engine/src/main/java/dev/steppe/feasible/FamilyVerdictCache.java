@@ -1,6 +1,7 @@
 package dev.steppe.feasible;
 
 import dev.steppe.model.node.Node;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -19,13 +20,17 @@ final class FamilyVerdictCache {
     static final int UNKNOWN = -1;
 
     private final GroupConditions conditions;
+    private final NodeFamilies families;
     private final NodeRequirement[] requirements;
     private final int[] unique;
     private final BitSet refusedClasses = new BitSet();
+    private final List<List<String>> equations = new ArrayList<>(0);
     private int[] firstUnmet = new int[0];
     private @Nullable FleetFeasibility survey;
 
-    FamilyVerdictCache(GroupConditions conditions) {
+    /** {@code families} are those for the {@link GroupConditions#sharedTargets} of the conditions. */
+    FamilyVerdictCache(GroupConditions conditions, NodeFamilies families) {
+        this.families = families;
         this.conditions = conditions;
         List<NodeRequirement> all = conditions.requirements();
         requirements = all.toArray(new NodeRequirement[0]);
@@ -35,12 +40,25 @@ final class FamilyVerdictCache {
             if (requirements[i].isUnique()) {
                 positions[count++] = i;
             }
+            if (requirements[i] instanceof NodeRequirement.Condition constraint
+                    && !constraint.condition().equation().isEmpty()) {
+                equations.add(constraint.condition().equation());
+            }
         }
         unique = Arrays.copyOf(positions, count);
     }
 
     GroupConditions conditions() {
         return conditions;
+    }
+
+    NodeFamilies families() {
+        return families;
+    }
+
+    /** The {@link NodeCondition#equation} of each constraint that has one. */
+    List<List<String>> equations() {
+        return equations;
     }
 
     /** The survey for the view of {@code group}. */
@@ -76,7 +94,16 @@ final class FamilyVerdictCache {
      */
     int shared(int family, int nodeClass, Node node) {
         int known = family < firstUnmet.length ? firstUnmet[family] : UNKNOWN;
-        return known == UNKNOWN ? check(family, nodeClass, node) : known;
+        int first = known == UNKNOWN ? check(family, node) : known;
+        noteUnmet(first, nodeClass);
+        return first;
+    }
+
+    /** Records that a node of the class has this result, so that searches can skip the class. */
+    void noteUnmet(int position, int nodeClass) {
+        if (position != MET && requirements[position].isOfClass()) {
+            refusedClasses.set(nodeClass);
+        }
     }
 
     /** The same with unique requirements; {@code shared} is the result of {@link #shared}. */
@@ -92,15 +119,12 @@ final class FamilyVerdictCache {
         return shared;
     }
 
-    private int check(int family, int nodeClass, Node node) {
+    private int check(int family, Node node) {
         int first = MET;
         for (int i = 0; i < requirements.length && first == MET; i++) {
             if (!requirements[i].isUnique() && !requirements[i].isMetBy(node)) {
                 first = i;
             }
-        }
-        if (first != MET && requirements[first].isOfClass()) {
-            refusedClasses.set(nodeClass);
         }
         if (family >= firstUnmet.length) {
             int before = firstUnmet.length;

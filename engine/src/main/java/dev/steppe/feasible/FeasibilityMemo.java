@@ -5,6 +5,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.TemplateCache;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.state.NodePartitions;
 import dev.steppe.state.StateView;
 import dev.steppe.state.VerifyView;
 import dev.steppe.state.proposal.ProposedState;
@@ -20,10 +21,14 @@ import org.jspecify.annotations.Nullable;
  * that planner.
  */
 public final class FeasibilityMemo {
+    /** The most lists of targets that have families of their own; further ones share those of computed classes. */
+    private static final int TARGET_LISTS_MAX = 32;
+
     private final Map<Requirements, FamilyVerdictCache> byRequirements =
             new HashMap<>(); // look-up only, never iterated
     private final TemplateCache<FamilyVerdictCache> byTemplate = new TemplateCache<>();
-    private final NodeFamilies families = new NodeFamilies();
+    private final Map<@Nullable List<String>, NodeFamilies> byTargets = new HashMap<>(); // never iterated
+    private final NodePartitions partitions = new NodePartitions(target -> NodeTarget.of(target)::valueOn);
     private final int setsMax;
     private final Function<VerifyView, Collection<Volume>> volumes;
     private final List<FeasibilityCheck> checks;
@@ -65,7 +70,7 @@ public final class FeasibilityMemo {
     /** Feasibility of the nodes of {@code view} for {@code group} of {@code job}. */
     public GroupFeasibility of(Job job, TaskGroup group, StateView view) {
         FamilyVerdictCache verdicts = verdictsOf(job, group, ConditionParser.in(view::follows));
-        return new GroupFeasibility(view, families, verdicts, constraintsOf(job, group, view));
+        return new GroupFeasibility(view, partitions, verdicts, constraintsOf(job, group, view));
     }
 
     private PlacementConstraints constraintsOf(Job job, TaskGroup group, StateView view) {
@@ -100,13 +105,19 @@ public final class FeasibilityMemo {
             if (byRequirements.size() >= setsMax) {
                 clear();
             }
-            known = new FamilyVerdictCache(GroupConditions.of(job, group, parser, checks));
+            GroupConditions conditions = GroupConditions.of(job, group, parser, checks);
+            known = new FamilyVerdictCache(conditions, familiesFor(conditions.sharedTargets()));
             byRequirements.put(requirements, known);
         }
         if (checks.isEmpty()) {
             byTemplate.put(job, group, known);
         }
         return known;
+    }
+
+    private NodeFamilies familiesFor(@Nullable List<String> targets) {
+        boolean hasOwn = byTargets.size() < TARGET_LISTS_MAX || byTargets.containsKey(targets);
+        return byTargets.computeIfAbsent(hasOwn ? targets : null, NodeFamilies::new);
     }
 
     private void clear() {

@@ -9,6 +9,8 @@ import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.Node;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -161,6 +163,21 @@ public final class GroupConditions {
     /** All requirements, those of the job first. */
     List<NodeRequirement> requirements() {
         return requirements;
+    }
+
+    /** The targets that the requirements read, except unique ones, in order; null if they may read any. */
+    @Nullable
+    List<String> sharedTargets() {
+        SortedSet<String> all = new TreeSet<>();
+        for (NodeRequirement requirement : requirements) {
+            List<String> targets = requirement.isUnique() ? List.of() : requirement.targets();
+            if (targets == null) {
+                return null;
+            }
+            all.addAll(targets);
+        }
+        all.removeIf(target -> NodeTarget.of(target).isLiteral());
+        return List.copyOf(all);
     }
 
     /** Position of the first requirement of the group itself. */

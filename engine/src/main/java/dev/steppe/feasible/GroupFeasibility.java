@@ -2,6 +2,8 @@ package dev.steppe.feasible;
 
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.state.NodePartition;
+import dev.steppe.state.NodePartitions;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
@@ -19,19 +21,26 @@ import org.jspecify.annotations.Nullable;
  * allocation. Before the first call the results are those for ordinal 0 on the unchanged view.
  */
 public final class GroupFeasibility {
+    /** More nodes than these are searched faster through the index. */
+    private static final int ONLY_NODES_MAX = 64;
+
     private final StateView view;
     private final NodeFamilies families;
+    private final NodePartitions partitions;
     private final FamilyVerdictCache cache;
     private final PlacementConstraints placementConstraints;
     private final int fleet;
+    private boolean hasSoughtOnlyNodes;
+    private int @Nullable [] onlyNodes;
 
     GroupFeasibility(
             StateView view,
-            NodeFamilies families,
+            NodePartitions partitions,
             FamilyVerdictCache verdicts,
             PlacementConstraints placementConstraints) {
         this.view = view;
-        this.families = families;
+        families = verdicts.families();
+        this.partitions = partitions;
         this.cache = verdicts;
         this.placementConstraints = placementConstraints;
         fleet = families.fleetIn(view);
@@ -59,6 +68,7 @@ public final class GroupFeasibility {
         int known = cache.known(families.known(nodeOrdinal, fleet));
         if (known != FamilyVerdictCache.UNKNOWN
                 && (known != FamilyVerdictCache.MET || placementConstraints.isEmpty())) {
+            cache.noteUnmet(known, nodeClass);
             return known == FamilyVerdictCache.MET;
         }
         NodeRow row = view.nodeAt(nodeOrdinal);
@@ -79,6 +89,36 @@ public final class GroupFeasibility {
     /** The first class from {@code nodeClass} on that is not known to be infeasible. */
     public int nextClass(int nodeClass) {
         return cache.nextClass(nodeClass);
+    }
+
+    /**
+     * The nodes that have the value which a constraint demands, such as a name or a rack, if they are few; else null.
+     * They may fail other requirements. In no defined order; must not be modified.
+     */
+    public int @Nullable [] onlyNodes() {
+        for (int i = 0;
+                !hasSoughtOnlyNodes
+                        && onlyNodes == null
+                        && i < cache.equations().size();
+                i++) {
+            List<String> equation = cache.equations().get(i);
+            onlyNodes = nodesWith(equation.subList(1, 2), partitions.by(equation.subList(0, 1), view));
+        }
+        hasSoughtOnlyNodes = true;
+        return onlyNodes;
+    }
+
+    private static int @Nullable [] nodesWith(List<String> value, NodePartition partition) {
+        int part = partition.partWith(value);
+        int count = part == NodePartition.NONE ? 0 : partition.sizeOf(part);
+        if (count > ONLY_NODES_MAX) {
+            return null;
+        }
+        int[] ordinals = new int[count];
+        for (int i = 0; i < count; i++) {
+            ordinals[i] = i == 0 ? partition.firstOf(part) : partition.after(ordinals[i - 1]);
+        }
+        return ordinals;
     }
 
     /**

@@ -5,6 +5,8 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeNetwork;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +61,19 @@ record NetworkRequirement(NetworkAsk request, @Nullable String driverBridge, boo
     public boolean isUnique() {
         return request.ports().stream()
                 .anyMatch(port -> NodeTarget.of(port.hostNetwork()).isUnique());
+    }
+
+    @Override
+    public List<String> targets() {
+        List<String> targets = new ArrayList<>();
+        request.ports().forEach(port -> targets.add(port.hostNetwork()));
+        if (request.mode().equals(BRIDGE)) {
+            targets.add(REPORTS_NO_BRIDGES.written().left());
+        }
+        if (driverBridge != null) {
+            targets.add("${attr." + driverBridge + "}");
+        }
+        return targets;
     }
 
     private boolean hasMode(Node node) {

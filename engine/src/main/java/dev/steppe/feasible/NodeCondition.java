@@ -3,6 +3,7 @@ package dev.steppe.feasible;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Constraint.Operator;
 import dev.steppe.model.node.Node;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,14 @@ public final class NodeCondition {
      */
     boolean isUnique() {
         return left.isUnique() || right.isUnique();
+    }
+
+    /** The target and the literal, in this order, if the condition demands that the two are equal; else empty. */
+    List<String> equation() {
+        if (operator != Operator.EQUAL || left.isLiteral() == right.isLiteral()) {
+            return List.of();
+        }
+        return right.isLiteral() ? List.of(written.left(), written.right()) : List.of(written.right(), written.left());
     }
 
     public boolean holdsOn(Node node) {

@@ -14,11 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Groups nodes into numbered families: nodes of one family have the same results for all requirements except unique
- * ones. They share computed class, drivers, networks and numbers of healthy devices
- * ({@code engine/docs/reference/feasibility.md#what-is-remembered}). Owned by one {@link FeasibilityMemo}.
+ * ones. They share datacenter, pool, drivers, networks, healthy devices and the values of the targets that the
+ * requirements name ({@code engine/docs/reference/feasibility.md#what-is-remembered}). Owned by one
+ * {@link FeasibilityMemo}.
  */
 final class NodeFamilies {
     private final Map<Traits, Integer> numbers = new HashMap<>(); // look-up only, never iterated
+    private final @Nullable List<NodeTarget> targets;
     private @Nullable Node[] seen = new Node[0];
     // By node ordinal, in turn: its family, and the number of the newest fleet in which it was checked.
     private int[] checked = new int[0];
@@ -27,13 +29,21 @@ final class NodeFamilies {
 
     /** The properties that nodes of one family share. */
     private record Traits(
-            int nodeClass,
+            Object values,
+            String datacenter,
             String pool,
+            Map<String, String> driverAttributes,
             SortedMap<String, Boolean> drivers,
             List<DeviceModel> devices,
             List<NodeNetwork> networks) {}
 
     private record DeviceModel(String id, SortedMap<String, String> attributes, long healthyCount) {}
+
+    /** {@code targets}: null if the requirements may read any, so that a family lies within a computed class. */
+    NodeFamilies(@Nullable List<String> targets) {
+        this.targets =
+                targets == null ? null : targets.stream().map(NodeTarget::of).toList();
+    }
 
     /** Number of the view's set of nodes, 1 and up; changes whenever a node is added, removed or changed. */
     int fleetIn(StateView view) {
@@ -77,7 +87,7 @@ final class NodeFamilies {
         return family;
     }
 
-    private static Traits traitsOf(int nodeClass, Node node) {
+    private Traits traitsOf(int nodeClass, Node node) {
         List<DeviceModel> devices = new ArrayList<>();
         for (DeviceGroup group : node.equipment().devices()) {
             devices.add(modelOf(group));
@@ -86,7 +96,28 @@ final class NodeFamilies {
         for (NodeNetwork network : node.equipment().networks()) {
             networks.add(withoutNumbers(network));
         }
-        return new Traits(nodeClass, node.nodePool(), node.equipment().drivers(), devices, networks);
+        return new Traits(
+                targets == null
+                        ? nodeClass
+                        : targets.stream().map(target -> target.valueOn(node)).toList(),
+                node.datacenter(),
+                node.nodePool(),
+                driverAttributesOf(node),
+                node.equipment().drivers(),
+                devices,
+                networks);
+    }
+
+    private static Map<String, String> driverAttributesOf(Node node) {
+        Map<String, String> own = new HashMap<>(); // compared, never iterated
+        String prefix = NodeRequirement.Drivers.ATTRIBUTE;
+        for (Map.Entry<String, String> entry : node.attributes().tailMap(prefix).entrySet()) {
+            if (!entry.getKey().startsWith(prefix)) {
+                break;
+            }
+            own.put(entry.getKey(), entry.getValue());
+        }
+        return own;
     }
 
     private static DeviceModel modelOf(DeviceGroup group) {

@@ -32,6 +32,11 @@ interface NodeRequirement {
         return false;
     }
 
+    /** The targets that it reads, beyond what {@link NodeFamilies} always compares; null if it may read any. */
+    default @Nullable List<String> targets() {
+        return List.of();
+    }
+
     /** One of the job's datacenters. Other nodes are not even candidates. */
     record Datacenter(List<String> globs) implements NodeRequirement {
         @Override
@@ -89,11 +94,17 @@ interface NodeRequirement {
         public boolean isOfClass() {
             return !condition.isUnique();
         }
+
+        @Override
+        public List<String> targets() {
+            return List.of(condition.written().left(), condition.written().right());
+        }
     }
 
     /** Healthy drivers for all tasks ({@code engine/docs/reference/feasibility.md#drivers}). */
     record Drivers(List<String> names) implements NodeRequirement {
-        private static final String ATTRIBUTE = "driver.";
+        /** The prefix of the attributes that it reads. */
+        static final String ATTRIBUTE = "driver.";
 
         @Override
         public boolean isMetBy(Node node) {
@@ -174,6 +185,11 @@ interface NodeRequirement {
         @Override
         public boolean isUnique() {
             return isUnique(check);
+        }
+
+        @Override
+        public @Nullable List<String> targets() {
+            return null;
         }
 
         /** If the check throws, each node is checked. */

@@ -59,7 +59,7 @@ public record PluginChecks(List<FeasibilityCheck> all) {
      * for all; otherwise none. Reads every node.
      */
     public BitSet refusedFamily(NodeRow node, Job job, TaskGroup group, StateReads state) {
-        NodeFamilies families = new NodeFamilies();
+        NodeFamilies families = new NodeFamilies(null);
         int nodeClass = GroupFeasibility.classOf(state, node.ordinal());
         int family = families.of(node.ordinal(), nodeClass, node.node());
         BitSet refused = new BitSet();

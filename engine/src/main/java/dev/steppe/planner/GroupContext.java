@@ -36,6 +36,11 @@ record GroupContext(
         return feasibility.nextClass(nodeClass);
     }
 
+    @Override
+    public int @Nullable [] onlyNodes() {
+        return feasibility.onlyNodes();
+    }
+
     GroupContext withoutQuota() {
         return quota == null ? this : new GroupContext(version, group, config, feasibility, claims, null);
     }

@@ -66,6 +66,11 @@ final class CellCandidates {
         }
     }
 
+    /** No node of the grid can fit. */
+    void end() {
+        isOver = true;
+    }
+
     /** The cell in which the search goes on, or {@link CellIterator#NO_CELL}; updates the bound. */
     int cell(CapacityGrid grid) {
         int cell = order.cell(grid);

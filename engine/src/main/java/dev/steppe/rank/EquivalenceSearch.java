@@ -1,6 +1,8 @@
 package dev.steppe.rank;
 
 import dev.steppe.capacity.NodeFit;
+import dev.steppe.rank.score.PreferenceTerms;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.agrona.collections.IntArrayList;
@@ -8,47 +10,63 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds nodes for the allocations of one group without scanning the fleet. Applies if the score of a node depends only
- * on its class, its fullness and its allocations of the same group; see {@code engine/docs/reference/scoring.md},
- * Search.
+ * on the targets that the preferences name, its fullness and its allocations of the same group; see
+ * {@code engine/docs/reference/scoring.md}, Search.
  *
- * <p>Nodes whose classes score alike form one {@link EquivalentNodes}: the fullest of them is the best until one of
- * them changes. Nodes that already have allocations of the group are hidden from the index and compared with each
- * other. Each further allocation therefore costs one search among the equivalents of the last chosen node, and one
- * comparison of the best node of every set. Owned by the terms of the group.
+ * <p>The nodes of one of the {@link ScoreClasses} form one {@link EquivalentNodes}: the fullest of them is the best
+ * until one of them changes. Nodes that already have allocations of the group are hidden from the index and compared
+ * with each other. Each further allocation therefore costs one search among the equivalents of the last chosen node,
+ * and one comparison of the best node of every set. Owned by the terms of the group.
  */
 final class EquivalenceSearch {
     private static final int[] NO_NODES = {};
 
     private final GroupTerms terms;
     private final NodeSearch nodes;
-    private final EquivalentNodes[] all;
     private final NodeMarks marks;
+    private final @Nullable PreferenceTerms preferences;
+    private final List<EquivalentNodes> all = new ArrayList<>(1); // by score class; empty until the first search
+    private @Nullable ScoreClasses classes; // null = all nodes score alike
     private int[] penalised = NO_NODES;
     private boolean isEntered;
     private int best;
     private int bestScore;
     private @Nullable EquivalentNodes bestEquivalentNodes; // null = none, or a penalised node
 
-    /** Nodes of classes that are not in {@code scoreClasses} are not available. */
-    EquivalenceSearch(GroupTerms terms, NodeSearch nodes, NodeMarks marks, List<ScoreClass> scoreClasses) {
+    /** {@code preferences}: null if the group has none. */
+    EquivalenceSearch(GroupTerms terms, NodeSearch nodes, NodeMarks marks, @Nullable PreferenceTerms preferences) {
         this.terms = terms;
         this.nodes = nodes;
         this.marks = marks;
-        all = new EquivalentNodes[scoreClasses.size()];
-        for (int i = 0; i < all.length; i++) {
-            all[i] = new EquivalentNodes(terms, nodes, scoreClasses.get(i));
-        }
+        this.preferences = preferences;
     }
 
-    /** Prepares the index for this group: nodes that have allocations of the group are set aside. */
+    /** Prepares the index for this group, whose allocations are counted: the nodes that have any are set aside. */
     void enter() {
         isEntered = true;
+        boolean isFirst = all.isEmpty();
+        if (isFirst && preferences == null) {
+            all.add(new EquivalentNodes(terms, nodes, null));
+        } else if (isFirst && preferences != null) {
+            classes = new ScoreClasses(preferences);
+            addNewClasses(classes);
+        }
         forget();
         IntArrayList marked = marks.marked();
         for (int i = 0; i < marked.size(); i++) {
-            if (terms.hasAllocations(marked.getInt(i))) {
-                nodes.setAside(marked.getInt(i));
+            int ordinal = marked.getInt(i);
+            if (terms.hasAllocations(ordinal)) {
+                nodes.setAside(ordinal);
+                if (isFirst) {
+                    equivalentsOf(ordinal).change(ordinal, true, true);
+                }
             }
+        }
+    }
+
+    private void addNewClasses(ScoreClasses of) {
+        while (all.size() < of.all().size()) {
+            all.add(new EquivalentNodes(terms, nodes, of.all().get(all.size())));
         }
     }
 
@@ -60,15 +78,15 @@ final class EquivalenceSearch {
 
     /** Gives back what was borrowed; this object must not be used afterwards. */
     void release() {
-        for (EquivalentNodes equivalentNodes : all) {
-            equivalentNodes.release();
+        for (int i = 0; i < all.size(); i++) {
+            all.get(i).release();
         }
     }
 
     /** Invalidates all cached results, because availability may have changed without a change of the node itself. */
     void forget() {
-        for (EquivalentNodes equivalentNodes : all) {
-            equivalentNodes.forget();
+        for (int i = 0; i < all.size(); i++) {
+            all.get(i).forget();
         }
     }
 
@@ -100,12 +118,14 @@ final class EquivalenceSearch {
      * group.
      */
     void change(int ordinal, boolean before) {
-        EquivalentNodes equivalentNodes = equivalentsOf(ordinal);
-        if (equivalentNodes == null) {
+        if (all.isEmpty()) {
             return;
         }
         boolean now = terms.hasAllocations(ordinal);
-        equivalentNodes.change(ordinal, before, now);
+        equivalentsOf(ordinal).change(ordinal, before, now);
+        if (classes != null && classes.change(ordinal)) {
+            followMoves(classes);
+        }
         if (isEntered && now && !before) {
             nodes.setAside(ordinal);
         } else if (isEntered && before && !now) {
@@ -113,14 +133,20 @@ final class EquivalenceSearch {
         }
     }
 
-    private @Nullable EquivalentNodes equivalentsOf(int ordinal) {
-        int nodeClass = nodes.nodeClass(ordinal);
-        for (EquivalentNodes equivalentNodes : all) {
-            if (equivalentNodes.has(nodeClass)) {
-                return equivalentNodes;
+    /** Tells the classes that parts have joined which of their nodes have allocations. */
+    private void followMoves(ScoreClasses of) {
+        addNewClasses(of);
+        IntArrayList marked = marks.marked();
+        for (int i = 0; i < marked.size(); i++) {
+            int ordinal = marked.getInt(i);
+            if (of.hasMoved(ordinal) && terms.hasAllocations(ordinal)) {
+                equivalentsOf(ordinal).change(ordinal, true, true);
             }
         }
-        return null;
+    }
+
+    private EquivalentNodes equivalentsOf(int ordinal) {
+        return all.get(classes == null ? 0 : classes.numberOf(ordinal));
     }
 
     /** The best node for one more allocation of the group, or {@link NodeSearch#NONE}. */
@@ -146,8 +172,9 @@ final class EquivalenceSearch {
         for (int ordinal : penalised) {
             offerPenalised(ordinal, filter);
         }
-        for (EquivalentNodes equivalentNodes : all) {
-            equivalentNodes.compare(filter, all.length > 1);
+        for (int i = 0; i < all.size(); i++) {
+            EquivalentNodes equivalentNodes = all.get(i);
+            equivalentNodes.compare(filter, classes != null && classes.hasSeveralParts());
             if (isBetter(equivalentNodes.best(), equivalentNodes.bestScore())) {
                 best = equivalentNodes.best();
                 bestScore = equivalentNodes.bestScore();

@@ -2,12 +2,13 @@ package dev.steppe.rank;
 
 import dev.steppe.capacity.NodeFit;
 import dev.steppe.model.job.Resources;
-import java.util.Arrays;
-import java.util.BitSet;
+import dev.steppe.rank.ScoreClasses.ScoreClass;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Nodes that differ only in fullness and in their allocations of the group. Nodes that have such allocations are
- * compared one by one; the others are found through the index. Owned by one {@link EquivalenceSearch}.
+ * compared one by one; the others are found through the index, unless they are few. Owned by one
+ * {@link EquivalenceSearch}.
  */
 final class EquivalentNodes implements CandidateEvaluator {
     // Candidates collected from one cell at least: the more, the more allocations share one search.
@@ -18,8 +19,7 @@ final class EquivalentNodes implements CandidateEvaluator {
 
     private final GroupTerms terms;
     private final NodeSearch nodes;
-    private final ScoreClass scoreClass;
-    private final int[] spreadValues;
+    private final @Nullable ScoreClass scoreClass; // null = all nodes
     private final OccupiedNodes bestOccupied;
     private final CandidateCache near; // in the planner's own shard
     private final CandidateCache far;
@@ -27,16 +27,15 @@ final class EquivalentNodes implements CandidateEvaluator {
 
     // Whether the best node of these three sources is up to date.
     private boolean isCompared;
-    private int spreadStamp;
+    private int stamp;
+    private int arrivalCount;
     private int best;
     private int bestScore;
 
-    EquivalentNodes(GroupTerms terms, NodeSearch nodes, ScoreClass scoreClass) {
+    EquivalentNodes(GroupTerms terms, NodeSearch nodes, @Nullable ScoreClass scoreClass) {
         this.terms = terms;
         this.nodes = nodes;
         this.scoreClass = scoreClass;
-        spreadValues = new int[scoreClass.spreadValues().size()];
-        Arrays.setAll(spreadValues, scoreClass.spreadValues()::get);
         bestOccupied = nodes.borrowHeap();
         near = nodes.borrowCache(true, this);
         far = nodes.borrowCache(false, this);
@@ -49,8 +48,8 @@ final class EquivalentNodes implements CandidateEvaluator {
         nodes.giveBack(bestOccupied);
     }
 
-    boolean has(int nodeClass) {
-        return scoreClass.has(nodeClass);
+    private boolean has(int ordinal) {
+        return scoreClass == null || scoreClass.has(ordinal);
     }
 
     /** Invalidates all cached results, because availability may have changed without a change of the node itself. */
@@ -98,15 +97,36 @@ final class EquivalentNodes implements CandidateEvaluator {
 
     /** Finds the best node for one more allocation, unless it is known. */
     void compare(NodeFilter admitted, boolean asksFarAlways) {
-        int newStamp = terms.spreadStamp(spreadValues);
-        if (isCompared && newStamp == spreadStamp) {
+        int newStamp = scoreClass == null ? 0 : scoreClass.stamp();
+        if (isCompared && newStamp == stamp) {
             return;
         }
+        if (scoreClass != null && scoreClass.arrivalCount() != arrivalCount) {
+            arrivalCount = scoreClass.arrivalCount();
+            forget();
+        }
         isCompared = true;
-        spreadStamp = newStamp;
+        stamp = newStamp;
         filter = admitted;
         best = NodeSearch.NONE;
         bestScore = NodeSearch.NO_OPTION;
+        if (scoreClass != null && nodes.isFew(scoreClass.nodeCount())) {
+            nodes.countVisits(scoreClass.nodeCount());
+            scoreClass.offerAll(this);
+        } else {
+            compareThroughIndex(asksFarAlways);
+        }
+    }
+
+    /** Considers one of its nodes as the best one. */
+    void offerIfAvailable(int ordinal) {
+        int fullness = nodes.isEligible(ordinal) && !terms.isPenalised(ordinal) ? evaluate(ordinal) : NO_OPTION;
+        if (fullness != NO_OPTION) {
+            offer(ordinal, fullness);
+        }
+    }
+
+    private void compareThroughIndex(boolean asksFarAlways) {
         boolean isNearOver = offer(near, true) == NodeSearch.NONE;
         if (asksFarAlways || isNearOver) {
             offer(far, false);
@@ -120,17 +140,26 @@ final class EquivalentNodes implements CandidateEvaluator {
     }
 
     private int offer(CandidateCache candidateCache, boolean isNear) {
-        int ordinal = candidateCache.best();
-        if (ordinal == CandidateCache.UNKNOWN) {
-            Resources requested = terms.requested();
-            int optionsMax = Math.max(OPTIONS_MIN, Math.min(OPTIONS_MAX, terms.wantedCount()));
-            nodes.index(isNear).search(requested.cpuMhz(), requested.memoryMb(), optionsMax, candidateCache);
-            ordinal = candidateCache.best();
+        int ordinal = bestOf(candidateCache, isNear);
+        while (ordinal != NodeSearch.NONE && !has(ordinal)) {
+            candidateCache.drop(ordinal); // It has moved to another class since it was found.
+            ordinal = bestOf(candidateCache, isNear);
         }
         if (ordinal != NodeSearch.NONE) {
             offer(ordinal, candidateCache.bestFullness());
         }
         return ordinal;
+    }
+
+    private int bestOf(CandidateCache candidateCache, boolean isNear) {
+        int ordinal = candidateCache.best();
+        if (ordinal != CandidateCache.UNKNOWN) {
+            return ordinal;
+        }
+        Resources requested = terms.requested();
+        int optionsMax = Math.max(OPTIONS_MIN, Math.min(OPTIONS_MAX, terms.wantedCount()));
+        nodes.index(isNear).search(requested.cpuMhz(), requested.memoryMb(), optionsMax, candidateCache);
+        return candidateCache.best();
     }
 
     private void offer(int ordinal, int fullness) {
@@ -145,6 +174,7 @@ final class EquivalentNodes implements CandidateEvaluator {
     int rankOf(int ordinal) {
         Resources requested = terms.requested();
         boolean isOut = !terms.hasAllocations(ordinal)
+                || !has(ordinal)
                 || terms.isPenalised(ordinal)
                 || terms.isFull(ordinal)
                 || !nodes.isEligible(ordinal)
@@ -163,22 +193,16 @@ final class EquivalentNodes implements CandidateEvaluator {
 
     @Override
     public int nextClass(int nodeClass) {
-        BitSet some = scoreClass.classes();
-        int next = filter.nextClass(nodeClass);
-        while (some != null && next != NO_CLASS && !some.get(next)) {
-            next = some.nextSetBit(next);
-            if (next < 0) {
-                return NO_CLASS;
-            }
-            next = filter.nextClass(next);
-        }
-        return next;
+        return filter.nextClass(scoreClass == null ? nodeClass : scoreClass.nextClass(nodeClass));
     }
 
     @Override
     public int evaluate(int ordinal) {
         Resources requested = terms.requested();
-        return nodes.check(ordinal, requested) != NodeFit.FITS || terms.isFull(ordinal) || !isAdmitted(ordinal)
+        return nodes.check(ordinal, requested) != NodeFit.FITS
+                        || terms.isFull(ordinal)
+                        || !has(ordinal)
+                        || !isAdmitted(ordinal)
                 ? NO_OPTION
                 : nodes.fullness(ordinal, requested);
     }

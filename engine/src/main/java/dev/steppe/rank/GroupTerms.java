@@ -21,9 +21,11 @@ import dev.steppe.rank.score.GroupRequestCache;
 import dev.steppe.rank.score.Millionths;
 import dev.steppe.rank.score.NodeOffer;
 import dev.steppe.rank.score.NodeReader;
+import dev.steppe.rank.score.PreferenceTerms;
 import dev.steppe.rank.score.ScoreSum;
 import dev.steppe.rank.score.SpreadTerm;
 import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.NodePartitions;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.BitSet;
@@ -82,7 +84,8 @@ final class GroupTerms implements NodeSearch.Judge {
             @Nullable VictimSearch victims,
             List<Scorer> scorers,
             FragmentPolicy fragments,
-            NodeRowCache rows) {}
+            NodeRowCache rows,
+            NodePartitions partitions) {}
 
     /** The terms of the request's group; {@code marks} are empty. */
     GroupTerms(Wish wanted, Attempt attempt, NodeMarks marks) {
@@ -105,25 +108,21 @@ final class GroupTerms implements NodeSearch.Judge {
         Job job = version.spec();
         // System jobs run on every node, so only capacity counts for them.
         boolean hasPreferences = !job.type().isOnEveryNode();
-        affinity = hasPreferences ? AffinityTerm.of(job, group, attempt.reader(), view) : null;
-        spread = hasPreferences ? SpreadTerm.of(job, group, attempt.reader(), view) : null;
+        PreferenceTerms preferences =
+                hasPreferences ? PreferenceTerms.of(job, group, attempt.reader(), attempt.partitions(), view) : null;
+        affinity = preferences == null ? null : preferences.affinity();
+        spread = preferences == null ? null : preferences.spread();
         isFullnessAll = affinity == null
                 && spread == null
                 && attempt.scorers().isEmpty()
                 && needs.coreCount() == 0
                 && needs.deviceWeights() == 0;
-        equivalenceSearch = hasPreferences && attempt.nodes().isIndexed() ? newEquivalenceSearch() : null;
-    }
-
-    /** A search that visits few nodes; null if nodes of one class can differ in more than fullness. */
-    private @Nullable EquivalenceSearch newEquivalenceSearch() {
-        boolean isByClass = fragments == null
+        boolean isRankedByIndex = hasPreferences
+                && attempt.nodes().isIndexed()
+                && fragments == null
                 && attempt.scorers().isEmpty()
-                && !needs.requestsParts()
-                && (affinity == null || affinity.isShared())
-                && (spread == null || spread.isShared());
-        List<ScoreClass> all = isByClass ? ScoreClass.of(attempt.nodes(), affinity, spread) : List.of();
-        return all.isEmpty() ? null : new EquivalenceSearch(this, attempt.nodes(), marks, all);
+                && !needs.requestsParts();
+        equivalenceSearch = isRankedByIndex ? new EquivalenceSearch(this, attempt.nodes(), marks, preferences) : null;
     }
 
     /** Whether emptier nodes are better. */
@@ -161,7 +160,7 @@ final class GroupTerms implements NodeSearch.Judge {
             boolean counts = cursor.group().equals(group.name()) && isSpreadWith(cursor.origin());
             NodeRow node = counts ? view.node(cursor.nodeId()) : null;
             if (node != null) {
-                shares.addExisting(node.ordinal(), attempt.nodes().nodeClass(node.ordinal()));
+                shares.addExisting(node.ordinal());
             }
         }
     }
@@ -216,12 +215,6 @@ final class GroupTerms implements NodeSearch.Judge {
     @Nullable
     EquivalenceSearch equivalenceSearch() {
         return equivalenceSearch;
-    }
-
-    /** A stamp that changes whenever the spread term of nodes with these attribute values may change. */
-    int spreadStamp(int[] values) {
-        SpreadTerm shares = spread;
-        return shares == null ? 0 : shares.stampOf(values);
     }
 
     /** Whether the node has allocations of the group in the current plan. */
@@ -318,9 +311,9 @@ final class GroupTerms implements NodeSearch.Judge {
         marks.count(ordinal, more);
         liveCount += more;
         if (shares != null && more > 0) {
-            shares.add(ordinal, attempt.nodes().nodeClass(ordinal));
+            shares.add(ordinal);
         } else if (shares != null) {
-            shares.remove(ordinal, attempt.nodes().nodeClass(ordinal));
+            shares.remove(ordinal);
         }
     }
 
@@ -478,13 +471,12 @@ final class GroupTerms implements NodeSearch.Judge {
         if (marks.isPenalised(ordinal)) {
             sum.add(PENALTY, -Millionths.ONE);
         }
-        int nodeClass = attempt.nodes().nodeClass(ordinal);
         AffinityTerm liked = affinity;
         if (liked != null) {
-            sum.add(AFFINITY, liked.on(ordinal, nodeClass));
+            sum.add(AFFINITY, liked.on(ordinal));
         }
         SpreadTerm shares = spread;
-        int spreadTerm = shares == null ? 0 : shares.on(ordinal, nodeClass);
+        int spreadTerm = shares == null ? 0 : shares.on(ordinal);
         if (spreadTerm != 0) {
             sum.add(SPREAD, spreadTerm);
         }

@@ -1,5 +1,7 @@
 package dev.steppe.rank;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Decides which nodes are feasible for a request, regardless of free capacity. Answers must not change during a search.
  */
@@ -11,5 +13,10 @@ public interface NodeFilter {
     /** The first class from {@code nodeClass} on that is not known to be infeasible as a whole; never below it. */
     default int nextClass(int nodeClass) {
         return nodeClass;
+    }
+
+    /** A few nodes, outside of which none is feasible; null if no such list is known. Must not be modified. */
+    default int @Nullable [] onlyNodes() {
+        return null;
     }
 }

@@ -105,6 +105,10 @@ final class NodeIndex {
             CellCandidates cellCandidates = candidateCache.cell(i);
             if (candidateCache.mayHaveBetter(cellCandidates)) {
                 CapacityGrid grid = grids.get(i);
+                if (grid.cpuMhz() < requestedCpuMhz || grid.memoryMb() < requestedMemoryMb) {
+                    cellCandidates.end();
+                    continue;
+                }
                 cellCandidates.begin(grid, requestedCpuMhz, requestedMemoryMb);
                 fill(cellCandidates, grid, optionsMax, candidateCache);
                 candidateCache.offer(cellCandidates);
@@ -138,9 +142,6 @@ final class NodeIndex {
         while (optionCount < optionsMax && node != NodeTreaps.NONE) {
             int nodeClass = trees.classOf(node);
             int wantedClass = candidates.nextClass(nodeClass);
-            if (wantedClass == CandidateEvaluator.NO_CLASS) {
-                return NodeTreaps.NONE;
-            }
             if (wantedClass == nodeClass) {
                 int next = trees.next(node);
                 optionCount += visit(node, cellCandidates, candidates) ? 1 : 0;

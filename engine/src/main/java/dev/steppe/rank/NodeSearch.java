@@ -45,8 +45,6 @@ final class NodeSearch {
     private final IntArrayList movedFar = new IntArrayList();
     private final IntArrayList changed = new IntArrayList();
     private final NodeColumnCache columns = new NodeColumnCache();
-    private int[] exampleOf = {}; // by class: some node of that class
-    private int classCount;
     private int nodeCount;
     private int nearFrom;
     private int nearTo;
@@ -110,7 +108,6 @@ final class NodeSearch {
             far.grow(shard.shardCount() > 1 ? columns.capacityCount() : 0);
         }
         for (int i = 0; i < changed.size(); i++) {
-            noteClass(changed.getInt(i));
             arrange(changed.getInt(i));
         }
         if (nodeCount != countBefore && (!wasIndexed || shard.shardCount() > 1)) {
@@ -132,15 +129,6 @@ final class NodeSearch {
         movedFar.clear();
         columns.clear();
         nodeCount = 0;
-    }
-
-    private void noteClass(int ordinal) {
-        int nodeClass = columns.nodeClass(ordinal);
-        if (nodeClass >= exampleOf.length) {
-            exampleOf = Arrays.copyOf(exampleOf, Math.max(64, (nodeClass + 1) * 2));
-        }
-        exampleOf[nodeClass] = ordinal;
-        classCount = Math.max(classCount, nodeClass + 1);
     }
 
     /** Marks the position of the node in the index as outdated; it is corrected on the next search. */
@@ -192,23 +180,14 @@ final class NodeSearch {
         return nodeCount >= indexedFrom;
     }
 
-    /** All classes seen so far are below this number. */
-    int classCount() {
-        return classCount;
+    /** Whether this many nodes are compared faster one by one than through the index. */
+    boolean isFew(int count) {
+        return count <= indexedFrom / 2;
     }
 
-    /** Some node of the class, or {@link #NONE}. */
-    int exampleOf(int nodeClass) {
-        if (nodeCount > 0 && columns.nodeClass(exampleOf[nodeClass]) == nodeClass) {
-            return exampleOf[nodeClass];
-        }
-        for (int i = 0; i < nodeCount; i++) {
-            if (columns.nodeClass(i) == nodeClass) {
-                exampleOf[nodeClass] = i;
-                return i;
-            }
-        }
-        return NONE;
+    /** Adds to {@link #visitedCount}. */
+    void countVisits(int count) {
+        scannedCount += count;
     }
 
     /**
@@ -369,6 +348,22 @@ final class NodeSearch {
             bestScore = score == NO_OPTION ? score : judge.settle(ordinal, score);
         }
         return bestScore == NO_OPTION ? NONE : ordinal;
+    }
+
+    /** The best ready node among {@code ordinals}, or {@link #NONE}. */
+    int selectAmong(int[] ordinals, Resources requested, NodeFilter filter, Judge judge) {
+        int best = NONE;
+        int highest = NO_OPTION;
+        scannedCount += ordinals.length;
+        for (int ordinal : ordinals) {
+            boolean isOption = isEligible(ordinal) && selectOne(ordinal, requested, filter, judge) != NONE;
+            if (isOption && (bestScore > highest || (bestScore == highest && isBefore(ordinal, best)))) {
+                best = ordinal;
+                highest = bestScore;
+            }
+        }
+        bestScore = highest;
+        return best;
     }
 
     /** Whether {@code amount} fits on the node now, as a result of {@link NodeFit}. */

@@ -13,6 +13,7 @@ import dev.steppe.rank.fragment.FragmentTerm;
 import dev.steppe.rank.score.GroupRequestCache;
 import dev.steppe.rank.score.NodeOffer;
 import dev.steppe.rank.score.NodeReader;
+import dev.steppe.state.NodePartitions;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.PlanPlacements;
 import dev.steppe.state.proposal.ProposedState;
@@ -47,6 +48,7 @@ public final class PlacementSearch {
     private final @Nullable VictimSearch victimSearch;
     private final List<Scorer> scorers;
     private final FragmentPolicy fragments;
+    private final NodePartitions partitions;
     private final NodeRowCache rows = new NodeRowCache();
     private final List<GroupTerms> groups = new ArrayList<>();
     private final List<NodeMarks> spareMarks = new ArrayList<>();
@@ -72,6 +74,7 @@ public final class PlacementSearch {
         this.scorers = List.copyOf(scorers);
         cache = new GroupRequestCache(reader);
         fragments = new FragmentPolicy(reader);
+        partitions = new NodePartitions(target -> reader.target(target)::on);
     }
 
     /** Starts an attempt on this view, with an empty plan. */
@@ -80,7 +83,8 @@ public final class PlacementSearch {
         nodes.show(proposal.view().nodes());
         fragments.show(proposal);
         rows.show(proposal.view());
-        attempt = new GroupTerms.Attempt(proposal, nodes, reader, cache, victimSearch, scorers, fragments, rows);
+        attempt = new GroupTerms.Attempt(
+                proposal, nodes, reader, cache, victimSearch, scorers, fragments, rows, partitions);
     }
 
     /** Starts an attempt on top of everything placed since {@link #show}. */
@@ -165,6 +169,11 @@ public final class PlacementSearch {
         int named = findNamed(where, filter, terms);
         if (named != NodeSearch.NONE || !where.only().isEmpty()) {
             return named == NodeSearch.NONE ? null : choiceOf(terms, named, NO_VICTIMS);
+        }
+        int[] few = nodes.isIndexed() ? filter.onlyNodes() : null;
+        if (few != null) {
+            int best = nodes.selectAmong(few, terms.requested(), filter, terms);
+            return best == NodeSearch.NONE ? null : choiceOf(terms, best, NO_VICTIMS);
         }
         EquivalenceSearch equivalenceSearch = terms.equivalenceSearch();
         int best = equivalenceSearch == null ? scan(filter, terms) : equivalenceSearch.best(filter);

@@ -231,6 +231,21 @@ final class GroupFeasibilityTest {
     }
 
     @Test
+    void recordsFewClassesOfAFleetInWhichEveryNodeDiffers() {
+        FeasibleWorld world = new FeasibleWorld();
+        for (int i = 0; i < 100; i++) {
+            world.with(node("n" + i, Map.of("serial", "s" + i)));
+        }
+        TaskGroup group = group("g", constraint("${attr.serial}", "=", "s3"));
+        GroupFeasibility feasibility = new FeasibilityMemo(1).of(job("j", List.of(), group), group, world.view());
+
+        SortedMap<String, Boolean> verdicts = ClassVerdicts.of(List.of(feasibility), Integer::toString);
+
+        assertEquals(ClassVerdicts.CLASSES_MAX, verdicts.size());
+        verdicts.forEach((number, isEligible) -> assertEquals(number.equals("3"), isEligible));
+    }
+
+    @Test
     void detectsAChangedNode() {
         FeasibleWorld world = new FeasibleWorld().with(node("n0", Map.of("driver.exec", "0")));
         TaskGroup group = group("g");

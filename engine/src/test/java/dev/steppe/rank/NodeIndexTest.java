@@ -52,7 +52,7 @@ final class NodeIndexTest {
         @Override
         public int nextClass(int nodeClass) {
             int next = classes.nextSetBit(nodeClass);
-            return next < 0 ? NO_CLASS : next;
+            return next < 0 ? Integer.MAX_VALUE : next;
         }
 
         @Override

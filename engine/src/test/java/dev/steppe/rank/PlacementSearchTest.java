@@ -46,6 +46,11 @@ final class PlacementSearchTest {
         search(seed, new RankWorld().indexed(Shard.WHOLE), CELL_WIDTH);
     }
 
+    @Property(tries = 400, seed = "20261218")
+    void findsANearlyOptimalNodeIfSmallClassesAreScanned(@ForAll long seed) {
+        search(seed, new RankWorld().indexedFrom(10, Shard.WHOLE), CELL_WIDTH);
+    }
+
     private static void search(long seed, RankWorld world, double tolerance) {
         SplittableRandom random = new SplittableRandom(seed);
         int nodeCount = 1 + random.nextInt(40);
@@ -137,6 +142,10 @@ final class PlacementSearchTest {
                     List.of(
                             new Spread.Share("dc0", random.nextInt(3) * 25),
                             new Spread.Share("dc1", random.nextInt(3) * 25))));
+        }
+        if (random.nextInt(4) == 0) {
+            String attribute = random.nextBoolean() ? "${node.unique.id}" : "${attr.dc}";
+            spreads.add(new Spread(attribute, 1 + random.nextInt(100), List.of()));
         }
         return RankWorld.group(1 + random.nextInt(20), 100 + random.nextInt(3) * 150)
                 .with(new Preferences(affinities, spreads), GroupPolicies.OF_SERVICE, GroupNeeds.NONE);

@@ -110,7 +110,12 @@ final class RankWorld {
 
     /** Makes the search use an index, however few nodes there are. */
     RankWorld indexed(Shard shard) {
-        nodes = new NodeSearch(shard, 0);
+        return indexedFrom(0, shard);
+    }
+
+    /** The same from {@code nodeCount} nodes on; half as many are still compared one by one. */
+    RankWorld indexedFrom(int nodeCount, Shard shard) {
+        nodes = new NodeSearch(shard, nodeCount);
         return this;
     }
 

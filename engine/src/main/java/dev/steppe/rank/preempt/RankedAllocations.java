@@ -125,7 +125,23 @@ final class RankedAllocations {
             return PreemptionLoss.of(priority, 1, leastAlone);
         }
         int count = countAtLeast(lacking, enough);
-        return PreemptionLoss.of(priority, count, Math.max(count * least, GroupNeed.amountOf(lacking)));
+        long amount = Math.max(GroupNeed.amountOf(lacking), amountAtLeast(lacking, enough));
+        return PreemptionLoss.of(priority, count, Math.max(count * least, amount));
+    }
+
+    /** What covering {@code lacking} costs at the best rate of any of the first {@code among} allocations. */
+    private long amountAtLeast(long[] lacking, int among) {
+        long most = 0;
+        for (int measure = 0; measure < MEASURES; measure++) {
+            if (lacking[measure] > 0) {
+                double rate = Double.MAX_VALUE;
+                for (int i = 0; i < among; i++) {
+                    rate = freed[measure][i] > 0 ? Math.min(rate, (double) amounts[i] / freed[measure][i]) : rate;
+                }
+                most = Math.max(most, (long) (rate * lacking[measure]));
+            }
+        }
+        return most;
     }
 
     /** How many of the least important allocations free all that is lacking; 0 if all of them together do not. */

@@ -1,14 +1,9 @@
 package dev.steppe.rank.score;
 
 import dev.steppe.model.condition.Spread;
-import dev.steppe.model.job.Job;
-import dev.steppe.model.job.TaskGroup;
+import dev.steppe.state.NodePartition;
 import dev.steppe.state.StateView;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Collection;
 
 /**
  * The term {@code allocation-spread}: spreads of a job and one of its groups, with the number of the group's
@@ -19,40 +14,28 @@ import org.jspecify.annotations.Nullable;
 public final class SpreadTerm {
     private final SpreadValues[] spreads;
 
-    private SpreadTerm(SpreadValues[] spreads) {
-        this.spreads = spreads;
+    /** The term of a group of {@code count} without allocations. */
+    SpreadTerm(Collection<Spread> all, int count, NodeReader reader, NodePartition partition, StateView view) {
+        int weights = Math.max(1, all.stream().mapToInt(Spread::weight).sum());
+        spreads = all.stream()
+                .map(spread -> new SpreadValues(spread, weights, count, reader, partition, view))
+                .toArray(SpreadValues[]::new);
     }
 
-    /** The term of a group without allocations; null if it has no spreads. */
-    public static @Nullable SpreadTerm of(Job job, TaskGroup group, NodeReader reader, StateView view) {
-        if (group.preferences().spreads().isEmpty()
-                && job.preferences().spreads().isEmpty()) {
-            return null;
+    /** The number of spreads. */
+    int count() {
+        return spreads.length;
+    }
+
+    /** Writes a number for each spread, from index 0; see {@link PreferenceTerms#describe}. */
+    void describe(int ordinal, int[] values) {
+        for (int i = 0; i < spreads.length; i++) {
+            values[i] = spreads[i].describe(ordinal);
         }
-        // If job and group spread over the same attribute, the job's spread applies.
-        Map<String, Spread> byAttribute = new LinkedHashMap<>();
-        group.preferences().spreads().forEach(spread -> byAttribute.put(spread.attribute(), spread));
-        job.preferences().spreads().forEach(spread -> byAttribute.put(spread.attribute(), spread));
-        int weights = byAttribute.values().stream().mapToInt(Spread::weight).sum();
-        return new SpreadTerm(byAttribute.values().stream()
-                .map(spread -> new SpreadValues(spread, Math.max(1, weights), group.count(), reader, view))
-                .toArray(SpreadValues[]::new));
     }
 
-    /** Whether all nodes of one class always have the same term. */
-    public boolean isShared() {
-        return Arrays.stream(spreads).allMatch(SpreadValues::isShared);
-    }
-
-    /** The node's values of the spread attributes, as numbers; nodes with equal numbers have equal terms. */
-    public List<Integer> valuesOn(int ordinal, int nodeClass) {
-        return Arrays.stream(spreads)
-                .map(values -> values.valueOn(ordinal, nodeClass))
-                .toList();
-    }
-
-    /** A stamp that changes whenever the term of nodes with {@code values}, from {@link #valuesOn}, may change. */
-    public int stampOf(int[] values) {
+    /** A stamp that changes whenever the term of nodes with {@code values}, from {@link #describe}, may change. */
+    int stampOf(int[] values) {
         int stamp = 0;
         for (int i = 0; i < spreads.length; i++) {
             stamp += spreads[i].stampOf(values[i]);
@@ -61,23 +44,23 @@ public final class SpreadTerm {
     }
 
     /** Counts an allocation of the group that is on this node and not terminal in the view. */
-    public void addExisting(int ordinal, int nodeClass) {
-        change(ordinal, nodeClass, 1, 0);
+    public void addExisting(int ordinal) {
+        change(ordinal, 1, 0);
     }
 
     /** Counts an allocation of the group that is live on this node under the current plan. */
-    public void add(int ordinal, int nodeClass) {
-        change(ordinal, nodeClass, 0, 1);
+    public void add(int ordinal) {
+        change(ordinal, 0, 1);
     }
 
     /** Reverts {@link #add}. */
-    public void remove(int ordinal, int nodeClass) {
-        change(ordinal, nodeClass, 0, -1);
+    public void remove(int ordinal) {
+        change(ordinal, 0, -1);
     }
 
-    private void change(int ordinal, int nodeClass, int met, int live) {
+    private void change(int ordinal, int met, int live) {
         for (SpreadValues values : spreads) {
-            values.change(ordinal, nodeClass, met, live);
+            values.change(ordinal, met, live);
         }
     }
 
@@ -85,10 +68,10 @@ public final class SpreadTerm {
      * The term on a node, in millionths: the sum over all spreads; below -1,000,000 where a value has far too many
      * allocations.
      */
-    public int on(int ordinal, int nodeClass) {
+    public int on(int ordinal) {
         long sum = 0;
         for (SpreadValues values : spreads) {
-            sum += values.on(ordinal, nodeClass);
+            sum += values.on(ordinal);
         }
         return Millionths.clamp(sum);
     }

@@ -1,6 +1,7 @@
 package dev.steppe.rank.score;
 
 import dev.steppe.model.condition.Spread;
+import dev.steppe.state.NodePartition;
 import dev.steppe.state.StateView;
 import dev.steppe.state.table.NodeColumns;
 import java.util.Arrays;
@@ -19,6 +20,7 @@ import java.util.Map;
 final class SpreadValues {
     private static final String REST = "*";
     private static final int NO_VALUE = -1;
+    private static final int UNUSED = -2;
     private static final int NOT_WANTED = -1;
     private static final int UNKNOWN = Integer.MIN_VALUE;
 
@@ -43,12 +45,12 @@ final class SpreadValues {
      * @param weights sum of the weights of all spreads of the group, above 0
      * @param count of the group
      */
-    SpreadValues(Spread spread, int weights, int count, NodeReader reader, StateView view) {
+    SpreadValues(Spread spread, int weights, int count, NodeReader reader, NodePartition partition, StateView view) {
         this.spread = spread;
         this.weights = weights;
         this.count = Math.max(1, count);
         NodeReader.Value value = reader.target(spread.attribute());
-        valueOfNode = new NodeValueCache(view, NodeValueCache.isShared(spread.attribute()), node -> {
+        valueOfNode = new NodeValueCache(view, partition, node -> {
             String text = value.on(node);
             return text == null ? NO_VALUE : placeOf(text);
         });
@@ -66,7 +68,7 @@ final class SpreadValues {
         for (int i = 0; i < nodes.nodeCount(); i++) {
             NodeColumns.Page page = nodes.page(i >>> NodeColumns.PAGE_SHIFT);
             int row = i & (NodeColumns.PAGE_ROWS - 1);
-            int place = page.eligible()[row] == 0 ? NO_VALUE : valueOfNode.on(i, page.nodeClass()[row]);
+            int place = page.eligible()[row] == 0 ? NO_VALUE : valueOfNode.on(i);
             if (place != NO_VALUE) {
                 onNodes.set(place);
             }
@@ -117,8 +119,8 @@ final class SpreadValues {
     }
 
     /** Adds to the number of allocations on this node in the view, and under the current plan. */
-    void change(int ordinal, int nodeClass, int existingMore, int liveMore) {
-        int place = valueOfNode.on(ordinal, nodeClass);
+    void change(int ordinal, int existingMore, int liveMore) {
+        int place = valueOfNode.on(ordinal);
         if (place != NO_VALUE) {
             existing[place] += existingMore;
             live[place] += liveMore;
@@ -128,19 +130,15 @@ final class SpreadValues {
         }
     }
 
-    /** Whether all nodes of one class have the same value. */
-    boolean isShared() {
-        return valueOfNode.isShared();
-    }
-
-    /** The number of the node's value; negative if it has none. */
-    int valueOn(int ordinal, int nodeClass) {
-        return valueOfNode.on(ordinal, nodeClass);
+    /** The number of the node's value; negative if it has none, and for all unused values of an even spread. */
+    int describe(int ordinal) {
+        int place = valueOfNode.on(ordinal);
+        return place != NO_VALUE && isEven() && existing[place] == 0 && live[place] == 0 ? UNUSED : place;
     }
 
     /** The boost for one more allocation on this node, in millionths. */
-    int on(int ordinal, int nodeClass) {
-        int place = valueOfNode.on(ordinal, nodeClass);
+    int on(int ordinal) {
+        int place = valueOfNode.on(ordinal);
         if (place == NO_VALUE) {
             return -Millionths.ONE;
         }
@@ -153,12 +151,12 @@ final class SpreadValues {
         return boosts[place];
     }
 
-    /** A stamp that changes whenever the boost for this value may change. */
+    /** A stamp that changes whenever the boost for this result of {@link #describe} may change. */
     int stampOf(int place) {
         if (isStale) {
             refresh();
         }
-        return place == NO_VALUE ? 0 : changeCount[place] + commonChangeCount;
+        return place == NO_VALUE ? 0 : (place == UNUSED ? 0 : changeCount[place]) + commonChangeCount;
     }
 
     /** Updates what all values are compared with; if it changed, all boosts are recomputed. */

@@ -1,0 +1,87 @@
+package dev.steppe.rank.score;
+
+import dev.steppe.model.condition.Affinity;
+import dev.steppe.model.condition.Spread;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.state.NodePartition;
+import dev.steppe.state.NodePartitions;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The affinities and spreads of one group. Owned by one planner, for one attempt.
+ *
+ * @param partition the nodes by the targets that the terms name; the nodes of a part always have equal terms
+ * @param affinity null if the group has no affinities
+ * @param spread null if it has no spreads
+ */
+public record PreferenceTerms(
+        NodePartition partition,
+        @Nullable AffinityTerm affinity,
+        @Nullable SpreadTerm spread) {
+    /** The terms of a group without allocations; null if it has no preferences. */
+    public static @Nullable PreferenceTerms of(
+            Job job, TaskGroup group, NodeReader reader, NodePartitions partitions, StateView view) {
+        if (!hasAny(job, group)) {
+            return null;
+        }
+        List<Affinity> affinities = new ArrayList<>(job.preferences().affinities());
+        affinities.addAll(group.preferences().affinities());
+        group.tasks().forEach(task -> affinities.addAll(task.affinities()));
+        // If job and group spread over the same attribute, the job's spread applies.
+        Map<String, Spread> spreads = new LinkedHashMap<>();
+        group.preferences().spreads().forEach(spread -> spreads.put(spread.attribute(), spread));
+        job.preferences().spreads().forEach(spread -> spreads.put(spread.attribute(), spread));
+        SortedSet<String> targets = new TreeSet<>(spreads.keySet());
+        for (Affinity affinity : affinities) {
+            targets.add(affinity.condition().left());
+            targets.add(affinity.condition().right());
+        }
+        targets.removeIf(target -> !target.startsWith("${"));
+        NodePartition partition = partitions.by(List.copyOf(targets), view);
+        return new PreferenceTerms(
+                partition,
+                affinities.isEmpty() ? null : new AffinityTerm(affinities, reader, partition, view),
+                spreads.isEmpty() ? null : new SpreadTerm(spreads.values(), group.count(), reader, partition, view));
+    }
+
+    private static boolean hasAny(Job job, TaskGroup group) {
+        for (int i = 0; i < group.tasks().size(); i++) {
+            if (!group.tasks().get(i).affinities().isEmpty()) {
+                return true;
+            }
+        }
+        return !job.preferences().affinities().isEmpty()
+                || !job.preferences().spreads().isEmpty()
+                || !group.preferences().affinities().isEmpty()
+                || !group.preferences().spreads().isEmpty();
+    }
+
+    /** An array for {@link #describe}. */
+    public int[] newDescription() {
+        return new int[1 + (spread == null ? 0 : spread.count())];
+    }
+
+    /**
+     * Writes numbers that are equal only for nodes with equal terms. They change when a value of a spread gets its
+     * first allocation, or loses its last one; until then, such nodes keep having equal terms.
+     */
+    public void describe(int ordinal, int[] description) {
+        description[description.length - 1] = affinity == null ? 0 : affinity.on(ordinal);
+        if (spread != null) {
+            spread.describe(ordinal, description);
+        }
+    }
+
+    /** A stamp that changes whenever the terms of nodes with this description may change. */
+    public int stampOf(int[] description) {
+        return spread == null ? 0 : spread.stampOf(description);
+    }
+}
