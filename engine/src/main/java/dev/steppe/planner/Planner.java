@@ -469,7 +469,9 @@ public final class Planner {
                     failures,
                     waits ? waiting(draft, fullNodeId) : Waiting.NONE,
                     staysBlocked ? Evaluation.Status.BLOCKED : Evaluation.Status.COMPLETE,
-                    waits ? Shortfall.of(job, wanted.placements(), draft.placements(), failures) : Shortfall.NONE);
+                    waits
+                            ? Shortfall.of(job, wanted.placements(), draft.placements(), failures, view)
+                            : Shortfall.NONE);
         }
 
         /** What the job waits for. A blocked evaluation keeps waiting; otherwise a new one is created. */

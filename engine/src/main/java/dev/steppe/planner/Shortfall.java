@@ -5,9 +5,11 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.Plan;
 import dev.steppe.reconcile.ReconcileResult;
 import dev.steppe.reconcile.ReconcileResult.Placement;
 import dev.steppe.reconcile.Reconciler;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.PlanPlacements;
 import java.util.LinkedHashMap;
@@ -44,7 +46,7 @@ public record Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota
                     : new Planner(PlannerConfig.DEFAULT, List.of(), checks).wanted(blocked, view);
             wanted = result.placements();
         }
-        return of(job, wanted, null, blocked.failures());
+        return of(job, wanted, null, blocked.failures(), view);
     }
 
     /** The difference between {@code wanted} and {@code placed}, which is null if nothing was placed. */
@@ -52,7 +54,8 @@ public record Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota
             @Nullable JobVersion job,
             List<Placement> wanted,
             @Nullable PlanPlacements placed,
-            List<GroupFailure> failures) {
+            List<GroupFailure> failures,
+            StateView view) {
         boolean lacksQuota = failures.stream().anyMatch(failure -> failure.quotaShortage() != null);
         Map<List<Object>, Group> groups = new LinkedHashMap<>();
         if (job != null && job.spec().type().isOnEveryNode()) {
@@ -67,8 +70,14 @@ public record Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota
                     List.of(kind.origin().jobVersion(), kind.group()),
                     (key, left) -> left.count == 1 ? null : new Group(left.version, left.group, left.count - 1));
         }
-        boolean replaces = wanted.stream().anyMatch(placement -> placement.stop() != null);
+        boolean replaces = wanted.stream().anyMatch(placement -> freesAnything(placement.stop(), view));
         return new Shortfall(List.copyOf(groups.values()), replaces, lacksQuota);
+    }
+
+    /** An allocation that has failed is stopped for its replacement too. */
+    private static boolean freesAnything(Plan.@Nullable Stop stop, StateView view) {
+        AllocationCursor row = stop == null ? null : view.cursorAt(stop.id());
+        return row != null && !row.isTerminal();
     }
 
     private static void add(Map<List<Object>, Group> groups, JobVersion version, String name, int count) {

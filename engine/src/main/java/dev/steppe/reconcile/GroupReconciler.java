@@ -303,13 +303,12 @@ final class GroupReconciler extends GroupStep {
         }
     }
 
-    /** Whether an earlier plan stopped it as lost or migrating, and wanted a replacement. */
+    /** Whether an earlier plan stopped it as lost or migrating. A node that is lost afterwards changes nothing. */
     private static boolean isLeftUnreplaced(Allocation allocation) {
         String reason = allocation.status().description();
-        return allocation.isServerTerminal()
-                && (allocation.status().client() == ClientStatus.LOST
-                        ? !reason.equals(StopReason.NOT_NEEDED.text())
-                        : reason.equals(StopReason.MIGRATING.text()));
+        boolean isLost = reason.equals(StopReason.LOST.text())
+                || (reason.isEmpty() && allocation.status().client() == ClientStatus.LOST);
+        return allocation.isServerTerminal() && (isLost || reason.equals(StopReason.MIGRATING.text()));
     }
 
     /**
@@ -448,6 +447,7 @@ final class GroupReconciler extends GroupStep {
                     || members.rescheduledLater.containsKey(allocation.id());
             boolean isDrained = job.spec().type().runsToCompletion()
                     && allocation.origin().isOf(job)
+                    && allocation.history().next() == null // as in AllocationCursor.isLeftStopped
                     && allocation.history().transition().migrateDisablePlacement()
                     && !allocation.history().transition().reschedule();
             if (!isRescheduled && !isDrained) {

@@ -51,11 +51,15 @@ class MixedSimulationTest {
         }
     }
 
-    /** Under a quota with shares, waiters woke each other for ever; a waiter left its node for a better share. */
+    /**
+     * In this order: under a quota with shares, waiters woke each other for ever (two seeds); a waiter left its node
+     * for a better share; a reconnected allocation was drained and left missing; canaries reserved what only their
+     * promotion would free; an evicted allocation was lost during its shutdown, and only the sweep replaced it.
+     */
     @Test
     @Tag("campaign")
     void keepsRulesInSeedsOfPastFailures() {
-        assertClean(LongStream.of(1713, 1820, 2051));
+        assertClean(LongStream.of(1713, 1820, 2051, 2149, 2371, 2604));
     }
 
     /** CI derives the property from the commit, so that each commit meets other histories. */
