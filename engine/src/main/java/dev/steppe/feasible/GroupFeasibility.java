@@ -96,15 +96,14 @@ public final class GroupFeasibility {
      * They may fail other requirements. In no defined order; must not be modified.
      */
     public int @Nullable [] onlyNodes() {
-        for (int i = 0;
-                !hasSoughtOnlyNodes
-                        && onlyNodes == null
-                        && i < cache.equations().size();
-                i++) {
-            List<String> equation = cache.equations().get(i);
-            onlyNodes = nodesWith(equation.subList(1, 2), partitions.by(equation.subList(0, 1), view));
+        if (!hasSoughtOnlyNodes) {
+            hasSoughtOnlyNodes = true;
+            List<List<String>> equations = cache.equations();
+            for (int i = 0; onlyNodes == null && i < equations.size(); i++) {
+                List<String> equation = equations.get(i);
+                onlyNodes = nodesWith(equation.subList(1, 2), partitions.by(equation.subList(0, 1), view));
+            }
         }
-        hasSoughtOnlyNodes = true;
         return onlyNodes;
     }
 

@@ -27,7 +27,7 @@ final class NodeFamilies {
     private long nodeHash;
     private int fleet;
 
-    /** The properties that nodes of one family share. */
+    /** What the nodes of one family share; {@code values}: those of the targets, or the computed class. */
     private record Traits(
             Object values,
             String datacenter,

@@ -45,11 +45,11 @@ final class EquivalenceSearch {
     void enter() {
         isEntered = true;
         boolean isFirst = all.isEmpty();
-        if (isFirst && preferences == null) {
-            all.add(new EquivalentNodes(terms, nodes, null));
-        } else if (isFirst && preferences != null) {
+        if (isFirst && preferences != null) {
             classes = new ScoreClasses(preferences);
             addNewClasses(classes);
+        } else if (isFirst) {
+            all.add(new EquivalentNodes(terms, nodes, null));
         }
         forget();
         IntArrayList marked = marks.marked();
