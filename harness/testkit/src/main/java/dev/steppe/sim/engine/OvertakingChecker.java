@@ -138,7 +138,7 @@ final class OvertakingChecker {
         private boolean isFirst(Reservations reservations) {
             Outlook future = Outlook.with(view, row -> !isBatch(row));
             String quota = QuotaUsage.quotaOf(view, job.key().namespace());
-            return reservations.possibleAgainst(job, view.logTimeMs()).stream()
+            return reservations.possibleAhead(job, view.logTimeMs()).stream()
                     .noneMatch(hold -> (!quota.isEmpty()
                                     && quota.equals(QuotaUsage.quotaOf(
                                             view, hold.job().key().namespace())))

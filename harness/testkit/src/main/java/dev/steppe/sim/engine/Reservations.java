@@ -44,6 +44,17 @@ final class Reservations {
 
     /** The most that other jobs may hold against this one at log time {@code nowMs}. */
     List<Hold> possibleAgainst(JobVersion job, long nowMs) {
+        return possible(job, nowMs, holder -> holdsAtOnce(holder, job));
+    }
+
+    /**
+     * The same with what older jobs of its rank hold against others: they are served first, so it cannot reserve that.
+     */
+    List<Hold> possibleAhead(JobVersion job, long nowMs) {
+        return possible(job, nowMs, holder -> config.byPriority());
+    }
+
+    private List<Hold> possible(JobVersion job, long nowMs, Predicate<JobVersion> holdsUntimed) {
         List<Hold> holds = new ArrayList<>();
         view.forEachOpenEvaluation(row -> {
             JobVersion holder = view.job(row.job());
@@ -51,7 +62,7 @@ final class Reservations {
                     && holder != null
                     && !row.job().equals(job.key())
                     && !isCertainlyBefore(job, holder, Long.MAX_VALUE)
-                    && (isTimed(row, nowMs) || holdsAtOnce(holder, job))) {
+                    && (isTimed(row, nowMs) || holdsUntimed.test(holder))) {
                 boolean isTimed = isTimed(row, nowMs);
                 holds.addAll(
                         known.computeIfAbsent(List.of(row.id(), isTimed), unused -> holdsOf(row, holder, isTimed)));

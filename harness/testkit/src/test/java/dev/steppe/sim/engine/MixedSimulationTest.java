@@ -54,12 +54,13 @@ class MixedSimulationTest {
     /**
      * In this order: under a quota with shares, waiters woke each other for ever (two seeds); a waiter left its node
      * for a better share; a reconnected allocation was drained and left missing; canaries reserved what only their
-     * promotion would free; an evicted allocation was lost during its shutdown, and only the sweep replaced it.
+     * promotion would free; an evicted allocation was lost during its shutdown, and only the sweep replaced it; a gang
+     * restarted without a member that had failed in a drain.
      */
     @Test
     @Tag("campaign")
     void keepsRulesInSeedsOfPastFailures() {
-        assertClean(LongStream.of(1713, 1820, 2051, 2149, 2371, 2604));
+        assertClean(LongStream.of(1713, 1820, 2051, 2149, 2371, 2604, 3799));
     }
 
     /** CI derives the property from the commit, so that each commit meets other histories. */
