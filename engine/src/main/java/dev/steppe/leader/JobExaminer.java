@@ -24,6 +24,9 @@ final class JobExaminer {
 
     /** What a job costs besides its rows and nodes. */
     private static final int JOB_ROWS = 16;
+    /** What the report of its failure adds for a job that finds no node. */
+    private static final int FAILURE_ROWS = 256;
+
     /** A planner keeps its last view on the heap; it is dropped if real work holds up the pass for so many entries. */
     private static final long IDLE_ENTRIES_MAX = 1 << 14;
 
@@ -99,6 +102,7 @@ final class JobExaminer {
         long scannedCount = inspection.readsEveryNode()
                 ? (long) view.nodeCount() * job.spec().groups().size()
                 : 0;
-        return inspection.rowCount() + scannedCount + own.visitedNodeCount() + own.copiedNodeCount() - nodesBefore;
+        long nodeCount = scannedCount + own.visitedNodeCount() + own.copiedNodeCount() - nodesBefore;
+        return inspection.rowCount() + nodeCount + (inspection.isQueued() ? FAILURE_ROWS : 0);
     }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JobSweep {
     /** The budget. A slice that exceeds its size, for the sake of one large job, is paid for by a longer pause. */
-    static final int ROWS_PER_MS = 50;
+    static final int ROWS_PER_MS = 20;
 
     /** From the start of a pass to that of the next, if the state has changed. */
     private static final long PASS_MS = 2_000;

@@ -107,9 +107,14 @@ public final class JobInspection {
         return (long) evaluations.size() + view.allocationCountOf(job.key());
     }
 
+    /** Whether the job has a blocked evaluation. */
+    public boolean isQueued() {
+        return blocked != null;
+    }
+
     /** Whether a planner looks at every node for the job. */
     public boolean readsEveryNode() {
-        return blocked != null || job.spec().type().isOnEveryNode();
+        return isQueued() || job.spec().type().isOnEveryNode();
     }
 
     /** What an evaluation would do now, such as {@code place 2 allocations}; null if nothing. */

@@ -65,7 +65,7 @@ public final class Planner {
     private boolean checksEachNode;
     private final @Nullable RecordCache records; // kept only for scorers, which may read every node for every plan
     private ConditionParser conditionParser = ConditionParser.NEWEST;
-    private PlacementSearch search;
+    private @Nullable PlacementSearch search; // created on demand
     private long visitedBefore; // by earlier searches
     private long copiedBefore;
     private final PlansInFlight inFlight = new PlansInFlight();
@@ -90,7 +90,6 @@ public final class Planner {
         this.config = config;
         this.scorers = scorers;
         records = scorers.isEmpty() ? null : new RecordCache();
-        search = newSearch();
         memo = new FeasibilityMemo(config.conditionSetsMax(), checks);
     }
 
@@ -105,14 +104,17 @@ public final class Planner {
     }
 
     private void renewSearch() {
-        visitedBefore += search.visitedCount();
-        copiedBefore += search.copiedCount();
-        search = newSearch();
+        visitedBefore = visitedNodeCount();
+        copiedBefore = copiedNodeCount();
+        search = null;
     }
 
-    private PlacementSearch newSearch() {
-        FeasibleNodeReader feasible = new FeasibleNodeReader(conditionParser);
-        return new PlacementSearch(config.shard(), feasible, new PreemptionSearch(feasible), scorers);
+    private PlacementSearch search() {
+        if (search == null) {
+            FeasibleNodeReader feasible = new FeasibleNodeReader(conditionParser);
+            search = new PlacementSearch(config.shard(), feasible, new PreemptionSearch(feasible), scorers);
+        }
+        return search;
     }
 
     /**
@@ -197,12 +199,12 @@ public final class Planner {
         ProposedState proposal = context;
         context = null;
         if (!changesParser(view) && proposal != null && proposal.view() == view) {
-            search.resume();
+            search().resume();
         } else {
             proposal = new ProposedState(view, records);
-            search.show(proposal);
+            search().show(proposal);
             inFlight.settle(view);
-            inFlight.placeAll(search, view);
+            inFlight.placeAll(search(), view);
         }
         latest = proposal;
         latestPlacements = null;
@@ -221,12 +223,12 @@ public final class Planner {
 
     /** How many nodes this planner has looked at: the cost of its decisions, independent of the machine. */
     public long visitedNodeCount() {
-        return visitedBefore + search.visitedCount();
+        return visitedBefore + (search == null ? 0 : search.visitedCount());
     }
 
     /** How often this planner has read a node to follow a new view: the cost of other planners' decisions to it. */
     public long copiedNodeCount() {
-        return copiedBefore + search.copiedCount();
+        return copiedBefore + (search == null ? 0 : search.copiedCount());
     }
 
     /** Like {@link #attempt}, with the numbers of changes for each group. */
@@ -289,8 +291,8 @@ public final class Planner {
         private void yieldTo(Claims all, @Nullable JobVersion job, QueuePosition position) {
             allClaims = all;
             this.position = position;
-            claims = ClaimFilter.of(all, job, position, search, proposal);
-            all.ended().forEach(search::stop);
+            claims = ClaimFilter.of(all, job, position, search(), proposal);
+            all.ended().forEach(search()::stop);
             if (quota != null) {
                 quota = all.future() != null
                         ? null
@@ -344,17 +346,17 @@ public final class Planner {
                     reconcileInput(
                             job, joined == null ? view.cursorOfJob(key) : AllocationCursor.of(joined.examples())),
                     new FleetNodes(view, proposal, job, this, joined),
-                    new SystemNodeCheck(proposal, search(), job, this),
+                    new SystemNodeCheck(proposal, shownSearch(), job, this),
                     joined == null ? view.evaluationsOfJob(key) : List.of());
         }
 
         /** Only {@link #wanted} begins before the search has seen a view. */
-        private PlacementSearch search() {
+        private PlacementSearch shownSearch() {
             if (latest == null) {
                 latest = proposal;
-                search.show(proposal);
+                search().show(proposal);
             }
-            return search;
+            return search();
         }
 
         private void noteFailures(@Nullable JobVersion job, SystemReconcileResult result, PlanDraft draft) {
@@ -389,7 +391,7 @@ public final class Planner {
             PlanLimits limits = allAtOnce && !wanted.placements().isEmpty()
                     ? PlanLimits.NONE
                     : new PlanLimits(config.rowsMax(), bytesMax);
-            PlanDraft draft = new PlanDraft(proposal, search, this, limits, !explains && inFlight.rowCount() > 0);
+            PlanDraft draft = new PlanDraft(proposal, search(), this, limits, !explains && inFlight.rowCount() > 0);
             draft.stop(wanted.stops(), quota);
             List<Plan.InPlace> updates = draft.update(pinned(wanted.updates()));
             List<Plan.Mark> marks = draft.mark(wanted.marks());
@@ -488,7 +490,7 @@ public final class Planner {
                 Wish request = groupContext.request(0, Wish.Where.ANYWHERE, false);
                 nodes.put(
                         group.name(),
-                        FleetVerdicts.of(view, groupContext, request, search).verdicts());
+                        FleetVerdicts.of(view, groupContext, request, search()).verdicts());
             }
         }
 
@@ -500,7 +502,7 @@ public final class Planner {
                 List<NodeVerdict> unclaimed = verdicts.stream()
                         .filter(verdict -> verdict.reasons().stream().noneMatch(Claims::isReason))
                         .toList();
-                Remedy remedy = new RemedySearch(proposal, search, memo, groupContext).find(unclaimed);
+                Remedy remedy = new RemedySearch(proposal, search(), memo, groupContext).find(unclaimed);
                 if (remedy != null && !draft.lacksQuota(group)) {
                     remedies.put(group, remedy);
                 }
@@ -550,13 +552,13 @@ public final class Planner {
             if (!groupContext.feasibility().isCandidate(node.ordinal())) {
                 return false;
             }
-            search().stop(allocation);
+            shownSearch().stop(allocation);
             boolean hasCapacity = groupContext.feasibility().reason(node.ordinal()) == null
-                    && search.shortage(
-                                    groupContext.request(ordinal, Wish.Where.only(allocation.nodeId()), false),
-                                    node.ordinal())
+                    && search().shortage(
+                                            groupContext.request(ordinal, Wish.Where.only(allocation.nodeId()), false),
+                                            node.ordinal())
                             == null;
-            search.keep(allocation);
+            search().keep(allocation);
             return hasCapacity;
         }
 

@@ -61,7 +61,7 @@ final class CapacityMatcher {
         shares = hasShares ? new Shares(settings.weights(), view) : null;
         quotas = new QuotaHeadroom(view, hasShares);
         reservations = new ReservationTracker(settings, new FuturePlan.Sources(claims, quotas, reader, shares), view);
-        for (Waiter waiter : waiters.values()) {
+        for (Waiter waiter : waiters.values().stream().sorted(Waiter.ORDER).toList()) {
             waiter.grants.clear();
             read(waiter);
             waiter.demands.forEach(index::add);
@@ -275,9 +275,7 @@ final class CapacityMatcher {
             if (demand.needs != null && demand.needs.mountsVolumes()) {
                 mounting.add(waiter);
             }
-            if (demand.needs != null
-                    && demand.needs.job().type().isOnEveryNode()
-                    && (demand.isAllAtOnce() || quotas.limits(waiter))) {
+            if (demand.isOnEveryNode() && (demand.isAllAtOnce() || quotas.limits(waiter))) {
                 everywhere.add(waiter);
             }
         }

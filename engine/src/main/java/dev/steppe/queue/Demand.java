@@ -74,6 +74,10 @@ final class Demand {
         return leastUsage().times(count);
     }
 
+    boolean isOnEveryNode() {
+        return needs != null && needs.job().type().isOnEveryNode();
+    }
+
     boolean isAllAtOnce() {
         return needs != null && needs.job().allAtOnce();
     }

@@ -161,7 +161,7 @@ final class NodeOffering {
         if (claims.grantsOn(ordinal).stream().anyMatch(grant -> grant.demand.equals(demand))) {
             return false;
         }
-        if (needs.job().type().isOnEveryNode()) {
+        if (demand.isOnEveryNode()) {
             return lacksAllocation(needs);
         }
         // Which volume an allocation mounts, and which sibling it replaces, only the reconciler knows.

@@ -74,6 +74,8 @@ final class ReservationTracker {
     private long serviceStopMs;
     /** Whether the turns of the holders, or the room in their quotas, may have changed. */
     private boolean needsCheck;
+    /** At first far more than in later cycles: every node is about to be offered, and all reservations are missing. */
+    private int plansLeft = 16 * PLANS_PER_CYCLE;
 
     private static final class Line {
         private final WaiterIndex.LaneKey key;
@@ -129,11 +131,8 @@ final class ReservationTracker {
             return;
         }
         remove(waiter);
-        Job job = first.needs == null ? null : first.needs.job();
-        add(
-                waiter,
-                first.lane,
-                job == null || job.type().isOnEveryNode() ? OFF : settings.reservationIn(job.nodePool()));
+        Job job = first.needs == null || first.isOnEveryNode() ? null : first.needs.job();
+        add(waiter, first.lane, job == null ? OFF : settings.reservationIn(job.nodePool()));
     }
 
     void remove(Waiter waiter) {
@@ -204,7 +203,7 @@ final class ReservationTracker {
         }
         needsCheck = false;
         rewrite(null, nowMs);
-        for (int plansLeft = PLANS_PER_CYCLE; !unsettled.isEmpty() && plansLeft > 0; ) {
+        while (!unsettled.isEmpty() && plansLeft > 0) {
             Line line = unsettled.iterator().next();
             Member next = nextToPlan(line);
             if (next == null) {
@@ -215,6 +214,7 @@ final class ReservationTracker {
             }
             rewrite(next, nowMs);
         }
+        plansLeft = PLANS_PER_CYCLE;
     }
 
     private void add(Waiter waiter, WaiterIndex.LaneKey key, ReservationConfig config) {

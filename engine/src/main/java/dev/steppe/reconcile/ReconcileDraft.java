@@ -3,7 +3,6 @@ package dev.steppe.reconcile;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
@@ -51,13 +50,12 @@ final class ReconcileDraft {
         }
     }
 
-    /** Marks allocations as lost that were stopped but had not ended when their node went down. */
+    /** Marks allocations as lost that are stopped or evicted on a node that is down: nobody will report their end. */
     void markStoppedAsLost(ReconcileInput input) {
         AllocationColumns allocations = input.allocations();
         for (int position = 0; position < allocations.count(); position++) {
-            ClientStatus client = allocations.status(position).client();
-            boolean hasNotEnded = client == ClientStatus.RUNNING || client == ClientStatus.PENDING;
-            if (allocations.isServerTerminal(position) && hasNotEnded) {
+            if (allocations.isServerTerminal(position)
+                    && !allocations.status(position).client().isTerminal()) {
                 NodeRow node = input.nodes().node(allocations.nodeId(position));
                 boolean isDown = node == null || node.status() == NodeStatus.DOWN;
                 // One that its client never reported holds nothing, and its node's end evaluates no job for it.

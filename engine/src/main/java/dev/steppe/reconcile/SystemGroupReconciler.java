@@ -109,7 +109,7 @@ final class SystemGroupReconciler extends GroupStep {
             count(Change.DISCONNECT, 1);
             count(Change.IGNORE, -1); // It is among the kept allocations.
         }
-        if (isDisconnected || client == ClientStatus.UNKNOWN || node.eligibility() == NodeRow.Eligibility.DRAINING) {
+        if (isDisconnected || client == ClientStatus.UNKNOWN) {
             kept.add(allocation);
             return;
         }
@@ -121,7 +121,7 @@ final class SystemGroupReconciler extends GroupStep {
                 && (pool.equals(Job.ALL_POOL) || pool.equals(node.node().nodePool()));
         if (!isClosed && !systemNodes.isCandidate(node)) {
             stop(allocation, StopReason.NOT_NEEDED);
-        } else if (isCurrent(allocation) || context.isHalted()) {
+        } else if (isCurrent(allocation) || context.isHalted() || node.eligibility() == NodeRow.Eligibility.DRAINING) {
             kept.add(allocation);
         } else if (isClosed && node.modifyIndex() <= job.indexes().jobModifyIndex()) {
             stop(allocation, StopReason.NOT_NEEDED);

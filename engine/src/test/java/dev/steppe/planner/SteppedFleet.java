@@ -17,10 +17,12 @@ import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.job.need.TaskNeeds;
+import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
@@ -45,12 +47,33 @@ final class SteppedFleet implements AutoCloseable {
     }
 
     void allowPreemption(boolean isOn) {
-        write(new Command.SetSchedulerConfig(new SchedulerConfig(
-                SchedulerConfig.Algorithm.BINPACK,
-                new SchedulerConfig.Preemption(isOn, isOn, isOn, isOn),
-                false,
-                false,
-                false)));
+        configure(new SchedulerConfig.Preemption(isOn, isOn, isOn, isOn), false);
+    }
+
+    /** Planners see only the result of all {@code events}. */
+    void beforePlanning(Runnable events) {
+        configure(view().config().preemption(), true);
+        events.run();
+        configure(view().config().preemption(), false);
+    }
+
+    private void configure(SchedulerConfig.Preemption preemption, boolean pausesPlanning) {
+        write(new Command.SetSchedulerConfig(
+                new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, preemption, false, false, pausesPlanning)));
+    }
+
+    void setStatus(NodeStatus status, String nodeId) {
+        write(new Command.SetNodeStatus(List.of(nodeId), status));
+    }
+
+    /** The job's allocations are awaited for an hour if their node falls silent. */
+    static Job awaited(Job job, boolean isReplaced) {
+        Disconnect policy = new Disconnect(3_600_000, 0, isReplaced, Disconnect.Keep.KEEP_ORIGINAL);
+        return each(
+                job,
+                group -> group.toBuilder()
+                        .policies(group.policies().withDisconnect(policy))
+                        .build());
     }
 
     /** Adds nodes n0, n1 and so on, each with its id in {@code meta.id}. */

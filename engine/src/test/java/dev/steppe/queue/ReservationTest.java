@@ -123,6 +123,24 @@ final class ReservationTest {
     }
 
     @Test
+    void keepsHoldingWhileTheQueueIsRebuilt() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(node("n", 2));
+        world.run(batch("first", 1, 1));
+        for (int i = 0; i < 300; i++) {
+            Constraint unmet = new Constraint("${meta.rack}", Constraint.Operator.EQUAL, "r" + i);
+            world.submit(batch("older" + i, 1, 1).withPriority(60).withConstraints(List.of(unmet)));
+        }
+        world.settle();
+        world.run(batch("large", 1, 2).withPriority(90), batch("small", 1, 1));
+
+        world.reserve(new ReservationConfig(MINUTE_MS, true));
+        world.settle();
+
+        assertEquals(Set.of("first"), world.running());
+    }
+
+    @Test
     void countsTheWaitAcrossAChangeOfLeader() {
         world.reserve(new ReservationConfig(MINUTE_MS, false));
         world.register(node("n", 2));

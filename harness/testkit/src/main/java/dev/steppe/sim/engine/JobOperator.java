@@ -11,6 +11,7 @@ import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
@@ -184,6 +185,19 @@ final class JobOperator {
                 propose(new Command.StopJob(job.key()));
             }
         }
+    }
+
+    /** Stops the batch jobs that still wait: with a single free slot, even the usual ones take too long. */
+    void dropBacklog() {
+        world.view().forEachOpenEvaluation(row -> {
+            JobVersion job = world.view().job(row.job());
+            if (row.status() == Evaluation.Status.BLOCKED
+                    && job != null
+                    && job.spec().type() == JobType.BATCH
+                    && !job.stopped()) {
+                propose(new Command.StopJob(job.key()));
+            }
+        });
     }
 
     private static boolean awaitsOperator(Deployment deployment) {

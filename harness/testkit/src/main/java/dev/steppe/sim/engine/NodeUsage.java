@@ -114,6 +114,11 @@ final class NodeUsage {
                                 : !node.equipment().plugins().isEmpty());
     }
 
+    /** Whether the node has the devices that the group requests, taken or not. */
+    static boolean hasDevices(Node node, TaskGroup group) {
+        return new NodeUsage(node).fittingDeviceCount(gpuThousandths(group)) > 0;
+    }
+
     private static boolean meets(Node node, Constraint constraint) {
         if (constraint.equals(RandomJobs.DISTINCT_HOSTS)) {
             return true;

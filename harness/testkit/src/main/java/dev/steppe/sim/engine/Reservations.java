@@ -117,7 +117,8 @@ final class Reservations {
     }
 
     private static boolean admits(Node node, JobVersion job) {
-        return job.spec().groups().stream().allMatch(group -> NodeUsage.admits(node, job.spec(), group));
+        return job.spec().groups().stream()
+                .allMatch(group -> NodeUsage.admits(node, job.spec(), group) && NodeUsage.hasDevices(node, group));
     }
 
     private int weight(JobVersion job) {

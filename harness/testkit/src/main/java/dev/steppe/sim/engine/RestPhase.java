@@ -79,6 +79,9 @@ final class RestPhase {
             if (world.nowMs() > endMs - REST_MAX_MS + FILLING_MAX_MS) {
                 operator.shortenBacklog();
             }
+            if (world.nowMs() > endMs - FILLING_MAX_MS) {
+                operator.dropBacklog();
+            }
             long hash = world.view().stateHash();
             operator.releaseDeployments();
             operator.stopPeriodicJobs();

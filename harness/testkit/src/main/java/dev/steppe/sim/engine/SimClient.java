@@ -40,6 +40,9 @@ import java.util.function.LongFunction;
 final class SimClient {
     static final long FOR_EVER = Long.MAX_VALUE;
 
+    /** More would not fit into the smallest entry that a setup allows. */
+    private static final int STATES_PER_WRITE = 16;
+
     private static final long START_MAX_MS = 200;
     private static final long STOP_MAX_MS = 800;
 
@@ -318,6 +321,7 @@ final class SimClient {
                 .toList();
         List<Run> unstored = reported.stream()
                 .filter(run -> !run.states.equals(run.storedStates))
+                .limit(STATES_PER_WRITE)
                 .toList();
         if (!unstored.isEmpty()) {
             store(unstored);

@@ -1,0 +1,132 @@
+package dev.steppe.planner;
+
+import static dev.steppe.planner.SteppedFleet.awaited;
+import static dev.steppe.planner.SteppedFleet.batch;
+import static dev.steppe.planner.SteppedFleet.each;
+import static dev.steppe.planner.SteppedFleet.gang;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import dev.steppe.base.OperatingFault;
+import dev.steppe.command.Command;
+import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.MemberLoss;
+import dev.steppe.model.job.policy.Reschedule;
+import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.node.DrainSpec;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.reconcile.DisconnectTimeouts;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A job converges although a second event meets its allocation while the first is under way. */
+final class OverlappingEventsTest {
+    private final SteppedFleet fleet = new SteppedFleet(1);
+
+    OverlappingEventsTest() throws OperatingFault {}
+
+    @AfterEach
+    void close() {
+        fleet.close();
+    }
+
+    private Allocation current(Allocation row) {
+        return Objects.requireNonNull(fleet.view().allocation(row.id()));
+    }
+
+    @Test
+    void losesAVictimThatIsUnknownOnANodeThatIsDown() {
+        fleet.nodes(2, 8, 0);
+        Quota quota = Quota.of(QuotaLimit.of(4_000, 0));
+        fleet.write(new Command.WriteKeyValues(List.of(Quota.TABLE.put("q", quota, Command.ANY_INDEX))));
+        fleet.write(new Command.WriteKeyValues(List.of(Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX))));
+        fleet.submit(awaited(batch("low", 10, 1, 4), false));
+        Allocation victim = fleet.live("low").get(0);
+        fleet.setStatus(NodeStatus.DOWN, victim.nodeId());
+        assertEquals(ClientStatus.UNKNOWN, current(victim).status().client());
+
+        fleet.submit(batch("high", 90, 1, 4));
+
+        assertEquals(List.of("low"), fleet.evicted());
+        assertEquals(ClientStatus.LOST, current(victim).status().client());
+    }
+
+    @Test
+    void acceptsASystemAllocationThatReconnectsDuringADrain() {
+        fleet.nodes(1, 8, 0);
+        fleet.submit(awaited(batch("agent", 50, 1, 1).withType(JobType.SYSTEM), true));
+        fleet.submit(awaited(batch("work", 50, 1, 1), false));
+        Allocation agent = fleet.live("agent").get(0);
+        fleet.write(new Command.DrainNodes(
+                List.of("n0"), DrainSpec.withoutDeadline().ignoringSystemJobs()));
+        fleet.setStatus(NodeStatus.DISCONNECTED, "n0");
+
+        fleet.setStatus(NodeStatus.READY, "n0");
+        fleet.end(agent, ClientStatus.RUNNING);
+
+        assertEquals(NodeRow.Eligibility.DRAINING, fleet.view().nodeAt(0).eligibility());
+        assertFalse(DisconnectTimeouts.hasToReconnect(current(agent)));
+    }
+
+    @Test
+    void keepsAGangDownWhoseMemberFailsForGoodInADrain() {
+        fleet.nodes(3, 8, 0);
+        Job job = gang(each(batch("gang", 50, 2, 8), group -> group.withReschedule(Reschedule.NEVER)));
+        fleet.submit(job.toBuilder().onMemberLoss(MemberLoss.RESTART).build());
+        Allocation member = fleet.live("gang").get(0);
+
+        fleet.beforePlanning(() -> {
+            fleet.write(new Command.DrainNodes(List.of(member.nodeId()), DrainSpec.atOnce()));
+            fleet.end(member, ClientStatus.FAILED);
+        });
+        fleet.finishShutdowns();
+        fleet.write(new Command.EvaluateJob(job.key(), false));
+
+        assertEquals(List.of(), fleet.live("gang"));
+    }
+
+    @Test
+    void leavesAVictimToItsPausedDeploymentAlthoughItsNodeIsLost() {
+        fleet.nodes(1, 8, 0);
+        Job job = each(batch("web", 10, 1, 8).withType(JobType.SERVICE), group -> group.withUpdate(Update.DEFAULT));
+        fleet.submit(job);
+        fleet.view().forEachOpenDeployment(open -> fleet.write(new Command.PauseDeployment(open.id(), true)));
+        fleet.submit(batch("high", 90, 1, 8));
+        assertEquals(List.of("web"), fleet.evicted());
+        fleet.nodes(2, 8, 0);
+
+        fleet.setStatus(NodeStatus.DOWN, "n0");
+        List<Allocation> atRest = fleet.live("web");
+        fleet.write(new Command.EvaluateJob(job.key(), false));
+
+        assertEquals(atRest, fleet.live("web"));
+    }
+
+    @Test
+    void expectsNothingFromAFailedAllocationThatIsStoppedForItsReplacement() {
+        fleet.nodes(1, 8, 0);
+        Reschedule atOnce = new Reschedule(2, 3_600_000, 5_000, Reschedule.Growth.CONSTANT, 0, false);
+        Job job = each(batch("web", 50, 1, 8).withType(JobType.SERVICE), group -> group.withReschedule(atOnce));
+        fleet.submit(job);
+        fleet.end(fleet.live("web").get(0), ClientStatus.FAILED);
+        fleet.submit(batch("other", 50, 1, 8));
+        fleet.advance(5_000);
+
+        Evaluation blocked = Objects.requireNonNull(fleet.view().blockedEvaluationOf(job.key()));
+        Shortfall shortfall = new Planner(PlannerConfig.DEFAULT)
+                .attempt(blocked, fleet.view())
+                .shortfall();
+
+        assertEquals(1, shortfall.groups().size());
+        assertFalse(shortfall.replaces());
+    }
+}
