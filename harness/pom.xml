@@ -321,14 +321,13 @@
     <profile>
       <!--
         mvn -Pdist package: a tar.gz and a Debian package, each with its own Java runtime, for this processor. The runtime
-        is that of the JDK that builds, or of -Dsteppe.dist.jdk=DIRECTORY. From Java 25 on the packages have an archive.
+        is that of the newest JDK here, or of -Dsteppe.dist.jdk=DIRECTORY. From Java 25 on the packages have an archive.
       -->
       <id>dist</id>
       <properties>
         <!-- jdeps cannot see jdk.crypto.ec, which TLS needs. jdk.jcmd is for whoever looks into a fault. -->
         <!-- Chronicle Map compiles a class against the jar when it opens its first map: jdk.compiler, jdk.zipfs. -->
         <steppe.dist.modules>java.base,java.instrument,java.logging,java.management,java.naming,java.net.http,java.xml,jdk.compiler,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.unsupported,jdk.zipfs</steppe.dist.modules>
-        <steppe.dist.jdk>${java.home}</steppe.dist.jdk>
         <steppe.dist.name>steppe-${project.version}</steppe.dist.name>
         <steppe.dist.root>${project.build.directory}/dist/${steppe.dist.name}</steppe.dist.root>
         <steppe.dist.programs>bin/*,runtime/bin/*,runtime/lib/jspawnhelper,runtime/lib/jexec</steppe.dist.programs>
@@ -352,6 +351,11 @@
                     <condition property="steppe.dist.architecture" value="arm64" else="amd64">
                       <os arch="aarch64"/>
                     </condition>
+                    <!-- A property that the command line has set stays as it is. -->
+                    <exec executable="src/dist/newest-jdk" outputproperty="steppe.dist.jdk" failonerror="true">
+                      <arg value="${java.home}"/>
+                    </exec>
+                    <echo level="info" message="The runtime of the packages is that of ${steppe.dist.jdk}"/>
                     <delete dir="${steppe.dist.root}"/>
                     <mkdir dir="${steppe.dist.root}"/>
                     <exec executable="${steppe.dist.jdk}/bin/jlink" failonerror="true">

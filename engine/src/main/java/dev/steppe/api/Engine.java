@@ -134,6 +134,14 @@ public interface Engine extends AutoCloseable {
     CompletableFuture<EngineAnswer> submit(Job job);
 
     /**
+     * Submits many jobs, each with the checks, the rights and the answer that it would have alone; the answers are in
+     * the order of the jobs. Only a few hundred are under way at a time, so the list may have any length.
+     */
+    default CompletableFuture<List<EngineAnswer>> submitAll(List<Job> jobs) {
+        return new Submissions(this, Required.list("jobs", jobs)).answers();
+    }
+
+    /**
      * Submits a job of one region if nobody else has changed it since it was read; otherwise refused.
      *
      * @param ifIndex {@code indexes().jobModifyIndex()} of the version that was read; 0 = the job must not exist

@@ -62,8 +62,15 @@ final class FuturePlan {
         view = horizon.view();
     }
 
-    /** At most {@code countMax} allocations, those on the best nodes first. */
+    /** At most {@code countMax} allocations, those on the best nodes first. Services are awaited last of all. */
     List<Slot> slots(int countMax) {
+        if (horizon.waitsForServices()) {
+            Horizon near = new Horizon(waiter, false, horizon.gainsShare(), view, horizon.nowMs(), horizon.contents());
+            List<Slot> sooner = new FuturePlan(near, sources, ownNodes).slots(countMax);
+            if (!sooner.isEmpty()) {
+                return sooner;
+            }
+        }
         QuotaBudget quota = futureQuota();
         if (quota == null) {
             return onNodes(countMax);

@@ -116,11 +116,14 @@ final class Hold {
         return key == NO_NODE ? -1 : key;
     }
 
-    /** Whether it holds nodes for more allocations than the quota has room for. */
-    boolean exceedsQuota(StateView view) {
-        return !nodes().isEmpty()
-                && sources.quotas().limits(waiter)
-                && !isAdmitted(usageOf(slots.headMap(NO_NODE).values().stream().flatMap(List::stream)), view);
+    /** Whether it holds nodes for more allocations than the quota has room for, or for fewer. */
+    boolean differsFromQuota(StateView view) {
+        Usage held = usageOf(slots.headMap(NO_NODE).values().stream().flatMap(List::stream));
+        List<Slot> next = slots.get(NO_NODE);
+        Usage more = next == null || waiter.isAllAtOnce()
+                ? usage
+                : held.plus(next.get(0).usage());
+        return (!nodes().isEmpty() && !isAdmitted(held, view)) || (next != null && isAdmitted(more, view));
     }
 
     /** Writes the claim on the node, without the slots that can no longer come free there. */

@@ -143,11 +143,9 @@ final class NodeOffering {
         Size size = demand.shape.amounts();
         long slotCount = 0;
         for (int node = 0; node < view.nodeCount() && slotCount < demand.count; node++) {
-            slotCount += Math.min(
-                    Math.min(
-                            slots(view.freeCpuMhz(node), size.cpuMhz()),
-                            slots(view.freeMemoryMb(node), size.memoryMb())),
-                    slots(view.freeDiskMb(node), size.diskMb()));
+            int byCpu = slots(view.freeCpuMhz(node), size.cpuMhz());
+            int byMemory = slots(view.freeMemoryMb(node), size.memoryMb());
+            slotCount += Math.min(Math.min(byCpu, byMemory), slots(view.freeDiskMb(node), size.diskMb()));
         }
         return slotCount >= demand.count;
     }

@@ -199,7 +199,7 @@ final class ReservationTracker {
             holders()
                     .forEach(holder ->
                             holder.hold.setPrecedence(precedenceOf(holder)).forEach(outdated::set));
-            holders().filter(holder -> holder.hold.exceedsQuota(view)).forEach(this::reconsider);
+            holders().filter(holder -> holder.hold.differsFromQuota(view)).forEach(this::reconsider);
         }
         needsCheck = false;
         rewrite(null, nowMs);

@@ -295,17 +295,9 @@ final class SystemGroupReconciler extends GroupStep {
         AllocationId id = previous == null ? null : previous.id();
         Plan.Stop stop = id != null && isRunning(previous) ? new Plan.Stop(id, false, StopReason.UPDATED) : null;
         String nodeId = target.node().node().id();
+        int ordinal = target.ordinal();
         Placement placement = new Placement(
-                group.name(),
-                target.ordinal(),
-                update.version(),
-                update.isCounted(),
-                id,
-                stop,
-                isCanary,
-                false,
-                nodeId,
-                1);
+                group.name(), ordinal, update.version(), update.isCounted(), id, stop, isCanary, false, nodeId, 1);
         (!target.fits() ? waiting : stop == null ? draft.places : draft.destructive).add(placement);
         reconnected.remove(id);
         count(Change.CANARY, isCanary ? 1 : 0);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
@@ -17,6 +18,7 @@ import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.reconcile.JobFixture;
 import java.util.List;
 import java.util.Map;
@@ -120,6 +122,31 @@ final class ReservationTest {
         world.pass(MINUTE_MS);
         world.settle();
         assertEquals(Map.of("n", "large"), world.reservations());
+    }
+
+    @Test
+    void waitsForBatchWorkRatherThanForAService() {
+        world.reserve(AT_ONCE);
+        world.register(node("serving", 4));
+        world.run(batch("web", 1, 1).withType(JobType.SERVICE));
+        world.register(node("working", 4));
+        world.run(batch("first", 1, 4), batch("large", 1, 4));
+
+        assertEquals(Map.of("working", "large"), world.reservations());
+    }
+
+    @Test
+    void holdsANodeAsSoonAsTheQuotaHasRoom() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.write(Quota.TABLE.put("q", Quota.of(QuotaLimit.of(3_000, 0)), Command.ANY_INDEX));
+        world.write(Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX));
+        world.register(node("n", 3));
+        world.run(batch("first", 1, 2), QueueWorld.in("other", batch("second", 1, 1)));
+        world.run(batch("large", 1, 3).withPriority(90), QueueWorld.in("other", batch("small", 1, 1)));
+
+        world.finish("first");
+
+        assertEquals(Set.of("second"), world.running());
     }
 
     @Test

@@ -8,10 +8,15 @@ import dev.steppe.api.Engine;
 import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.api.EngineThreads;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +26,25 @@ final class BackPressureTest {
 
     @TempDir
     private Path directory;
+
+    @Test
+    void takesAListOfJobsThatWouldFillTheQueues() throws Exception {
+        Job template = Job.batch("j", TaskGroup.of("g", 0, Task.of("t", "exec", 100, 100)));
+        List<Job> jobs = IntStream.range(0, ASKED / 2)
+                .mapToObj(i -> template.named(JobKey.of("j" + i), "j").withPriority(i == 700 ? 500 : 50))
+                .toList();
+        try (Engine engine = Engine.open(EngineConfig.in(directory).with(EngineThreads.INVOKED))) {
+            List<EngineAnswer> answers = ServerFixture.drive(engine, engine.submitAll(jobs));
+
+            assertInstanceOf(EngineAnswer.Refused.class, answers.get(700));
+            assertEquals(
+                    jobs.size() - 1,
+                    answers.stream()
+                            .filter(EngineAnswer.Accepted.class::isInstance)
+                            .count());
+            assertEquals(List.of(), engine.submitAll(List.of()).getNow(null));
+        }
+    }
 
     @Test
     void answersBusyWhenQueuesAreFullAndLosesNothing() throws Exception {

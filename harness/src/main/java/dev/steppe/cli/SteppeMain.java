@@ -1,5 +1,6 @@
 package dev.steppe.cli;
 
+import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.cli.agent.AgentCommand;
 import dev.steppe.cli.agent.ConfigCommand;
 import dev.steppe.cli.agent.LogCommand;
@@ -94,7 +95,9 @@ public final class SteppeMain implements Runnable {
     /** Runs one command line and ends the process with its exit code. */
     public static void main(String[] arguments) {
         String[] typed = AsciiLocale.replaceByUtf8(arguments);
-        System.exit(commandLineFor(typed).execute(typed));
+        int exitCode = commandLineFor(typed).execute(typed);
+        AgentClient.endAll();
+        System.exit(exitCode);
     }
 
     /** The command line with all subcommands, not yet executed. */

@@ -42,9 +42,10 @@ final class TrainingRun {
         Path directory = Path.of(arguments[0]);
         load(Files.readAllLines(Path.of(arguments[1])));
         // Three servers with real logs and links.
-        String load = "load --replicas 3 --nodes 500 --warm-up 0 ";
-        run(load + "--jobs 60 --count 1000 --dir", directory.resolve("many"));
-        run(load + "--jobs 3000 --count 1 --dir", directory.resolve("one"));
+        String load = "load --replicas 3 --warm-up 0 ";
+        run(load + "--nodes 500 --jobs 60 --count 1000 --dir", directory.resolve("many"));
+        // Jobs that differ, through HTTP, beside nodes that report: alike jobs would skip most readers and checks.
+        run(load + "--profile mixed --via http --nodes 1000 --jobs 1500 --dir", directory.resolve("mixed"));
         operate(directory);
         System.exit(0);
     }

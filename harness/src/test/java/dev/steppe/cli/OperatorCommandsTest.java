@@ -89,6 +89,43 @@ final class OperatorCommandsTest {
     }
 
     @Test
+    void runsSeveralFilesAndNamesTheOneThatIsRefused(@TempDir Path files) throws Exception {
+        String job = """
+                job "%s" {
+                  namespace = "%s"
+                  group "g" {
+                    count = 0
+                    task "t" { driver = "exec" }
+                  }
+                }
+                """;
+        String first = Files.writeString(files.resolve("first.hcl"), job.formatted("first", "default"))
+                .toString();
+        String lost = Files.writeString(files.resolve("lost.hcl"), job.formatted("lost", "undeclared"))
+                .toString();
+        String last = Files.writeString(files.resolve("last.hcl"), job.formatted("last", "default"))
+                .toString();
+        String broken = Files.writeString(files.resolve("broken.hcl"), "job {").toString();
+
+        assertTrue(command("job", "run", first, broken).err().contains("broken.hcl"));
+        assertTrue(command("job", "run", first, first).err().contains("both have the job first"));
+        assertEquals(404, agent.api().get("/v1/job/first").status());
+        CommandRun run = command("job", "run", "--detach", first, lost, last);
+
+        assertEquals(1, run.exitCode());
+        assertTrue(run.err().startsWith(lost + ": ") && run.err().contains("undeclared"), run.err());
+        assertEquals(
+                List.of("job first, version 0", "job last, version 0"),
+                run.out()
+                        .lines()
+                        .map(line -> line.substring(0, line.indexOf(':')))
+                        .toList());
+        List.of("first", "last")
+                .forEach(id ->
+                        assertEquals(0, command("job", "stop", "--purge", id).exitCode()));
+    }
+
+    @Test
     void printsTheWarningsAboutAJob(@TempDir Path files) throws Exception {
         Path file = Files.writeString(files.resolve("warned.hcl"), """
                 job "warned" {

@@ -58,6 +58,34 @@ final class LauncherTest {
         new JarOutputStream(Files.newOutputStream(jar), manifest).close();
     }
 
+    @Test
+    void takesTheNewestReleasedJdkForThisProcessor() throws IOException, InterruptedException {
+        Path building = jdk("building", "17.0.15", "x86_64");
+        Path newest = jdk("with space", "25", "x86_64");
+        jdk("older", "1.8.0_402", "x86_64");
+        jdk("zulu", "21.0.2", "x86_64");
+        jdk("foreign", "26", "aarch64");
+        jdk("early", "27-ea", "x86_64");
+        Files.delete(jdk("jre", "28", "x86_64").resolve("bin/jlink"));
+        String script = Path.of("src", "dist", "newest-jdk").toString();
+
+        assertEquals(
+                newest + "\n",
+                print(List.of(script, building.toString(), home.resolve("jvm").toString())));
+        assertEquals(
+                building + "\n",
+                print(List.of(script, building.toString(), home.resolve("none").toString())));
+    }
+
+    private Path jdk(String name, String version, String processor) throws IOException {
+        Path jdk = Files.createDirectories(home.resolve("jvm").resolve(name).resolve("bin"))
+                .getParent();
+        writeProgram(jdk.resolve("bin/jlink"), "true");
+        String release = "JAVA_VERSION=\"%s\"\nJAVA_RUNTIME_VERSION=\"%1$s+1\"\nOS_ARCH=\"%s\"\n";
+        Files.writeString(jdk.resolve("release"), release.formatted(version, processor));
+        return jdk;
+    }
+
     private static void writeProgram(Path place, String script) throws IOException {
         Files.writeString(place, script.startsWith("#!") ? script : "#!/bin/sh\n" + script + "\n");
         assertTrue(place.toFile().setExecutable(true));

@@ -127,6 +127,47 @@ final class AuditTrailTest {
     }
 
     @Test
+    void checksAndRecordsEachJobOfABulkRequest() throws Exception {
+        try (LocalAgents agents = new LocalAgents(directory)) {
+            start(agents, "enforced");
+            send(200, ROOT, "PUT", "/v1/namespace/other", "{'Name': 'other'}");
+            send(
+                    200,
+                    ROOT,
+                    "PUT",
+                    "/v1/acl/policy/p",
+                    "{'Name': 'p', 'Rules': 'namespace \\'default\\' { policy = \\'write\\' }'}");
+            String secret = send(
+                            200, ROOT, "PUT", "/v1/acl/token", "{'Name': 'joe', 'Type': 'client', 'Policies': ['p']}")
+                    .json()
+                    .path("SecretID")
+                    .asText();
+            String jobs = JOB + JOB.replace("'ID': 'web'", "'ID': 'foreign', 'Namespace': 'other'");
+
+            send(403, "", "PUT", "/v1/jobs/bulk", jobs);
+            assertEquals(
+                    List.of("200", "403"),
+                    send(207, secret, "PUT", "/v1/jobs/bulk", jobs).json().findValuesAsText("Status"));
+            send(404, ROOT, "GET", "/v1/job/foreign?namespace=other", "");
+        }
+        List<String> summaries = lines().stream()
+                .filter(line ->
+                        line.has("outcome") && line.at("/token/name").asText().equals("joe"))
+                .map(line -> line.path("route").asText() + " "
+                        + line.path("object").path("Job.ID").asText() + " "
+                        + line.path("outcome").asText() + " "
+                        + line.path("address").asText())
+                .sorted()
+                .toList();
+        assertEquals(
+                List.of(
+                        "PUT /v1/jobs foreign denied 127.0.0.1",
+                        "PUT /v1/jobs web accepted 127.0.0.1",
+                        "PUT /v1/jobs/bulk  accepted 127.0.0.1"),
+                summaries);
+    }
+
+    @Test
     void callersWithoutAValidTokenCannotFillTheLog() throws Exception {
         try (LocalAgents agents = new LocalAgents(directory)) {
             start(agents, "best-effort");

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -356,6 +357,11 @@ final class TaskCheck {
 
     /** Warns of conditions on attributes or values that no client reports. */
     void conditions(List<Constraint> constraints, Preferences preferences, Findings findings) {
+        if (constraints.isEmpty()
+                && preferences.affinities().isEmpty()
+                && preferences.spreads().isEmpty()) {
+            return;
+        }
         for (Constraint constraint : constraints) {
             if (constraint.left().equals("${attr.kernel.name}")
                     && constraint.operator() == Constraint.Operator.EQUAL
@@ -378,7 +384,9 @@ final class TaskCheck {
 
     /** Warns of what the texts within a map or list expect of a node, and no client provides. */
     void targets(String field, Object value, Findings findings) {
-        String text = String.join("\n", texts(value).toList());
+        StringJoiner texts = new StringJoiner("\n");
+        addTexts(value, texts);
+        String text = texts.toString();
         SortedSet<String> targets = new TreeSet<>();
         for (int start = text.indexOf(TARGET); start >= 0; ) {
             int end = text.indexOf('}', start);
@@ -408,11 +416,14 @@ final class TaskCheck {
         return true;
     }
 
-    private static Stream<String> texts(Object value) {
+    private static void addTexts(Object value, StringJoiner texts) {
         if (value instanceof Map<?, ?> map) {
-            return map.values().stream().flatMap(TaskCheck::texts);
+            map.values().forEach(item -> addTexts(item, texts));
+        } else if (value instanceof List<?> list) {
+            list.forEach(item -> addTexts(item, texts));
+        } else {
+            texts.add(value.toString());
         }
-        return value instanceof List<?> list ? list.stream().flatMap(TaskCheck::texts) : Stream.of(value.toString());
     }
 
     private void unknown(String field, SortedSet<String> targets, Findings findings) {

@@ -63,7 +63,7 @@ enum CanonicalFields {
             boolean isOnlyNetwork = part.kind() == Kind.NETWORKS && list.items().size() == 1;
             return isOnlyNetwork ? !isBare(list.items().get(0)) : !list.isEmpty();
         }
-        if (literal(value).equals(part.defaultValue())) {
+        if (!part.defaultValue().isEmpty() && literal(value).equals(part.defaultValue())) {
             return this == STORED && !value.isEmpty();
         }
         boolean canBeZero = value instanceof Json.Num || value instanceof Json.Bool;
@@ -83,6 +83,9 @@ enum CanonicalFields {
 
     /** A number, flag or duration in quotes, as Nomad's tools write it. What is malformed stays, for its reader. */
     private static Json unquoted(Kind kind, Json.Text text) {
+        if (kind != Kind.FLAG && kind != Kind.DURATION && kind != Kind.WHOLE) {
+            return text;
+        }
         String word = text.value().strip().toLowerCase(Locale.ROOT);
         if (kind == Kind.FLAG && (word.equals("true") || word.equals("false"))) {
             return new Json.Bool(word.equals("true"), text.place());

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -113,11 +114,15 @@ public final class JobBlocks {
         }
     }
 
-    /** A kind of block. */
-    public record BlockType(String name, Map<String, Part> parts) {
+    /** A kind of block; {@code byField} has its parts by their fields, for look-ups only. */
+    public record BlockType(String name, Map<String, Part> parts, Map<String, Part> byField) {
         /** The part behind a field in any letter case, with the field's right spelling; null if there is none. */
         @Nullable
         Part ofField(String field) {
+            Part exact = byField.get(field);
+            if (exact != null) {
+                return exact;
+            }
             for (Part part : parts.values()) {
                 if (part.jsonField().equalsIgnoreCase(field)) {
                     return part;
@@ -165,13 +170,15 @@ public final class JobBlocks {
     private static Map<String, BlockType> parsed() {
         Map<String, BlockType> types = new TreeMap<>();
         Map<String, Part> parts = new LinkedHashMap<>();
+        Map<String, Part> byField = new HashMap<>();
         for (String line : table().lines().toList()) {
             if (line.startsWith("#")) {
                 continue;
             }
             if (line.charAt(0) != ' ') {
                 parts = new LinkedHashMap<>();
-                types.put(line, new BlockType(line, parts));
+                byField = new HashMap<>();
+                types.put(line, new BlockType(line, parts, byField));
                 continue;
             }
             String[] words = line.strip().split(" ", -1);
@@ -192,7 +199,9 @@ public final class JobBlocks {
                 }
             }
             Kind kind = Kind.valueOf(words[1].toUpperCase(Locale.ROOT));
-            parts.put(words[0], new Part(words[0], kind, field, inner, whenAbsent, defaultValue));
+            Part part = new Part(words[0], kind, field, inner, whenAbsent, defaultValue);
+            parts.put(words[0], part);
+            byField.putIfAbsent(field, part);
         }
         return types;
     }

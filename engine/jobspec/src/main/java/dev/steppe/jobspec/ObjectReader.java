@@ -28,11 +28,25 @@ public final class ObjectReader {
     private final TreeMap<String, ObjectReader> parts = new TreeMap<>();
     private final List<ObjectReader> items = new ArrayList<>();
 
+    /** The {@link #markOf marks} of all names. Most fields that are requested are absent, and need no search. */
+    private final long marks;
+
     /** @param path of the object; ends with a dot unless it is the document itself */
     public ObjectReader(Json.Obj object, String path, Problems problems) {
         this.object = object;
         this.path = path;
         this.problems = problems;
+        long all = 0;
+        for (String name : object.fields().keySet()) {
+            all |= markOf(name);
+        }
+        marks = all;
+    }
+
+    /** One bit, which is equal for names that differ only in letter case. */
+    private static long markOf(String name) {
+        int initial = name.isEmpty() ? 0 : Character.toLowerCase(Character.toUpperCase(name.codePointAt(0)));
+        return 1L << (initial + 7 * name.length());
     }
 
     /** Collects the problems found. */
@@ -47,7 +61,7 @@ public final class ObjectReader {
 
     /** Whether {@code name} is present and not null. */
     public boolean has(String name) {
-        Json value = object.field(name);
+        Json value = (marks & markOf(name)) == 0 ? null : object.field(name);
         return value != null && !(value instanceof Json.Null);
     }
 
@@ -320,10 +334,12 @@ public final class ObjectReader {
         TreeMap<String, Json> rest = new TreeMap<>();
         object.fields().forEach((name, value) -> {
             if (!(value instanceof Json.Null) && !taken.contains(name)) {
-                taken.stream()
-                        .filter(name::equalsIgnoreCase)
-                        .findFirst()
-                        .ifPresent(known -> problem(name, "is not known; write it " + known));
+                for (String known : taken) {
+                    if (known.equalsIgnoreCase(name)) {
+                        problem(name, "is not known; write it " + known);
+                        break;
+                    }
+                }
                 rest.put(name, value);
             }
         });
@@ -350,14 +366,17 @@ public final class ObjectReader {
 
     /** The raw value of {@code name}, marked as read; null if absent. */
     public @Nullable Json take(String name) {
+        if ((marks & markOf(name)) == 0) {
+            return null;
+        }
         String written = object.written(name);
-        if (object.fields().containsKey(written) && !taken.contains(name)) {
+        Json value = object.fields().get(written);
+        if (value != null && !taken.contains(name)) {
             taken.add(name);
             if (!written.equals(name)) {
                 taken.add(written);
             }
         }
-        Json value = object.fields().get(written);
         return value instanceof Json.Null ? null : value;
     }
 

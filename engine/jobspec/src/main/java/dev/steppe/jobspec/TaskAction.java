@@ -1,10 +1,12 @@
 package dev.steppe.jobspec;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -28,6 +30,9 @@ public record TaskAction(String name, String command, List<String> arguments) {
 
     /** The same; {@code problems} gets each field that is wrong, with a message. */
     public static List<TaskAction> of(Task task, BiConsumer<String, String> problems) {
+        if (!mayName(task.opaque()) && !mayName(task.loose())) {
+            return List.of();
+        }
         Map<String, Json> fields;
         try {
             fields = CanonicalFields.MEANING.of(
@@ -54,6 +59,12 @@ public record TaskAction(String name, String command, List<String> arguments) {
         }
         reader.problems().found().forEach(problem -> problems.accept(problem.field(), problem.violation()));
         return actions;
+    }
+
+    /** Spares most tasks the parsing of their kept fields. An escape could spell the name too. */
+    private static boolean mayName(Opaque kept) {
+        String text = kept.text().toLowerCase(Locale.ROOT);
+        return text.contains("action") || text.contains("\\u");
     }
 
     private static boolean isName(String name) {

@@ -26,7 +26,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,7 @@ public final class AgentClient {
     private static final String NO_REGION = "No path to region";
 
     private static final String TOKEN_HEADER = "X-Nomad-Token";
+    private static final int MULTI_STATUS = 207;
     private static final String BULLET = "\t* ";
     private static final int ERROR_MAX_BYTES = 1 << 20;
 
@@ -88,8 +91,30 @@ public final class AgentClient {
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_MAX);
         if (scheme.equals("https")) {
             http.sslContext(tls.context());
+        } else {
+            http.sslContext(new NoTls()).sslParameters(new SSLParameters());
         }
         return new AgentClient(http.build(), parsed, region, namespace, "");
+    }
+
+    /** Never used. The default context would read all authorities of the machine, which takes a tenth of a second. */
+    private static final class NoTls extends SSLContext {
+        NoTls() {
+            super(null, null, "none");
+        }
+    }
+
+    /**
+     * Ends all HTTP clients of a process that is about to exit. Otherwise the JVM waits 300 ms for their selectors, and
+     * Java 17 cannot close a client.
+     */
+    public static void endAll() {
+        Thread[] threads = new Thread[Thread.activeCount()];
+        for (int i = Thread.enumerate(threads) - 1; i >= 0; i--) {
+            if (threads[i].getName().endsWith("-SelectorManager")) {
+                threads[i].interrupt();
+            }
+        }
     }
 
     private static OperatingFault noAddress(String address) {
@@ -275,7 +300,7 @@ public final class AgentClient {
             throws OperatingFault, InterruptedException {
         HttpResponse<InputStream> response =
                 send(request(method, path, body).timeout(maxWait).build());
-        if (response.statusCode() != HTTP_OK && response.statusCode() != HTTP_NO_CONTENT) {
+        if (!List.of(HTTP_OK, HTTP_NO_CONTENT, MULTI_STATUS).contains(response.statusCode())) {
             throw refusal(response, method + " " + path);
         }
         return response;

@@ -5,18 +5,35 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.agent.remote.BulkSubmission;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.cli.options.JobFileArgument;
+import dev.steppe.cli.options.JobFileArgument.Submission;
+import dev.steppe.console.Console;
+import dev.steppe.model.job.JobKey;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code steppe job run}: submits a job and follows its deployment, in all its regions. */
+/** {@code steppe job run}: submits jobs and follows their deployments, in all their regions. */
 @Command(name = "run", description = "Submits a job and waits until its deployment has ended.")
 final class JobRunCommand extends ChangeCommand {
     @Mixin
     private JobFileArgument file = new JobFileArgument();
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "MORE",
+            converter = JobFileArgument.Name.class,
+            description = "Further job files. All jobs are submitted together, and then followed in turn.")
+    private List<String> moreFiles = new ArrayList<>();
 
     @Option(
             names = {"--check-index", "-check-index"},
@@ -31,13 +48,21 @@ final class JobRunCommand extends ChangeCommand {
 
     @Override
     int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
-        JobFileArgument.Submission submission = file.read();
-        AgentClient own = agent.withDefaultNamespace(submission.job().key().namespace());
+        if (!moreFiles.isEmpty()) {
+            return runAll(agent);
+        }
+        Submission submission = file.read();
         if (!checkIndex.isEmpty()) {
             enforce(submission.body());
         }
-        JsonNode written = own.put("/v1/jobs", submission.body());
+        AgentClient own = agent.withDefaultNamespace(submission.job().key().namespace());
+        return follow(agent, submission, own.put("/v1/jobs", submission.body()));
+    }
+
+    private int follow(AgentClient agent, Submission submission, JsonNode written)
+            throws OperatingFault, InterruptedException {
         warn(written);
+        AgentClient own = agent.withDefaultNamespace(submission.job().key().namespace());
         // A job of several regions may have gone to one that was not asked.
         AgentClient followed = submission.regions().isEmpty()
                 ? own
@@ -46,6 +71,57 @@ final class JobRunCommand extends ChangeCommand {
                 followed,
                 submission.job().key().id(),
                 ApiJson.read(written, ApiJob.Changed.class).evalId());
+    }
+
+    /** An error outweighs allocations without a node. */
+    private int runAll(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
+        if (!checkIndex.isEmpty()) {
+            throw misused("--check-index belongs to one job: name one file");
+        }
+        List<String> names =
+                Stream.concat(Stream.of(file.name()), moreFiles.stream()).toList();
+        List<Submission> submissions = readAll(names, agent);
+        List<BulkSubmission.Outcome> outcomes = BulkSubmission.send(
+                agent, submissions.stream().map(Submission::body).toList());
+        int exitCode = 0;
+        for (int i = 0; i < names.size(); i++) {
+            if (!outcomes.get(i).error().isEmpty()) {
+                output().warn(names.get(i) + ": " + outcomes.get(i).error());
+                exitCode = Console.ERROR_EXIT_CODE;
+            }
+        }
+        for (int i = 0; i < names.size(); i++) {
+            int own = outcomes.get(i).error().isEmpty()
+                    ? follow(agent, submissions.get(i), outcomes.get(i).written())
+                    : 0;
+            exitCode = exitCode == Console.ERROR_EXIT_CODE || own == 0 ? exitCode : own;
+        }
+        return exitCode;
+    }
+
+    /** The fault has the problems of all files; no job is submitted then. */
+    private List<Submission> readAll(List<String> names, AgentClient agent) throws OperatingFault, IOException {
+        List<Submission> submissions = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        Map<JobKey, String> files = new HashMap<>(); // look-up only
+        for (String name : names) {
+            try {
+                Submission submission = file.read(name);
+                JobKey key = submission.job().key();
+                String earlier = files.put(
+                        new JobKey(agent.withDefaultNamespace(key.namespace()).namespace(), key.id()), name);
+                if (earlier != null) {
+                    problems.add(earlier + " and " + name + " both have the job " + key.id() + ": leave one out");
+                }
+                submissions.add(submission);
+            } catch (OperatingFault invalid) {
+                problems.add(String.valueOf(invalid.getMessage()));
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw new OperatingFault(String.join(System.lineSeparator(), problems));
+        }
+        return submissions;
     }
 
     /** Writes the check index into the body: a number, or {@code REGION:N} for each region. */

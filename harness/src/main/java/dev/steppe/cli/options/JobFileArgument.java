@@ -59,9 +59,19 @@ public final class JobFileArgument {
 
     /** Reads the file. The fault has a message for each problem, with its line and column. */
     public Submission read() throws OperatingFault, IOException {
-        JobFileReading reading = name.equals(STANDARD_INPUT)
+        return read(name);
+    }
+
+    /** As it was given. */
+    public String name() {
+        return name;
+    }
+
+    /** Reads another file, with the same variables. */
+    public Submission read(String file) throws OperatingFault, IOException {
+        JobFileReading reading = file.equals(STANDARD_INPUT)
                 ? JobFileReader.read("standard input", System.in.readNBytes(INPUT_MAX_BYTES), variables.variables())
-                : JobFileReader.read(Path.of(name), variables.variables());
+                : JobFileReader.read(Path.of(file), variables.variables());
         if (reading instanceof JobFileReading.Accepted accepted) {
             return new Submission(accepted.job(), parsed(accepted.document()));
         }

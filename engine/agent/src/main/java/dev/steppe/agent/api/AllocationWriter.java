@@ -29,6 +29,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Writes allocations: whole, with their job, and as rows of a list. For one response, on one thread. */
@@ -294,6 +296,13 @@ public final class AllocationWriter {
                 ApiAllocation.Address.of(ReportedTasks.network(joined.tasks())),
                 new ApiAllocation.Metrics(List.of(score)),
                 row.modifyIndex());
+    }
+
+    /** Writes at least these fields of an allocation. */
+    public Function<Joined, ?> fields(Set<String> names) {
+        return ApiJson.fieldsOf(ApiAllocation.Summary.class).containsAll(names)
+                ? joined -> summary(joined, names.contains("TaskStates"))
+                : this::allocation;
     }
 
     private ObjectNode job(Allocation row, JobVersion version) {

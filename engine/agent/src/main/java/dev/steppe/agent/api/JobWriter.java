@@ -105,11 +105,15 @@ public final class JobWriter {
 
     /** Looks up the other rows. */
     public Joined join(JobVersion row) {
+        return join(row, List.copyOf(new ScalingPolicyWriter(rows).policies(row)));
+    }
+
+    private Joined join(JobVersion row, List<ApiScalingPolicy> policies) {
         return new Joined(
                 row,
                 rows.view().job(row.key()) == null ? "pending" : JobProgress.status(rows.view(), row),
                 row.tag().isEmpty() ? null : TagDetails.of(rows.view(), row),
-                List.copyOf(new ScalingPolicyWriter(rows).policies(row)));
+                policies);
     }
 
     /** The specification of a job, followed by the fields of {@link ApiJob}. */
@@ -119,8 +123,19 @@ public final class JobWriter {
 
     /** The same without reading any row of the view. */
     public ObjectNode job(Joined joined) {
+        ObjectNode job = specification(joined.row().spec());
+        ScalingPolicyWriter.complete(job, joined.policies());
+        return job.setAll((ObjectNode) ApiJson.tree(state(joined)));
+    }
+
+    /** The fields of a job beside its specification. */
+    ApiJob state(JobVersion row) {
+        return state(join(row, List.of()));
+    }
+
+    private ApiJob state(Joined joined) {
         JobVersion row = joined.row();
-        ApiJob state = new ApiJob(
+        return new ApiJob(
                 rows.region(),
                 joined.status(),
                 /* statusDescription= */ "",
@@ -130,9 +145,6 @@ public final class JobWriter {
                 row.submitTimeMs() * Times.NANOS_PER_MILLI,
                 row.tag().isEmpty() ? null : ApiJob.Tag.of(row.tag(), joined.tag()),
                 ApiJob.Indexes.of(row.indexes()));
-        ObjectNode job = specification(row.spec());
-        ScalingPolicyWriter.complete(job, joined.policies());
-        return job.setAll((ObjectNode) ApiJson.tree(state));
     }
 
     private String status(JobVersion row, JobProgress progress) {

@@ -1,5 +1,6 @@
 package dev.steppe.agent.api;
 
+import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiNode;
 import dev.steppe.agent.object.NodeResources;
 import dev.steppe.jobspec.NomadVersion;
@@ -15,6 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Writes nodes: whole, and as rows of a list. */
@@ -144,6 +147,11 @@ public final class NodeWriter {
                 hostNetworks(resources),
                 /* csiControllerPlugins= */ Map.of(),
                 /* csiNodePlugins= */ Map.of());
+    }
+
+    /** Writes at least these fields of a node. */
+    public Function<NodeRow, ?> fields(Set<String> names) {
+        return ApiJson.fieldsOf(ApiNode.Summary.class).containsAll(names) ? this::summary : this::node;
     }
 
     private ApiNode.DrainStrategy strategy(Drain drain) {

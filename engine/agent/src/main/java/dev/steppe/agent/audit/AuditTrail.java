@@ -90,7 +90,9 @@ public final class AuditTrail {
             }));
             return;
         }
-        Map<String, String> names = ObjectNames.of(match.parameters(), request.query(), request.body());
+        // Each part of a bulk request gets lines of its own.
+        Content named = route.endpoint() instanceof Route.Bulk ? Content.NONE : request.body();
+        Map<String, String> names = ObjectNames.of(match.parameters(), request.query(), named);
         ObjectNode received = describe(own, request, exchange, route, names);
         boolean hasBothLines = isIdentified(received) || log.hasBudgetFor(received);
         Exchange audited = new AuditedExchange(exchange, (body, status) -> {

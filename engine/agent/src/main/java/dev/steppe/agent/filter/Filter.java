@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -79,6 +80,16 @@ public final class Filter implements Predicate<Object> {
      */
     public static Predicate<Object> of(String expression, Class<?> schema) {
         return of(expression, schema, new WorkBudget(STEPS_MAX));
+    }
+
+    /** The same for rows that {@code reader} converts, once it is told which of their fields the expression names. */
+    public static <T> Predicate<T> of(
+            String expression, Class<?> schema, Function<Set<String>, Function<T, ?>> reader) {
+        if (!(of(expression, schema) instanceof Filter filter)) {
+            return row -> true;
+        }
+        Function<T, ?> fields = reader.apply(filter.namedFields);
+        return row -> filter.test(fields.apply(row));
     }
 
     static Predicate<Object> of(String expression, Class<?> schema, WorkBudget budget) {
@@ -187,7 +198,9 @@ public final class Filter implements Predicate<Object> {
     private Selection select(List<String> selector, Map<String, Variable> scope) {
         Variable root = scope.getOrDefault(selector.get(0), row);
         List<String> parts = scope.containsKey(selector.get(0)) ? selector.subList(1, selector.size()) : selector;
-        namedFields.add(selector.get(0));
+        if (!scope.containsKey(selector.get(0))) {
+            namedFields.add(selector.get(0));
+        }
         FieldType type = root.type;
         boolean isField = false;
         for (int i = 0; i < parts.size(); i++) {

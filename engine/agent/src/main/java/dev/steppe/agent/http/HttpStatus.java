@@ -5,6 +5,7 @@ public final class HttpStatus {
     public static final int SWITCHING_PROTOCOLS = 101;
     public static final int OK = 200;
     public static final int NO_CONTENT = 204;
+    public static final int MULTI_STATUS = 207;
     public static final int NOT_MODIFIED = 304;
     public static final int TEMPORARY_REDIRECT = 307;
     public static final int BAD_REQUEST = 400;

@@ -20,6 +20,8 @@ import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,13 +29,19 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Handler;
 import org.jspecify.annotations.Nullable;
 
 /** An {@link HttpServer} of Vert.x. Its event loops read requests and write responses, and never compute one. */
 public final class VertxHttpServer implements HttpServer {
     public static final String HOST = "127.0.0.1";
-    private static final int EVENT_LOOPS = 2;
+    /** Connections of a port are spread over this many event loops. */
+    private static final int LISTENERS = Math.max(1, Runtime.getRuntime().availableProcessors() / 4);
+
+    /** Vert.x lets listeners share any free port if they name the same negative number. */
+    private static final AtomicInteger LAST_SHARED_PORT = new AtomicInteger();
+
     /** Longer than the longest blocking query. */
     private static final int IDLE_MAX_SECONDS = 600;
 
@@ -44,16 +52,16 @@ public final class VertxHttpServer implements HttpServer {
     private static final MemoryBudget REQUESTS = MemoryBudget.ofHeap();
     private static final MemoryBudget RESPONSES = MemoryBudget.ofHeap();
 
-    private final io.vertx.core.http.HttpServer server;
+    private final List<io.vertx.core.http.HttpServer> listeners;
 
-    private VertxHttpServer(io.vertx.core.http.HttpServer server) {
-        this.server = server;
+    private VertxHttpServer(List<io.vertx.core.http.HttpServer> listeners) {
+        this.listeners = listeners;
     }
 
     /** The event loops; close it after the servers. */
     public static Vertx loops() {
         return Vertx.vertx(new VertxOptions()
-                .setEventLoopPoolSize(EVENT_LOOPS)
+                .setEventLoopPoolSize(LISTENERS + 1) // one more for forwarded requests
                 .setWorkerPoolSize(1)
                 .setInternalBlockingPoolSize(1)
                 .setFileSystemOptions(
@@ -89,13 +97,30 @@ public final class VertxHttpServer implements HttpServer {
     public static VertxHttpServer listen(
             Vertx loops, Binding binding, @Nullable HttpTls tls, OpenConnections connections, Handler handler)
             throws OperatingFault {
+        return listen(loops, binding, tls, connections, handler, LISTENERS);
+    }
+
+    static VertxHttpServer listen(
+            Vertx loops,
+            Binding binding,
+            @Nullable HttpTls tls,
+            OpenConnections connections,
+            Handler handler,
+            int listenerCount)
+            throws OperatingFault {
         HttpServerOptions options = options();
         if (tls != null) {
             tls.secure(options);
         }
-        io.vertx.core.http.HttpServer server = loops.createHttpServer(options);
-        serve(server, loops, binding, tls, connections, handler);
-        return listen(server, binding.host(), binding.port());
+        int port = binding.port() == 0 ? LAST_SHARED_PORT.decrementAndGet() : binding.port();
+        List<io.vertx.core.http.HttpServer> listeners = new ArrayList<>();
+        for (int i = 0; i < listenerCount; i++) {
+            io.vertx.core.http.HttpServer server = loops.createHttpServer(options);
+            serve(server, loops, binding, tls, connections, handler);
+            listen(loops, server, binding.host(), port);
+            listeners.add(server);
+        }
+        return new VertxHttpServer(listeners);
     }
 
     /**
@@ -179,14 +204,15 @@ public final class VertxHttpServer implements HttpServer {
         });
     }
 
-    private static VertxHttpServer listen(io.vertx.core.http.HttpServer server, String host, int port)
+    /** Each deployment gets the next event loop. */
+    private static void listen(Vertx loops, io.vertx.core.http.HttpServer server, String host, int port)
             throws OperatingFault {
+        String address = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
         try {
-            server.listen(port, host.startsWith("[") ? host.substring(1, host.length() - 1) : host)
+            loops.deployVerticle(context -> server.listen(port, address))
                     .toCompletionStage()
                     .toCompletableFuture()
                     .get();
-            return new VertxHttpServer(server);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new OperatingFault("interrupted before the HTTP server listened", e);
@@ -194,7 +220,7 @@ public final class VertxHttpServer implements HttpServer {
             Throwable cause = e.getCause();
             throw new OperatingFault(
                     cause instanceof BindException || cause instanceof IOException
-                            ? "cannot listen on " + host + ":" + port + " (" + cause.getMessage()
+                            ? "cannot listen on " + host + ":" + Math.max(0, port) + " (" + cause.getMessage()
                                     + "): name another port"
                             : "the HTTP server does not start: " + cause,
                     e);
@@ -244,16 +270,19 @@ public final class VertxHttpServer implements HttpServer {
 
     /** New connections use {@code tls}; open ones go on. */
     public void renew(HttpTls tls) throws OperatingFault {
-        HttpTls.await(server.updateSSLOptions(tls.ofServer(), true));
+        for (io.vertx.core.http.HttpServer server : listeners) {
+            HttpTls.await(server.updateSSLOptions(tls.ofServer(), true));
+        }
     }
 
     @Override
     public int port() {
-        return server.actualPort();
+        return listeners.get(0).actualPort();
     }
 
     @Override
     public void close() {
-        server.close().toCompletionStage().toCompletableFuture().join();
+        listeners.forEach(server ->
+                server.close().toCompletionStage().toCompletableFuture().join());
     }
 }

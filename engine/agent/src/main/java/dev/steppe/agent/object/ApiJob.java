@@ -143,6 +143,16 @@ public record ApiJob(
         }
     }
 
+    /**
+     * What became of one of several jobs in a request.
+     *
+     * @param status of the response that the job would have got alone
+     * @param result null unless it was accepted
+     * @param error empty if it was
+     */
+    @Schema("JobOutcome")
+    public record Outcome(int status, @Nullable Changed result, String error) {}
+
     /** The response to a dispatch. */
     @Schema("JobDispatched")
     public record Dispatched(@JsonUnwrapped Changed change, String dispatchedJobId, long jobCreateIndex) {}

@@ -6,11 +6,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +58,19 @@ public final class ApiJson {
 
     /** The JSON of {@code value}, which may be a tree already. */
     public static JsonNode tree(Object value) {
+        if (value instanceof String text) { // Filters convert a field of every row.
+            return TextNode.valueOf(text);
+        }
         return value instanceof JsonNode tree ? tree : MAPPER.valueToTree(value);
+    }
+
+    /** The names of the fields that a record has in JSON. */
+    public static Set<String> fieldsOf(Class<?> record) {
+        Set<String> fields = new HashSet<>();
+        for (Component component : Component.allOf(record)) {
+            fields.addAll(component.isUnwrapped() ? fieldsOf((Class<?>) component.type()) : Set.of(component.field()));
+        }
+        return fields;
     }
 
     /** The same, for a reader that looks at {@code fields} only: other fields may be missing. */

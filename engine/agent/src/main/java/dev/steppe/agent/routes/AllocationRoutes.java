@@ -15,6 +15,7 @@ import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
+import dev.steppe.agent.state.OrderedRows;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
@@ -83,17 +84,22 @@ final class AllocationRoutes {
                 state,
                 () -> {
                     AllocationWriter writer = new AllocationWriter(state.rows());
-                    Stream<Listed> rows = stored(call, state, prefix).map(row -> new Listed(row, null));
+                    Listing<Listed> listing = new Listing<>(
+                            ApiAllocation.class,
+                            row -> place(row.row().id()),
+                            row -> writer.stub(row.join(writer), hasResources, hasTaskStates),
+                            names -> writer.fields(names).compose(row -> row.join(writer)));
                     if (ArchiveReads.searches(call, prefix) && isEmpty(stored(call, state, prefix))) {
-                        rows = ArchiveReads.matching(call, state.view(), prefix)
-                                .map(collected -> new Listed(collected.row(), collected));
+                        Stream<CollectedAllocation> collected = ArchiveReads.matching(call, state.view(), prefix);
+                        return listing.write(collected.map(row -> new Listed(row.row(), row)), call.query());
                     }
-                    return new Listing<Listed>(
-                                    ApiAllocation.class,
-                                    Listed::place,
-                                    row -> writer.stub(row.join(writer), hasResources, hasTaskStates),
-                                    row -> writer.allocation(row.join(writer)))
-                            .write(rows, call.query());
+                    StateContent content = state.view().content();
+                    IntStream ordinals = new OrderedRows(content::allocationFrom)
+                            .fromToken(
+                                    call.query(),
+                                    at -> place(content.allocationCursorAt(at).id()));
+                    return listing.writeFromToken(
+                            named(call, content, prefix, ordinals).map(row -> new Listed(row, null)), call.query());
                 },
                 Table.ALLOCATIONS);
         List<Destination> others =
@@ -114,10 +120,6 @@ final class AllocationRoutes {
 
     /** A row of the state, or of the archive. */
     private record Listed(Allocation row, @Nullable CollectedAllocation collected) {
-        String place() {
-            return Listing.place(row.id().term()) + Listing.place(row.id().sequence());
-        }
-
         AllocationWriter.Joined join(AllocationWriter writer) {
             return collected == null ? writer.join(row) : writer.join(collected);
         }
@@ -127,12 +129,18 @@ final class AllocationRoutes {
         return rows.findAny().isEmpty();
     }
 
+    private static String place(AllocationId id) {
+        return Listing.place(id.term()) + Listing.place(id.sequence());
+    }
+
     private static Stream<Allocation> stored(Call call, RegionState state, IdPrefix prefix) {
-        Predicate<String> namespaces = call.namespaces(Capability.READ_JOB);
         StateContent content = state.view().content();
-        return IntStream.iterate(
-                        content.allocationFrom(0), at -> at != StateContent.NONE, at -> content.allocationFrom(at + 1))
-                .mapToObj(content::allocationCursorAt)
+        return named(call, content, prefix, new OrderedRows(content::allocationFrom).all());
+    }
+
+    private static Stream<Allocation> named(Call call, StateContent content, IdPrefix prefix, IntStream ordinals) {
+        Predicate<String> namespaces = call.namespaces(Capability.READ_JOB);
+        return ordinals.mapToObj(content::allocationCursorAt)
                 .filter(row -> namespaces.test(row.job().namespace()))
                 .filter(row -> prefix.matches(row.id()))
                 .map(AllocationCursor::record);

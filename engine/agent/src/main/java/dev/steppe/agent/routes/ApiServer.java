@@ -3,7 +3,7 @@ package dev.steppe.agent.routes;
 import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
 import static dev.steppe.agent.http.HttpStatus.METHOD_NOT_ALLOWED;
 import static dev.steppe.agent.http.HttpStatus.OK;
-import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
+import static dev.steppe.agent.routes.ApiWorkers.compute;
 
 import dev.steppe.agent.audit.AuditTrail;
 import dev.steppe.agent.http.ApiPaths;
@@ -15,7 +15,6 @@ import dev.steppe.agent.http.HttpServer.Request;
 import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.HttpTls;
 import dev.steppe.agent.http.LoopbackGuard;
-import dev.steppe.agent.http.MemoryBudget;
 import dev.steppe.agent.http.OpenConnections;
 import dev.steppe.agent.http.Provenance;
 import dev.steppe.agent.http.Query;
@@ -54,8 +53,6 @@ import dev.steppe.gateway.Predecessor;
 import dev.steppe.jobspec.JobRequest;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.acl.Rights;
-import dev.steppe.runtime.HaltSwitch;
-import dev.steppe.runtime.NamedThreads;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -63,8 +60,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -77,17 +72,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The HTTP API of the regions of one process, each on a port of its own; every port reaches every region. Requests
  * about tasks on other machines, and those for regions elsewhere, are forwarded. Requests are read by event loops and
- * answered by a few workers. Job files, large bodies and the files of tasks have threads of their own, so that they
- * hold up nothing else. Thread-safe.
+ * answered by {@link ApiWorkers}; the files of tasks have threads of their own. Thread-safe.
  */
 public final class ApiServer implements AutoCloseable {
-    private static final int WORKERS = 2;
-    /** Requests that may wait for a worker. */
-    private static final int QUEUE_MAX = 10_000;
-
-    /** The same for the thread of job files, and for that of large bodies. */
-    private static final int SLOW_QUEUE_MAX = 256;
-
     private static final int FILE_THREADS = 4;
     private static final int HELD_MAX = 20_000;
 
@@ -98,9 +85,7 @@ public final class ApiServer implements AutoCloseable {
     private final FeedExecutor catalogs = new FeedExecutor("api-catalog", 1);
     private final FeedExecutor changes = new FeedExecutor("api-changes", 1);
     private final FeedExecutor events = new FeedExecutor("api-events", 1);
-    private final ThreadPoolExecutor workers = pool("api", WORKERS, QUEUE_MAX);
-    private final ThreadPoolExecutor jobFiles = pool("api-hcl", 1, SLOW_QUEUE_MAX);
-    private final ThreadPoolExecutor largeBodies = pool("api-large", 1, SLOW_QUEUE_MAX);
+    private final ApiWorkers workers = new ApiWorkers(Runtime.getRuntime().availableProcessors());
     private final Vertx loops = VertxHttpServer.loops();
     private final @Nullable HttpTls tls;
     private final Forwarder forwarder;
@@ -136,7 +121,7 @@ public final class ApiServer implements AutoCloseable {
         forwarding = new Forwarding(
                 forwarder, tls != null && options.clientCertificates() == ClientCertificates.OF_OPERATORS);
         repeatedWrites = new RepeatedWrites(wallClock, poller);
-        reads = new ReadDispatcher((exchanges, work) -> compute(workers, exchanges, work));
+        reads = new ReadDispatcher((exchanges, work) -> compute(workers.reads(), exchanges, work), workers.scans());
         AtomicInteger freeReads = new AtomicInteger(HELD_MAX);
         List<Region> followed = new ArrayList<>();
         for (RegionAccess access : accesses) {
@@ -146,7 +131,12 @@ public final class ApiServer implements AutoCloseable {
             access.onViews(feed::onView);
             feed.catchUp();
             followed.add(new Region(
-                    access, feed, new ReadBarrier(access, feed), blockingQueries, new ResponseCache(), workers));
+                    access,
+                    feed,
+                    new ReadBarrier(access, feed),
+                    blockingQueries,
+                    new ResponseCache(),
+                    workers.writes()));
         }
         identities = new IdentityServices(followed, options.identities(), wallClock, feeds);
         tokens = new TokenCheck(options.acl(), followed, identities, wallClock, feeds);
@@ -159,7 +149,7 @@ public final class ApiServer implements AutoCloseable {
                         () -> checkCurrent(region), 0, ReadBarrier.TICK_MS, TimeUnit.MILLISECONDS);
             }
         }
-        HttpMetrics http = new HttpMetrics(connections, this::waitingCount, () -> HELD_MAX - freeReads.get());
+        HttpMetrics http = new HttpMetrics(connections, workers::waitingCount, () -> HELD_MAX - freeReads.get());
         routes = ApiRoutes.table(
                 regions,
                 EventStreams.startAll(regions, changes, events),
@@ -170,22 +160,6 @@ public final class ApiServer implements AutoCloseable {
                 identities);
         audit = options.audit() == null ? null : new AuditTrail(options.audit(), routes, tokens::rights);
         repeat(this::warn, CERTIFICATE_CHECK_SECONDS);
-    }
-
-    private static ThreadPoolExecutor pool(String name, int threadCount, int queueMax) {
-        return new ThreadPoolExecutor(
-                threadCount,
-                threadCount,
-                0,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(queueMax),
-                new NamedThreads(name, HaltSwitch.log()));
-    }
-
-    private int waitingCount() {
-        return workers.getQueue().size()
-                + jobFiles.getQueue().size()
-                + largeBodies.getQueue().size();
     }
 
     private void repeat(Runnable task, long periodSeconds) {
@@ -247,7 +221,7 @@ public final class ApiServer implements AutoCloseable {
                         return;
                     }
                     if (UiHandler.serves(request.path())) {
-                        compute(workers, List.of(exchange), () -> servePage(own, request, exchange));
+                        compute(workers.reads(), List.of(exchange), () -> servePage(own, request, exchange));
                         return;
                     }
                     serveFromCache(own, request, own.barrier().readIndex(), exchange);
@@ -293,26 +267,8 @@ public final class ApiServer implements AutoCloseable {
         servers.values().forEach(HttpServer::close);
         VertxHttpServer.close(loops);
         identities.close();
-        List.of(workers, jobFiles, largeBodies, files, catalogs, changes, events, feeds)
-                .forEach(ThreadPoolExecutor::shutdownNow);
-    }
-
-    private Executor executorFor(Request request) {
-        int bodyBytes = request.body().bytes().length;
-        if (bodyBytes > 0 && RouteTable.spells(request.path(), ParseRoute.PATH)) {
-            return jobFiles;
-        }
-        return bodyBytes > MemoryBudget.SMALL_MAX_BYTES ? largeBodies : workers;
-    }
-
-    /** Computes responses on {@code executor}, or refuses the requests if too many wait. */
-    private static void compute(Executor executor, List<Exchange> exchanges, Runnable work) {
-        try {
-            executor.execute(work);
-        } catch (RejectedExecutionException full) {
-            Response refusal = Response.text(UNAVAILABLE, "the server is busy: try again");
-            exchanges.forEach(exchange -> exchange.respond(refusal));
-        }
+        workers.close();
+        List.of(files, catalogs, changes, events, feeds).forEach(ThreadPoolExecutor::shutdownNow);
     }
 
     private void servePage(Region own, Request request, Exchange exchange) {
@@ -367,14 +323,16 @@ public final class ApiServer implements AutoCloseable {
     }
 
     private void enqueue(Region own, Request request, ReadIndex readIndex, Exchange exchange) {
-        Executor executor = executorFor(request);
-        compute(executor, List.of(exchange), () -> {
-            if (audit == null) {
-                handle(own, request, readIndex, exchange);
-            } else {
-                audit.admit(own, request, exchange, executor, audited -> handle(own, request, readIndex, audited));
-            }
-        });
+        compute(workers.of(request), List.of(exchange), () -> auditAndHandle(own, request, readIndex, exchange));
+    }
+
+    private void auditAndHandle(Region own, Request request, ReadIndex readIndex, Exchange exchange) {
+        if (audit == null) {
+            handle(own, request, readIndex, exchange);
+        } else {
+            audit.admit(
+                    own, request, exchange, workers.of(request), audited -> handle(own, request, readIndex, audited));
+        }
     }
 
     private void handle(Region own, Request request, ReadIndex ownIndex, Exchange exchange) {
@@ -422,7 +380,7 @@ public final class ApiServer implements AutoCloseable {
             ReadIndex readIndex = target.name().equals(own.name())
                     ? ownIndex
                     : target.barrier().readIndex();
-            Routed routed = new Routed(route, call, passed.warnings(), request, readIndex);
+            Routed routed = new Routed(route, call, passed.warnings(), request, exchange, readIndex);
             after(consistency.onArrival(route, call, readIndex), routed, exchange, this::lookUpToken);
         } catch (RuntimeException | StackOverflowError fault) {
             exchange.respond(Responses.refusal(fault));
@@ -438,11 +396,12 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
-    /** A request for a region of this process. */
-    private record Routed(Route route, Call call, List<String> warnings, Request request, ReadIndex readIndex) {
+    /** A request for a region of this process; {@code sender} is the exchange with which it arrived. */
+    private record Routed(
+            Route route, Call call, List<String> warnings, Request request, Exchange sender, ReadIndex readIndex) {
         /** The token may have been created or deleted while the request waited. */
         Routed resumed(ReadIndex newIndex) {
-            return new Routed(route, call.withCurrentRights(), warnings, request, newIndex);
+            return new Routed(route, call.withCurrentRights(), warnings, request, sender, newIndex);
         }
     }
 
@@ -456,7 +415,7 @@ public final class ApiServer implements AutoCloseable {
             step.accept(routed, exchange);
             return;
         }
-        wait.whenComplete((readIndex, refusal) -> compute(executorFor(routed.request()), List.of(exchange), () -> {
+        wait.whenComplete((readIndex, refusal) -> compute(workers.of(routed.request()), List.of(exchange), () -> {
             try {
                 if (refusal == null) {
                     step.accept(routed.resumed(readIndex), exchange);
@@ -548,6 +507,18 @@ public final class ApiServer implements AutoCloseable {
             respond(write.write().apply(call), call, warnings, exchange);
         } else if (endpoint instanceof Route.Streaming streaming) {
             streaming.start().begin(call, exchange);
+        } else if (endpoint instanceof Route.Bulk bulk) {
+            Region region = call.region();
+            new BulkRequest(
+                            routed.request(),
+                            bulk.path(),
+                            routed.sender(),
+                            workers.writes(),
+                            (part, collector) -> auditAndHandle(
+                                    region, part, region.barrier().readIndex(), collector))
+                    .serve()
+                    .whenComplete(
+                            (response, fault) -> exchange.respond(fault == null ? response : Responses.refusal(fault)));
         }
     }
 

@@ -18,6 +18,7 @@ import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
+import dev.steppe.agent.state.OrderedRows;
 import dev.steppe.agent.state.RefusalResponses.Operation;
 import dev.steppe.agent.state.Region.Done;
 import dev.steppe.agent.state.RegionState;
@@ -46,6 +47,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Routes of deployments. */
 final class DeploymentRoutes {
@@ -114,22 +116,19 @@ final class DeploymentRoutes {
                 state,
                 () -> {
                     Predicate<String> namespaces = call.namespaces(Capability.READ_JOB);
-                    List<Deployment> rows = new ArrayList<>();
                     StateContent content = state.view().content();
-                    for (int at = content.deploymentFrom(0);
-                            at != StateContent.NONE;
-                            at = content.deploymentFrom(at + 1)) {
-                        Deployment row = content.deploymentAt(at);
-                        if (isWanted.test(row)
-                                && namespaces.test(row.job().namespace())
-                                && prefix.matchesDeployment(row.id())) {
-                            rows.add(row);
-                        }
-                    }
+                    Stream<Deployment> rows = new OrderedRows(content::deploymentFrom)
+                            .fromToken(
+                                    call.query(),
+                                    at -> Listing.place(content.deploymentAt(at).id()))
+                            .mapToObj(content::deploymentAt)
+                            .filter(row -> isWanted.test(row)
+                                    && namespaces.test(row.job().namespace())
+                                    && prefix.matchesDeployment(row.id()));
                     DeploymentWriter writer = new DeploymentWriter(state.rows());
                     return Listing.<Deployment>of(
                                     ApiDeployment.class, row -> Listing.place(row.id()), writer::deployment)
-                            .write(rows.stream(), call.query());
+                            .writeFromToken(rows, call.query());
                 },
                 Table.DEPLOYMENTS);
     }

@@ -19,6 +19,7 @@ import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
+import dev.steppe.agent.state.OrderedRows;
 import dev.steppe.agent.state.RefusalResponses.Operation;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
@@ -36,6 +37,8 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Routes of evaluations. */
 final class EvaluationRoutes {
@@ -84,23 +87,23 @@ final class EvaluationRoutes {
                         .shared());
     }
 
-    private static List<Evaluation> named(Call call, RegionState state) {
+    /** Those of the rows at {@code ordinals} that the query names. */
+    private static Stream<Evaluation> named(Call call, RegionState state, IntStream ordinals) {
         IdPrefix prefix = Prefixes.of(call);
         Predicate<String> namespaces = call.namespaces(Capability.READ_JOB);
         String job = call.query().text("job");
         String status = call.query().text("status");
-        List<Evaluation> rows = new ArrayList<>();
-        StateContent content = state.view().content();
-        for (int at = content.evaluationFrom(0); at != StateContent.NONE; at = content.evaluationFrom(at + 1)) {
-            EvaluationView row = content.evaluationViewAt(at);
-            boolean isNamed = namespaces.test(row.job().namespace())
-                    && (job.isEmpty() || job.equals(row.job().id()))
-                    && (status.isEmpty() || status.equals(row.status().name().toLowerCase(Locale.ROOT)));
-            if (isNamed && prefix.matchesEvaluation(row.id())) {
-                rows.add(row.record());
-            }
-        }
-        return rows;
+        return ordinals.mapToObj(state.view().content()::evaluationViewAt)
+                .filter(row -> namespaces.test(row.job().namespace())
+                        && (job.isEmpty() || job.equals(row.job().id()))
+                        && (status.isEmpty()
+                                || status.equals(row.status().name().toLowerCase(Locale.ROOT)))
+                        && prefix.matchesEvaluation(row.id()))
+                .map(EvaluationView::record);
+    }
+
+    private static OrderedRows table(RegionState state) {
+        return new OrderedRows(state.view().content()::evaluationFrom);
     }
 
     private static Found list(Call call, RegionState state) {
@@ -108,9 +111,15 @@ final class EvaluationRoutes {
                 state,
                 () -> {
                     EvaluationWriter writer = new EvaluationWriter(state.rows());
+                    StateContent content = state.view().content();
+                    IntStream ordinals = table(state)
+                            .fromToken(
+                                    call.query(),
+                                    at -> Listing.place(
+                                            content.evaluationViewAt(at).id()));
                     return Listing.<Evaluation>of(
                                     ApiEvaluation.class, row -> Listing.place(row.id()), writer::evaluation)
-                            .write(named(call, state).stream(), call.query());
+                            .writeFromToken(named(call, state, ordinals), call.query());
                 },
                 Table.EVALUATIONS);
     }
@@ -137,7 +146,7 @@ final class EvaluationRoutes {
         if (!filter.isEmpty()) {
             EvaluationWriter writer = new EvaluationWriter(state.rows());
             Predicate<Object> selected = Filter.of(filter, ApiEvaluation.class);
-            named(call, state).stream()
+            named(call, state, table(state).all())
                     .filter(row -> !state.view().hasAllocationsOf(row) && selected.test(writer.evaluation(row)))
                     .limit(DELETED_MAX)
                     .forEach(row -> ids.add(row.id()));
@@ -154,15 +163,15 @@ final class EvaluationRoutes {
     }
 
     private static Found count(Call call, RegionState state) {
-        return Found.of(
+        return Found.list(
                 state,
                 () -> {
                     EvaluationWriter writer = new EvaluationWriter(state.rows());
                     Predicate<Object> filter = Filter.of(call.query().text("filter"), ApiEvaluation.class);
-                    long count = named(call, state).stream()
+                    long count = named(call, state, table(state).all())
                             .filter(row -> filter.test(writer.evaluation(row)))
                             .count();
-                    return new ApiEvaluation.Count(count);
+                    return new Found.Body(new ApiEvaluation.Count(count), "");
                 },
                 Table.EVALUATIONS);
     }

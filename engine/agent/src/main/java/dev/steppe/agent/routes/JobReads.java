@@ -9,6 +9,7 @@ import dev.steppe.agent.api.Children;
 import dev.steppe.agent.api.DeploymentWriter;
 import dev.steppe.agent.api.DiffWriter;
 import dev.steppe.agent.api.EvaluationWriter;
+import dev.steppe.agent.api.JobFields;
 import dev.steppe.agent.api.JobProgress;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.Query;
@@ -24,6 +25,7 @@ import dev.steppe.agent.routing.Listing;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
+import dev.steppe.agent.state.OrderedRows;
 import dev.steppe.agent.state.RefusalResponses;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
@@ -43,12 +45,11 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
-import java.util.PriorityQueue;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -127,11 +128,11 @@ final class JobReads {
                                     row -> place(row.key()),
                                     row -> writer.stub(
                                             row, children, call.query().flag("meta")),
-                                    // A filter on the whole job would reveal it to a token that may only list it.
-                                    row -> readable.test(row.key().namespace())
-                                            ? writer.job(row)
-                                            : writer.stub(row, children, true))
-                            .write(jobs(call, state), call.query());
+                                    names -> filtered(
+                                            new JobFields(writer, names),
+                                            readable,
+                                            row -> writer.stub(row, children, true)))
+                            .writeFromToken(jobs(call, state), call.query());
                 },
                 Table.JOBS,
                 Table.ALLOCATIONS,
@@ -142,33 +143,48 @@ final class JobReads {
         return key.namespace() + " " + key.id(); // No name has a space.
     }
 
-    /**
-     * The jobs that a request for a list names, ordered by namespace and id. A heap orders them on demand, so a page
-     * costs one pass over the keys.
-     */
+    /** A filter on the whole job would reveal it to a token that may only list it. */
+    private static Function<JobVersion, ?> filtered(
+            JobFields whole, Predicate<String> readable, Function<JobVersion, ?> stub) {
+        return row -> readable.test(row.key().namespace()) ? whole.apply(row) : stub.apply(row);
+    }
+
+    /** The jobs that a request for a list names, in its direction and from its token on. */
     private static Stream<JobVersion> jobs(Call call, RegionState state) {
         Predicate<String> namespaces = call.namespaces(Capability.LIST_JOBS);
         String prefix = call.query().text("prefix");
         String search = call.query().text("search").toLowerCase(Locale.ROOT);
-        String from = call.query().flag("reverse") ? "" : call.query().text("next_token");
         String pool = call.path("pool");
-        StateContent content = state.view().content();
-        List<JobKey> keys = new ArrayList<>();
-        for (int at = content.jobFrom(0); at != StateContent.NONE; at = content.jobFrom(at + 1)) {
-            JobKey key = content.jobKeyAt(at);
-            if (namespaces.test(key.namespace())
-                    && key.id().startsWith(prefix)
-                    && (search.isEmpty() || key.id().toLowerCase(Locale.ROOT).contains(search))
-                    && (from.isEmpty() || place(key).compareTo(from) >= 0)) {
-                keys.add(key);
-            }
-        }
-        PriorityQueue<JobKey> heap = new PriorityQueue<>(keys);
-        return Stream.generate(heap::remove)
-                .limit(keys.size())
+        List<JobKey> keys = range(call.region().feed().jobKeys(state), call.query());
+        boolean isReversed = call.query().flag("reverse");
+        return IntStream.range(0, keys.size())
+                .mapToObj(i -> keys.get(isReversed ? keys.size() - 1 - i : i))
+                .filter(key -> namespaces.test(key.namespace()) && key.id().startsWith(prefix))
+                .filter(key ->
+                        search.isEmpty() || key.id().toLowerCase(Locale.ROOT).contains(search))
                 .map(writer(state)::newest)
-                .filter(Objects::nonNull)
-                .filter(row -> pool.isEmpty() || pool.equals(row.spec().nodePool()));
+                .filter(row ->
+                        row != null && (pool.isEmpty() || pool.equals(row.spec().nodePool())));
+    }
+
+    /** Cuts off the keys before the token, and those that are outside the namespace or its prefix. */
+    private static List<JobKey> range(List<JobKey> all, Query query) {
+        List<JobKey> keys = all;
+        if (!query.namespace().equals("*")) {
+            String start = query.namespace() + " " + query.text("prefix");
+            keys = keys.subList(firstOf(keys, place -> place.compareTo(start) >= 0), keys.size());
+            keys = keys.subList(0, firstOf(keys, place -> !place.startsWith(start)));
+        }
+        String token = query.text("next_token");
+        return query.flag("reverse") && !token.isEmpty()
+                ? keys.subList(0, firstOf(keys, place -> place.compareTo(token) > 0))
+                : keys.subList(firstOf(keys, place -> place.compareTo(token) >= 0), keys.size());
+    }
+
+    /** The position of the first key whose place {@code isReached} accepts, as it does all later ones. */
+    private static int firstOf(List<JobKey> keys, Predicate<String> isReached) {
+        return new OrderedRows(at -> at < keys.size() ? at : StateContent.NONE)
+                .afterLastBefore(at -> isReached.test(place(keys.get(at))));
     }
 
     /** Reads the job that the path names. */

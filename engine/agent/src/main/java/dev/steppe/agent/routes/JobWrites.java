@@ -119,6 +119,14 @@ final class JobWrites {
                         .reading(JOB_FIELDS)
                         .reading(SUBMISSION_FIELDS)
                         .reading(PRESERVATION_FIELDS),
+                new Route(
+                                "PUT",
+                                BulkRequest.PATH,
+                                "submits several jobs, each with its own result",
+                                List.of(),
+                                ApiJob.Outcome[].class,
+                                new Route.Bulk("/v1/jobs"))
+                        .needs(Rule.anywhere(Capability.REGISTER_JOB)),
                 Route.write("PUT", "/v1/job/{job}", "submits a job", ApiJob.Changed.class, this::submit)
                         .needs(submitting(Capability.REGISTER_JOB))
                         .reading(JOB_FIELDS)

@@ -140,7 +140,7 @@ final class NodeRoutes {
                                             row,
                                             call.query().flag("os"),
                                             call.query().flag("resources")),
-                                    writer::node)
+                                    writer::fields)
                             .write(rows.stream(), call.query());
                 },
                 Table.NODES);

@@ -213,7 +213,7 @@ final class ServiceRoutes {
                 : Found.of(state, () -> byId(catalog(call).instancesOf(row.id()), call), Table.SERVICES);
     }
 
-    private static JsonNode byId(List<ApiService> instances, Call call) {
+    private static Object byId(List<ApiService> instances, Call call) {
         return JsonList.of(instances.stream().sorted(Comparator.comparing(ApiService::id)), call.query());
     }
 

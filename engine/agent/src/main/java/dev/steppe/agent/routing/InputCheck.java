@@ -63,7 +63,7 @@ public final class InputCheck {
     public static Passed of(Route route, Map<String, String> path, Query query, Content body) {
         InputCheck check = new InputCheck(route, path, query);
         check.parameters();
-        if (body.bytes().length > 0) {
+        if (body.bytes().length > 0 && !(route.endpoint() instanceof Route.Bulk)) { // Its parts are checked one by one.
             check.body(body);
         }
         return new Passed(check.query, List.copyOf(check.warnings), check.options);

@@ -1,14 +1,12 @@
 package dev.steppe.agent.routing;
 
-import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.util.RawValue;
 import dev.steppe.agent.http.Query;
-import dev.steppe.agent.http.RequestRefused;
 import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.stream.Stream;
 
 /**
@@ -17,7 +15,10 @@ import java.util.stream.Stream;
  */
 public final class JsonList {
     /** A worker holds the text three times while it builds the response. */
-    static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
+    static final long PAGE_MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
+    /** A longer list without pages is streamed. A shorter one is a whole response, which equal requests can share. */
+    private static final long WHOLE_MAX_BYTES = Math.min(8 << 20, PAGE_MAX_BYTES);
 
     private final ArrayNode rows = JsonNodeFactory.instance.arrayNode();
     private final boolean isPretty;
@@ -29,14 +30,19 @@ public final class JsonList {
         this.maxBytes = maxBytes;
     }
 
-    /** The rows of a route that has no pages; refuses them if they do not fit. */
-    public static JsonNode of(Stream<?> rows, Query query) {
-        JsonList list = new JsonList(query, MAX_BYTES);
-        rows.forEachOrdered(row -> {
-            if (!list.offer(row)) {
-                throw list.tooLarge();
+    /** All rows, as the body of a read: their JSON, or a {@link LongList} if they are too many for one response. */
+    public static Object of(Stream<?> rows, Query query) {
+        return of(rows.iterator(), query, WHOLE_MAX_BYTES);
+    }
+
+    static Object of(Iterator<?> rows, Query query, long wholeMaxBytes) {
+        JsonList list = new JsonList(query, Long.MAX_VALUE);
+        while (rows.hasNext()) {
+            if (list.bytes > wholeMaxBytes) {
+                return new LongList(list.json(), rows, list.isPretty);
             }
-        });
+            list.offer(rows.next());
+        }
         return list.json();
     }
 
@@ -58,12 +64,5 @@ public final class JsonList {
     /** Can be written, but its rows cannot be looked into. */
     JsonNode json() {
         return rows;
-    }
-
-    RequestRefused tooLarge() {
-        return new RequestRefused(
-                BAD_REQUEST,
-                "this list has more than " + maxBytes + " bytes: read its rows from a list that takes per_page and"
-                        + " filter, or give the agent a larger heap");
     }
 }

@@ -6,7 +6,9 @@ import dev.steppe.agent.state.Found;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -18,12 +20,13 @@ import java.util.stream.Stream;
  * @param schema describes what a filter can refer to
  * @param place the place of a row in the order of the list, as a text that sorts like it
  * @param row writes the row of the list
- * @param whole writes everything that a filter can refer to
+ * @param fields writes at least those fields of a row that a filter names
  */
-public record Listing<T>(Class<?> schema, Function<T, String> place, Function<T, ?> row, Function<T, ?> whole) {
+public record Listing<T>(
+        Class<?> schema, Function<T, String> place, Function<T, ?> row, Function<Set<String>, Function<T, ?>> fields) {
     /** Whose row is also all that a filter can refer to. */
     public static <T> Listing<T> of(Class<?> schema, Function<T, String> place, Function<T, ?> row) {
-        return new Listing<>(schema, place, row, row);
+        return new Listing<>(schema, place, row, names -> row);
     }
 
     /** A number as a text that sorts like it. */
@@ -31,34 +34,39 @@ public record Listing<T>(Class<?> schema, Function<T, String> place, Function<T,
         return HexFormat.of().toHexDigits(number);
     }
 
-    /**
-     * Writes {@code rows}, which are in the order of the list, as the request wants them. Goes no further than to the
-     * end of the page.
-     */
+    /** Writes {@code rows}, which are in the order of the list, as the request wants them. */
     public Found.Body write(Stream<T> rows, Query query) {
-        return write(rows, query, JsonList.MAX_BYTES);
+        return write(rows, query, JsonList.PAGE_MAX_BYTES);
     }
 
-    /** A page ends early at {@code maxBytes}. A request without pages is refused then: it expects every row. */
-    Found.Body write(Stream<T> rows, Query query, long maxBytes) {
-        String filter = query.text("filter");
-        Predicate<Object> wanted = Filter.of(filter, schema);
-        long perPage =
-                query.number("per_page", Long.MAX_VALUE, "Expect a number for `per_page` query string parameter");
-        perPage = perPage == 0 ? Long.MAX_VALUE : perPage;
+    Found.Body write(Stream<T> rows, Query query, long pageMaxBytes) {
         String from = query.text("next_token");
-        boolean isReversed = query.flag("reverse");
-        JsonList page = new JsonList(query, maxBytes);
-        for (T item : (Iterable<T>) (isReversed ? reversed(rows) : rows)::iterator) {
-            int order = from.isEmpty() ? 0 : place.apply(item).compareTo(from);
-            boolean isBefore = isReversed ? order > 0 : order < 0;
-            if (!isBefore && (filter.isBlank() || wanted.test(whole.apply(item)))) {
-                if (page.size() == perPage || !page.offer(row.apply(item))) {
-                    if (perPage == Long.MAX_VALUE) {
-                        throw page.tooLarge();
-                    }
-                    return new Found.Body(page.json(), place.apply(item));
-                }
+        int direction = query.flag("reverse") ? -1 : 1;
+        Stream<T> ordered = direction < 0 ? reversed(rows) : rows;
+        Predicate<T> isPassed =
+                item -> !from.isEmpty() && direction * place.apply(item).compareTo(from) < 0;
+        return writeFromToken(ordered.filter(isPassed.negate()), query, pageMaxBytes);
+    }
+
+    /**
+     * The same for rows that an index delivers in the direction of the request, from its token on. Reads them no
+     * further than to the end of the page.
+     */
+    public Found.Body writeFromToken(Stream<T> rows, Query query) {
+        return writeFromToken(rows, query, JsonList.PAGE_MAX_BYTES);
+    }
+
+    private Found.Body writeFromToken(Stream<T> rows, Query query, long pageMaxBytes) {
+        Stream<T> wanted = rows.filter(Filter.of(query.text("filter"), schema, fields));
+        long perPage = query.number("per_page", 0, "Expect a number for `per_page` query string parameter");
+        if (perPage == 0) {
+            return new Found.Body(JsonList.of(wanted.map(row), query), "");
+        }
+        JsonList page = new JsonList(query, pageMaxBytes);
+        for (Iterator<T> items = wanted.iterator(); items.hasNext(); ) {
+            T item = items.next();
+            if (page.size() == perPage || !page.offer(row.apply(item))) {
+                return new Found.Body(page.json(), place.apply(item));
             }
         }
         return new Found.Body(page.json(), "");

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The OpenAPI document of the API, made of the table of routes and the records that they return. */
 public final class OpenApi {
@@ -53,7 +54,7 @@ public final class OpenApi {
         return new Document("3.0.3", info, paths, Map.of("schemas", schemas.named()));
     }
 
-    private static ObjectNode operation(Route route, ApiSchemas schemas) {
+    private ObjectNode operation(Route route, ApiSchemas schemas) {
         ObjectNode operation = JsonNodeFactory.instance.objectNode();
         operation.put("summary", route.summary());
         ArrayNode parameters = operation.putArray("parameters");
@@ -68,12 +69,13 @@ public final class OpenApi {
             OF_READS.forEach(name -> parameter(parameters, name, "query"));
         }
         route.inputs().parameters().forEach(name -> parameter(parameters, name, "query"));
-        if (!route.inputs().fields().isEmpty()) {
+        ObjectNode body = body(route);
+        if (body != null) {
             operation
                     .putObject("requestBody")
                     .putObject("content")
                     .putObject("application/json")
-                    .set("schema", schema(route.inputs().fields()));
+                    .set("schema", body);
         }
         ObjectNode responses = operation.putObject("responses");
         ObjectNode done = responses.putObject("200").put("description", "done");
@@ -82,6 +84,19 @@ public final class OpenApi {
         }
         responses.putObject("default").put("description", "refused; the text says why");
         return operation;
+    }
+
+    /** Null if the route reads none. */
+    private @Nullable ObjectNode body(Route route) {
+        if (route.endpoint() instanceof Route.Bulk bulk) {
+            Route single = routes.stream()
+                    .filter(other ->
+                            other.path().equals(bulk.path()) && other.method().equals(route.method()))
+                    .findFirst()
+                    .orElseThrow();
+            return JsonNodeFactory.instance.objectNode().put("type", "array").set("items", body(single));
+        }
+        return route.inputs().fields().isEmpty() ? null : schema(route.inputs().fields());
     }
 
     private static void parameter(ArrayNode parameters, String name, String place) {

@@ -14,12 +14,18 @@ import dev.steppe.agent.state.ReadBarrier;
 import dev.steppe.agent.state.ReadBarrier.ReadIndex;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionState;
+import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.agent.state.ResponseCache;
 import dev.steppe.agent.state.ResponseCache.Known;
 import dev.steppe.model.acl.Rights;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,11 +33,20 @@ import org.jspecify.annotations.Nullable;
  * if it still holds. Any thread.
  */
 public final class ReadDispatcher {
-    private final BiConsumer<List<Exchange>, Runnable> workers;
+    /** Each keeps a state on the heap for as long as its client takes. */
+    private static final int LONG_LISTS_MAX = 32;
 
-    /** {@code workers} run what answers these exchanges, or refuse them if there is too much to do. */
-    public ReadDispatcher(BiConsumer<List<Exchange>, Runnable> workers) {
+    private final BiConsumer<List<Exchange>, Runnable> workers;
+    private final Executor scans;
+    private final Semaphore longLists = new Semaphore(LONG_LISTS_MAX);
+
+    /**
+     * {@code workers} run what answers these exchanges, or refuse them if there is too much to do; {@code scans} write
+     * the lists that may read whole tables.
+     */
+    public ReadDispatcher(BiConsumer<List<Exchange>, Runnable> workers, Executor scans) {
         this.workers = workers;
+        this.scans = scans;
     }
 
     /**
@@ -71,10 +86,28 @@ public final class ReadDispatcher {
         return !isStale(call) || call.region().barrier().knowsLeader();
     }
 
-    /** Responds to reads that were held; most of them are equal, so one worker computes them all. */
+    /** Responds to reads that were held; most of them are equal, so one thread computes all of a kind. */
     public void wake(List<BlockingQuery> reads) {
-        workers.accept(
-                reads.stream().map(BlockingQuery::exchange).toList(), () -> reads.forEach(BlockingQuery::response));
+        reads.stream().collect(Collectors.partitioningBy(BlockingQuery::isScan)).forEach((isScan, some) -> {
+            if (!some.isEmpty()) {
+                compute(
+                        isScan,
+                        some.stream().map(BlockingQuery::exchange).toList(),
+                        () -> some.forEach(BlockingQuery::response));
+            }
+        });
+    }
+
+    private void compute(boolean isScan, List<Exchange> exchanges, Runnable work) {
+        if (!isScan) {
+            workers.accept(exchanges, work);
+            return;
+        }
+        try {
+            scans.execute(work);
+        } catch (RejectedExecutionException full) {
+            exchanges.forEach(exchange -> exchange.respond(Responses.refusal(full)));
+        }
     }
 
     /**
@@ -101,17 +134,17 @@ public final class ReadDispatcher {
             return;
         }
         Found found = find(read, call, state);
+        OpenRead open = new OpenRead(read, call, key, exchange, found.isScan());
         if (after == 0 || found.index() > after) {
-            respond(found, new OpenRead(read, call, key, exchange), state);
+            if (found.isScan()) {
+                compute(true, List.of(exchange), () -> respondInNewestState(open));
+            } else {
+                respond(found, open, state);
+            }
             return;
         }
         BlockingQuery query = new BlockingQuery(
-                key,
-                newer -> find(read, call, newer),
-                after,
-                found.interest(),
-                exchange,
-                ending -> onEnd(new OpenRead(read, call, key, exchange), ending));
+                key, newer -> find(read, call, newer), after, found, exchange, ending -> onEnd(open, ending));
         if (isStale(call)) {
             query.allowStale();
         }
@@ -123,14 +156,15 @@ public final class ReadDispatcher {
         exchange.onClosed(giveUp);
     }
 
-    private record OpenRead(Route.Read read, Call call, ResponseCache.Key key, Exchange exchange) {
+    private record OpenRead(Route.Read read, Call call, ResponseCache.Key key, Exchange exchange, boolean isScan) {
         OpenRead withCurrentRights() {
             Call current = call.withCurrentRights();
             return new OpenRead(
                     read,
                     current,
                     new ResponseCache.Key(key.request(), current.rights().fingerprint()),
-                    exchange);
+                    exchange,
+                    isScan);
         }
     }
 
@@ -144,13 +178,13 @@ public final class ReadDispatcher {
         long stateIndex = call.region().feed().state().view().index();
         if (ending == Ending.CHANGED
                 || (isStale(call) && stateIndex >= call.query().index())) {
-            respondToBlocked(query);
+            respondInNewestState(query);
         } else if (!barrier.isCurrent()) {
             query.exchange().respond(Responses.refusal(barrier.refusal()));
         } else {
             barrier.pass().thenAccept(isCurrent -> {
                 if (isCurrent) {
-                    workers.accept(List.of(query.exchange()), () -> respondToBlocked(query));
+                    compute(query.isScan(), List.of(query.exchange()), () -> respondInNewestState(query));
                 } else {
                     query.exchange().respond(Responses.refusal(barrier.refusal()));
                 }
@@ -158,8 +192,9 @@ public final class ReadDispatcher {
         }
     }
 
-    private void respondToBlocked(OpenRead blocked) {
-        OpenRead query = blocked.withCurrentRights();
+    /** An equal request may have been answered while this one waited. */
+    private void respondInNewestState(OpenRead waiting) {
+        OpenRead query = waiting.withCurrentRights();
         try {
             Region region = query.call().region();
             RegionState state = region.feed().state();
@@ -175,34 +210,45 @@ public final class ReadDispatcher {
     }
 
     private void respond(Found found, OpenRead query, RegionState state) {
-        Call call = query.call();
-        Exchange exchange = query.exchange();
-        boolean hasLeader = hasLeader(call);
         Found.Remote remote = found.remote();
         if (remote == null) {
-            Response response = Responses.found(found, call.query(), hasLeader);
-            if (!query.read().tables().isEmpty()) {
-                long tablesIndex = state.changes().of(query.read().tables());
-                call.region()
-                        .responseCache()
-                        .keep(
-                                query.key(),
-                                new Known(
-                                        found.index(),
-                                        query.read().tables(),
-                                        tablesIndex,
-                                        hasLeader,
-                                        response,
-                                        state.raftIndex()));
-            }
-            exchange.respond(forRequest(response, found.index(), call, state));
+            send(found, query, state, !query.read().tables().isEmpty());
+        } else {
+            remote.complete(found)
+                    .thenAccept(
+                            whole -> workers.accept(List.of(query.exchange()), () -> send(whole, query, state, false)));
+        }
+    }
+
+    private void send(Found found, OpenRead query, RegionState state, boolean isShared) {
+        Call call = query.call();
+        boolean hasLeader = hasLeader(call);
+        Found.Body body = found.body().get();
+        if (body.json() instanceof LongList list) {
+            stream(
+                    list,
+                    forRequest(Responses.head(found, "", hasLeader), found.index(), call, state),
+                    query.exchange());
             return;
         }
-        remote.complete(found)
-                .thenAccept(whole -> workers.accept(List.of(exchange), () -> {
-                    Response response = Responses.found(whole, call.query(), hasLeader);
-                    exchange.respond(forRequest(response, whole.index(), call, state));
-                }));
+        Response response = Responses.found(found, body, call.query(), hasLeader);
+        if (isShared) {
+            Set<Table> tables = query.read().tables();
+            Known known = new Known(
+                    found.index(), tables, state.changes().of(tables), hasLeader, response, state.raftIndex());
+            call.region().responseCache().keep(query.key(), known);
+        }
+        query.exchange().respond(forRequest(response, found.index(), call, state));
+    }
+
+    private void stream(LongList list, Response head, Exchange exchange) {
+        if (longLists.tryAcquire()) {
+            list.send(exchange.stream(head.contentType(), head.headers()), scans)
+                    .thenRun(longLists::release);
+        } else {
+            exchange.respond(Response.text(
+                    UNAVAILABLE, LONG_LISTS_MAX + " long lists are being sent already: try again, or use per_page"));
+        }
     }
 
     private static Found find(Route.Read read, Call call, RegionState state) {

@@ -31,16 +31,21 @@ public final class Responses {
 
     private Responses() {}
 
-    /** A result of a read; {@code hasLeader}: whether the region has one. */
-    static Response found(Found found, Query query, boolean hasLeader) {
-        Found.Body body = found.body().get();
+    /** The headers of the result of a read; {@code hasLeader}: whether the region has one. */
+    static Response head(Found found, String nextToken, boolean hasLeader) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("X-Nomad-Index", Long.toString(found.index()));
         headers.put(LAST_CONTACT, "0");
         headers.put("X-Nomad-KnownLeader", Boolean.toString(hasLeader));
-        if (!body.nextToken().isEmpty()) {
-            headers.put("X-Nomad-NextToken", body.nextToken());
+        if (!nextToken.isEmpty()) {
+            headers.put("X-Nomad-NextToken", nextToken);
         }
+        return new Response(OK, JSON, headers, Content.NONE);
+    }
+
+    /** The whole result, whose {@code body} is computed. */
+    static Response found(Found found, Found.Body body, Query query, boolean hasLeader) {
+        Map<String, String> headers = head(found, body.nextToken(), hasLeader).headers();
         return found.isMissing()
                 ? new Response(
                         found.status(),

@@ -78,6 +78,9 @@ public record Route(
     /** Answers without an end. */
     public record Streaming(StreamStart start) implements Endpoint {}
 
+    /** Has the bodies of several requests for {@code path}, each of which is served as if it had come alone. */
+    public record Bulk(String path) implements Endpoint {}
+
     /** Belongs to Nomad's API and is not served; the summary names the missing feature. */
     public record Unserved() implements Endpoint {}
 

@@ -63,6 +63,7 @@ public final class BlockingQueries {
         private final Function<RegionState, Found> read;
         private final long after;
         private final Interest interest;
+        private final boolean isScan;
         private final HttpServer.Exchange exchange;
         private final Consumer<Ending> response;
         private boolean allowsStale;
@@ -76,19 +77,21 @@ public final class BlockingQueries {
          * @param key equal for equal requests
          * @param read repeats the read; must be quick, as only the index of its result is used
          * @param after the index that the client has seen
+         * @param unchanged what the read finds now
          * @param response computes the response and sends it
          */
         public BlockingQuery(
                 ResponseCache.Key key,
                 Function<RegionState, Found> read,
                 long after,
-                Interest interest,
+                Found unchanged,
                 HttpServer.Exchange exchange,
                 Consumer<Ending> response) {
             this.key = key;
             this.read = read;
             this.after = after;
-            this.interest = interest;
+            interest = unchanged.interest();
+            isScan = unchanged.isScan();
             this.exchange = exchange;
             this.response = response;
         }
@@ -96,6 +99,11 @@ public final class BlockingQueries {
         /** Lets the read wait at a server that is not current. Called before it is held. */
         public void allowStale() {
             allowsStale = true;
+        }
+
+        /** See {@link Found#isScan}. */
+        public boolean isScan() {
+            return isScan;
         }
 
         public HttpServer.Exchange exchange() {

@@ -68,13 +68,28 @@ public record Found(
 
     /** A list over these tables. */
     public static Found list(RegionState state, Supplier<Body> body, Table first, Table... others) {
-        Set<Table> tables = EnumSet.of(first, others);
+        return ofTables(state, new Scan(body), EnumSet.of(first, others));
+    }
+
+    private static Found ofTables(RegionState state, Supplier<Body> body, Set<Table> tables) {
         return new Found(OK, state.changes().of(tables), new Tables(tables), body);
+    }
+
+    private record Scan(Supplier<Body> body) implements Supplier<Body> {
+        @Override
+        public Body get() {
+            return body.get();
+        }
+    }
+
+    /** Whether computing the body may read a whole table. */
+    public boolean isScan() {
+        return body instanceof Scan;
     }
 
     /** An object that depends on these tables. */
     public static Found of(RegionState state, Supplier<?> body, Table first, Table... others) {
-        return list(state, () -> new Body(body.get(), ""), first, others);
+        return ofTables(state, () -> new Body(body.get(), ""), EnumSet.of(first, others));
     }
 
     /** An object that belongs to a job, and changed last at {@code index}. */

@@ -45,9 +45,9 @@ final class NodeAllocations {
 
     private void addNewRows(StateView view) {
         StateContent rows = view.content();
-        for (int at = NewRows.firstAllocationAfter(rows, index);
-                at != StateContent.NONE;
-                at = rows.allocationFrom(at + 1)) {
+        int first = new OrderedRows(rows::allocationFrom)
+                .first(at -> rows.allocationCursorAt(at).createIndex() > index);
+        for (int at = first; at != StateContent.NONE; at = rows.allocationFrom(at + 1)) {
             AllocationCursor row = rows.allocationCursorAt(at);
             byNode.computeIfAbsent(row.nodeId(), unused -> new ArrayList<>()).add(row.id());
             idCount++;

@@ -59,6 +59,7 @@ public final class RegionFeed {
     private final List<Consumer<StateView>> followers = new ArrayList<>();
     private final Queue<Awaited> awaited = new ConcurrentLinkedQueue<>();
     private final NodeAllocations nodeAllocations = new NodeAllocations();
+    private final JobOrder jobOrder = new JobOrder();
     private final ScalingPolicies scalingPolicies = new ScalingPolicies();
     private final ServiceCatalog catalog;
     private CatalogChanges catalogChanges = CatalogChanges.NONE;
@@ -90,6 +91,11 @@ public final class RegionFeed {
     /** The allocations of a node in one of the feed's states, ended ones included. Any thread. */
     public List<Allocation> allocationsOn(String nodeId, RegionState shown) {
         return nodeAllocations.on(nodeId, shown.view());
+    }
+
+    /** The keys of the jobs in one of the feed's states, ordered, and perhaps some of later states. Any thread. */
+    public List<JobKey> jobKeys(RegionState shown) {
+        return jobOrder.in(shown.view());
     }
 
     /** The scaling policies in the feed's states. Any thread. */

@@ -22,8 +22,10 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -104,6 +106,24 @@ final class VertxHttpServerTest {
 
     private static String status(Socket socket) throws IOException {
         return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine();
+    }
+
+    @Test
+    void spreadsTheConnectionsOfOnePortOverItsEventLoops() throws Exception {
+        Set<String> threads = ConcurrentHashMap.newKeySet();
+        HttpServer.Handler handler = (request, exchange) -> {
+            threads.add(Thread.currentThread().getName());
+            handle(request, exchange);
+        };
+        VertxHttpServer.Binding binding = new VertxHttpServer.Binding("127.0.0.1", 0, MIB);
+        port = VertxHttpServer.listen(loops, binding, null, new OpenConnections(100, 100), handler, 2)
+                .port();
+
+        for (int i = 0; i < 4; i++) {
+            assertEquals(OK, put(""));
+        }
+
+        assertEquals(2, threads.size(), threads::toString);
     }
 
     @Test

@@ -45,10 +45,10 @@ final class BlockingQueriesTest {
             readCount++;
             return Found.ofJob(job, state.changes().of(RegionState.Table.JOBS), NullNode::getInstance);
         };
-        Found.Interest interest = new Found.OfJob(job);
+        Found unchanged = Found.ofJob(job, after, NullNode::getInstance);
         Runnable giveUp = held.hold(
                 new BlockingQuery(
-                        new ResponseCache.Key(job.id(), ""), read, after, interest, null, ending -> woken.add(name)),
+                        new ResponseCache.Key(job.id(), ""), read, after, unchanged, null, ending -> woken.add(name)),
                 WAIT_MS,
                 () -> at(3));
         settle();

@@ -8,7 +8,6 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
-import dev.steppe.state.StateContent;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -87,18 +86,5 @@ final class NodeAllocationsTest {
         long visitedCount = allocations.visitedCount();
         assertEquals(kept, allocations.on("node", store.view()));
         assertEquals(2, allocations.visitedCount() - visitedCount);
-    }
-
-    @Test
-    void findsTheFirstNewRowAcrossGaps() {
-        add("node", 3);
-        List<Allocation> gap = add("node", 700);
-        Allocation third = add("node", 2).get(0);
-        collect(gap);
-        StateContent rows = store.view().content();
-        assertEquals(0, NewRows.firstAllocationAfter(rows, 0));
-        assertEquals(third, rows.allocationAt(NewRows.firstAllocationAfter(rows, 1)));
-        assertEquals(third, rows.allocationAt(NewRows.firstAllocationAfter(rows, 2)));
-        assertEquals(StateContent.NONE, NewRows.firstAllocationAfter(rows, 3));
     }
 }

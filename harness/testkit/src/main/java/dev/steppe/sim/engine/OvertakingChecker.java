@@ -94,7 +94,8 @@ final class OvertakingChecker {
                         row.createIndex() > round.index() ? !overtakes(row, round, reservations) : !isBatch(row));
                 count = isOvertaken && isFirst(reservations) ? round.overtakenCount() + 1 : 0;
                 sinceMs = count > 1 ? round.overtakenSinceMs() : sinceMs;
-                boolean isBounded = count <= OVERTAKEN_MAX || view.logTimeMs() <= sinceMs + REVIEW_MS;
+                boolean isBounded =
+                        count <= OVERTAKEN_MAX || lastOvertakenMs(round, reservations) <= sinceMs + REVIEW_MS;
                 findings.check(isBounded, "PL21", "later jobs overtake again and again", blocked);
             }
             if (!fitsBeside(row -> !isBatch(row))) {
@@ -102,6 +103,27 @@ final class OvertakingChecker {
             }
             findings.met(EngineMark.WAITED_FOR_BATCH_WORK);
             return new Round(terms, view.index(), backfillEndMs(), count, sinceMs);
+        }
+
+        /**
+         * Not the time of this check, which may be seconds later. Counts the nodes that the job could use, and its
+         * quota.
+         */
+        private long lastOvertakenMs(Round round, Reservations reservations) {
+            Outlook future = Outlook.with(view, row -> !isBatch(row));
+            String quota = QuotaUsage.quotaOf(view, job.key().namespace());
+            return IntStream.range(0, view.nodeCount())
+                    .boxed()
+                    .flatMap(ordinal -> view.liveAllocationsOn(ordinal).stream()
+                            .filter(row -> row.createIndex() > round.index() && overtakes(row, round, reservations))
+                            .filter(row -> couldUse(future, ordinal)
+                                    || !isBatch(row)
+                                    || (!quota.isEmpty()
+                                            && quota.equals(QuotaUsage.quotaOf(
+                                                    view, row.slot().job().namespace())))))
+                    .mapToLong(row -> row.history().createTimeMs())
+                    .max()
+                    .orElse(view.logTimeMs());
         }
 
         /** A job that lacks quota reserves that first, and nodes only afterwards. */
