@@ -61,9 +61,10 @@ final class Reconnection {
                 || !allocation.origin().isOf(job);
     }
 
+    /** One that its client has not reported yet may have ended, so it beats no replacement and loses to none. */
     private void compareWithSuccessors(Allocation original) {
         boolean isBeaten = false;
-        Allocation successor = successorOf(original);
+        Allocation successor = original.status().client() == ClientStatus.UNKNOWN ? null : successorOf(original);
         for (int links = 0; successor != null && links < group.size(); links++) {
             if (!successor.isServerTerminal()) {
                 if (isSuccessorBetter(original, successor)) {
@@ -83,8 +84,7 @@ final class Reconnection {
 
     /** Apply accepts RECONNECTED only while the allocation that was replaced directly is not stopped. */
     private StopReason reasonToStop(Allocation successor) {
-        AllocationId id = successor.previous();
-        Allocation previous = id == null ? null : group.get(id);
+        Allocation previous = successor.previous() == null ? null : group.get(successor.previous());
         return previous != null && !previous.isServerTerminal() ? StopReason.RECONNECTED : StopReason.NOT_NEEDED;
     }
 

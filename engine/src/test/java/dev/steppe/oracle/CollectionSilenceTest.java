@@ -10,11 +10,13 @@ import dev.steppe.command.Command;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.DeploymentChange;
+import dev.steppe.model.placement.Waiting;
 import dev.steppe.model.retention.Cutoffs;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.planner.PlanAttempt;
@@ -177,13 +179,21 @@ final class CollectionSilenceTest {
 
     private void run(long firstSeed, int count) throws OperatingFault {
         for (int i = 0; i < count; i++) {
-            live(firstSeed + i);
+            live(firstSeed + i, true);
         }
         assertTrue(responseCount > 10L * count, "answers " + responseCount);
         assertTrue(removedCount > 10L * count, "removed rows " + removedCount);
     }
 
     private void live(long seed) throws OperatingFault {
+        live(seed, false);
+    }
+
+    /**
+     * {@code blocks}: whether a system job that lacks a node gets its blocked evaluation, as under a leader. Planners
+     * rely on that when a node joins. The seeds of past failures were found without.
+     */
+    private void live(long seed, boolean blocks) throws OperatingFault {
         SplittableRandom random = new SplittableRandom(seed);
         RegionHistory region = new RegionHistory(random);
         region.apply(new Command.RaiseLevel(ApplyRule.NEWEST_LEVEL));
@@ -201,15 +211,20 @@ final class CollectionSilenceTest {
             if (plan != null) {
                 queue.commit(plan, region::apply);
             }
-            region.apply(conclusion(evaluation, attempt));
+            boolean isBlocked = blocks && evaluation.type() == JobType.SYSTEM;
+            region.apply(conclusion(evaluation, attempt, isBlocked ? attempt.waiting() : Waiting.NONE));
         }
     }
 
     private static Command conclusion(Evaluation evaluation, PlanAttempt attempt) {
+        return conclusion(evaluation, attempt, Waiting.NONE);
+    }
+
+    private static Command conclusion(Evaluation evaluation, PlanAttempt attempt, Waiting waiting) {
         return new Command.ConcludeEvaluations(
                 RegionHistory.TERM,
                 List.of(new Command.ConcludeEvaluations.Conclusion(
-                        evaluation.id(), attempt.conclusion(), attempt.snapshotIndex(), attempt.failures())));
+                        evaluation.id(), attempt.conclusion(), attempt.snapshotIndex(), attempt.failures(), waiting)));
     }
 
     private static List<Object> fresh(Evaluation evaluation, StateView view) {

@@ -78,6 +78,26 @@ final class OverlappingEventsTest {
     }
 
     @Test
+    void keepsAReplacementUntilTheReturnedClientHasReportedTheOriginal() {
+        fleet.nodes(2, 8, 0);
+        Job job = awaited(batch("web", 50, 1, 1).withType(JobType.SERVICE), true);
+        fleet.submit(job);
+        Allocation original = fleet.live("web").get(0);
+        fleet.setStatus(NodeStatus.DISCONNECTED, original.nodeId());
+        fleet.advance(60_000);
+        List<Allocation> both = fleet.live("web");
+        assertEquals(2, both.size());
+
+        fleet.setStatus(NodeStatus.READY, original.nodeId());
+        fleet.write(new Command.EvaluateJob(job.key(), false));
+        assertEquals(both, fleet.live("web"));
+
+        fleet.end(original, ClientStatus.RUNNING);
+        fleet.finishShutdowns();
+        assertEquals(List.of(current(original)), fleet.live("web"));
+    }
+
+    @Test
     void keepsAGangDownWhoseMemberFailsForGoodInADrain() {
         fleet.nodes(3, 8, 0);
         Job job = gang(each(batch("gang", 50, 2, 8), group -> group.withReschedule(Reschedule.NEVER)));

@@ -86,7 +86,8 @@ final class OvertakingChecker {
             int count = 0;
             long sinceMs = view.logTimeMs();
             if (round != null && round.terms().equals(terms)) {
-                if (fitsBeside(row -> row.createIndex() > round.index() || !isBatch(row))) {
+                if (fitsBeside(
+                        row -> !isBatch(row) || (row.createIndex() > round.index() && !isBackfill(row, round)))) {
                     return round;
                 }
                 Reservations reservations = new Reservations(view);
@@ -143,17 +144,21 @@ final class OvertakingChecker {
             JobVersion other = JobDemand.versionOf(row, view);
             Allocation previous = row.previous() == null ? null : view.allocation(row.previous());
             boolean staysOnItsNode = previous != null && previous.nodeId().equals(row.nodeId());
-            boolean isBackfill = endMs(row) != 0 && endMs(row) <= round.backfillEndMs();
             return other != null
                     && !other.spec().type().isOnEveryNode()
                     && !staysOnItsNode
-                    && !isBackfill
+                    && !isBackfill(row, round)
                     && reservations.isCertain(
                             blocked,
                             /* holder= */ job,
                             /* job= */ other,
                             row.history().createTimeMs(),
                             round.index());
+        }
+
+        /** Whether it ends no later than the allocations that the round waits for. */
+        private boolean isBackfill(Allocation row, Round round) {
+            return endMs(row) != 0 && endMs(row) <= round.backfillEndMs();
         }
 
         /** Whether no job ahead can hold its quota, or a node that it could use. */
