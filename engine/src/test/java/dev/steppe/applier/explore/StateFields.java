@@ -74,15 +74,20 @@ final class StateFields {
     }
 
     private static boolean isValue(Object value) {
-        return value instanceof Record
+        // Records of the queue may hold its mutable parts, which are equal only to themselves.
+        return (value instanceof Record && !isOfQueue(value.getClass()))
                 || value instanceof Enum<?>
                 || value instanceof String
                 || value instanceof Number
                 || value instanceof Boolean;
     }
 
+    private static boolean isOfQueue(Class<?> type) {
+        return type.getPackageName().endsWith(".queue");
+    }
+
     private void writeFields(Object machine) {
-        Integer before = seen.putIfAbsent(machine, seen.size());
+        Integer before = machine instanceof Record ? null : seen.putIfAbsent(machine, seen.size());
         if (before != null) {
             parts.add(before);
             return;
@@ -102,7 +107,7 @@ final class StateFields {
         }
         List<Field> fields = new ArrayList<>();
         for (Field field : type.getDeclaredFields()) {
-            boolean isDerived = type.getPackageName().endsWith(".queue") && DERIVED.contains(field.getName());
+            boolean isDerived = isOfQueue(type) && DERIVED.contains(field.getName());
             if (!Modifier.isStatic(field.getModifiers()) && !isDerived) {
                 field.setAccessible(true);
                 fields.add(field);
