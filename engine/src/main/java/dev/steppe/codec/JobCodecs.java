@@ -1,5 +1,6 @@
 package dev.steppe.codec;
 
+import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -78,6 +79,12 @@ public final class JobCodecs {
     private static final ValueCodec<Multiregion> MULTIREGION =
             ValueCodec.of(JobCodecs::putMultiregion, JobCodecs::takeMultiregion);
 
+    private static final ValueCodec<SortedMap<String, String>> SHARED_TEXT_MAP = ValueCodec.<String>of(
+                    BasicCodecs.TEXT::put, JobCodecs::takeSharedText)
+            .byName(JobCodecs::takeSharedText);
+    private static final ValueCodec<List<String>> DATACENTERS = immutable(BasicCodecs.TEXTS);
+    private static final ValueCodec<List<Constraint>> CONSTRAINTS = immutable(ConditionCodecs.CONSTRAINTS);
+
     private static final ValueCodec<List<Task>> TASKS = ValueCodec.<Task>of(
                     (task, out) -> {
                         out.text(task.name())
@@ -94,18 +101,18 @@ public final class JobCodecs {
                         RequirementCodecs.LIFE.put(task.life(), out);
                     },
                     in -> new Task(
-                            in.text(),
-                            in.text(),
+                            takeSharedText(in),
+                            takeSharedText(in),
                             in.number(),
                             in.number(),
-                            ConditionCodecs.CONSTRAINTS.take(in),
-                            BasicCodecs.TEXT_MAP.take(in),
-                            BasicCodecs.TEXT_MAP.take(in),
-                            BasicCodecs.OPAQUE.take(in),
-                            BasicCodecs.OPAQUE.take(in),
+                            in.takeShared(CONSTRAINTS),
+                            SHARED_TEXT_MAP.take(in),
+                            SHARED_TEXT_MAP.take(in),
+                            in.takeShared(BasicCodecs.OPAQUE),
+                            in.takeShared(BasicCodecs.OPAQUE),
                             ConditionCodecs.AFFINITIES.take(in),
-                            RequirementCodecs.TASK.take(in),
-                            RequirementCodecs.LIFE.take(in)))
+                            in.takeShared(RequirementCodecs.TASK),
+                            in.takeShared(RequirementCodecs.LIFE)))
             .rows();
 
     static final ValueCodec<List<TaskGroup>> GROUPS = ValueCodec.<TaskGroup>of(
@@ -123,18 +130,18 @@ public final class JobCodecs {
                         RequirementCodecs.GROUP.put(group.needs(), out);
                     },
                     in -> new TaskGroup(
-                            in.text(),
+                            takeSharedText(in),
                             in.number(),
-                            ConditionCodecs.CONSTRAINTS.take(in),
+                            in.takeShared(CONSTRAINTS),
                             TASKS.take(in),
-                            PolicyCodecs.UPDATE.take(in),
+                            in.takeShared(PolicyCodecs.UPDATE),
                             in.number(),
-                            BasicCodecs.TEXT_MAP.take(in),
-                            BasicCodecs.OPAQUE.take(in),
-                            BasicCodecs.OPAQUE.take(in),
-                            ConditionCodecs.PREFERENCES.take(in),
-                            PolicyCodecs.GROUP.take(in),
-                            RequirementCodecs.GROUP.take(in)))
+                            SHARED_TEXT_MAP.take(in),
+                            in.takeShared(BasicCodecs.OPAQUE),
+                            in.takeShared(BasicCodecs.OPAQUE),
+                            in.takeShared(ConditionCodecs.PREFERENCES),
+                            in.takeShared(PolicyCodecs.GROUP),
+                            in.takeShared(RequirementCodecs.GROUP)))
             .rows();
 
     private static final ValueCodec<String> POOL = BasicCodecs.TEXT.unless(Job.DEFAULT_POOL);
@@ -154,6 +161,15 @@ public final class JobCodecs {
     public static final ValueCodec<JobVersion> VERSION = ValueCodec.of(JobCodecs::putVersion, JobCodecs::takeVersion);
 
     private JobCodecs() {}
+
+    private static String takeSharedText(WireReader in) throws MalformedBytes {
+        return in.takeShared(BasicCodecs.TEXT);
+    }
+
+    /** A record keeps such a list as it is, and would copy any other. */
+    private static <T> ValueCodec<List<T>> immutable(ValueCodec<List<T>> codec) {
+        return ValueCodec.of(codec::put, in -> List.copyOf(codec.take(in)));
+    }
 
     /** Writes what stands between name and groups. */
     static void putBeforeGroups(Job job, ValueWriter out) {
@@ -187,15 +203,15 @@ public final class JobCodecs {
                 name,
                 in.number(),
                 in.flag(),
-                BasicCodecs.TEXTS.take(in),
-                ConditionCodecs.CONSTRAINTS.take(in),
-                BasicCodecs.TEXT_MAP.take(in),
+                in.takeShared(DATACENTERS),
+                in.takeShared(CONSTRAINTS),
+                SHARED_TEXT_MAP.take(in),
                 GROUPS.take(in),
                 MULTIREGION.takeOptional(in),
-                BasicCodecs.OPAQUE.take(in),
+                in.takeShared(BasicCodecs.OPAQUE),
                 EnumCodec.JOB_TYPE.take(in),
-                POOL.take(in),
-                ConditionCodecs.PREFERENCES.take(in),
+                in.takeShared(POOL),
+                in.takeShared(ConditionCodecs.PREFERENCES),
                 LINEAGE.take(in));
     }
 

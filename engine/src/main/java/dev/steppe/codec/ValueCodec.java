@@ -60,6 +60,11 @@ public interface ValueCodec<T> {
 
     /** A map by name, in ascending order. */
     default ValueCodec<SortedMap<String, T>> byName() {
+        return byName(WireReader::text);
+    }
+
+    /** The same with another reader of the names. */
+    default ValueCodec<SortedMap<String, T>> byName(Taker<String> name) {
         return of(
                 (rows, out) -> {
                     out.var(rows.size());
@@ -79,7 +84,7 @@ public interface ValueCodec<T> {
                     String[] names = new String[count];
                     Object[] values = new Object[count];
                     for (int i = 0; i < count; i++) {
-                        names[i] = in.text();
+                        names[i] = name.take(in);
                         if (i > 0 && names[i - 1].compareTo(names[i]) >= 0) {
                             throw new MalformedBytes("keys out of order before byte " + in.offset());
                         }

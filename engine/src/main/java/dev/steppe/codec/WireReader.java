@@ -21,6 +21,7 @@ public class WireReader {
     private static final int WINDOW_BYTES = 256;
 
     private final byte[] copy = new byte[WINDOW_BYTES];
+    private final RecentValues recent = new RecentValues();
     private DirectBuffer buffer;
 
     /**
@@ -155,6 +156,13 @@ public class WireReader {
             }
         }
         return shared(text);
+    }
+
+    /** The next value, which must be immutable; mostly the same object as an equal value that was read recently. */
+    <T> T takeShared(ValueCodec<T> codec) throws MalformedBytes {
+        int startOffset = atOffset;
+        T value = codec.take(this);
+        return recent.shared(value, buffer, startOffset, atOffset);
     }
 
     /** Appends the next string to {@code text}; allocates nothing if it is ASCII. */

@@ -51,6 +51,17 @@ final class JobTemplatesTest {
     }
 
     @Test
+    void sharesTheEqualValuesOfJobsThatDiffer() throws MalformedBytes {
+        Job first = read(job("render-1", 500));
+        Job second = read(job("render-2", 600));
+
+        assertEquals(job("render-2", 600), second);
+        assertSame(first.datacenters(), second.datacenters());
+        assertSame(first.groups().get(0).name(), second.groups().get(0).name());
+        assertSame(first.groups().get(0).policies(), second.groups().get(0).policies());
+    }
+
+    @Test
     void checksTheOwnFieldsOfAJobWhoseTemplateIsValid() {
         ValidJobs valid = new ValidJobs();
         Job first = job("a", 500);
