@@ -30,6 +30,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,7 +84,7 @@ final class TaskCheck {
     private final TaskGroup group;
     private final List<TaskLaunch.Port> ports;
     private final TaskLaunch.Network network;
-    private final TaskEnvironment variables;
+    private @Nullable TaskEnvironment variables; // built on demand: most tasks have no target
     /** The names that the tasks of the group set in their own environments, or get when they start. */
     private final Set<String> declared = new TreeSet<>();
 
@@ -95,6 +96,13 @@ final class TaskCheck {
                 .toList();
         group.tasks().forEach(task -> declared.addAll(task.env().keySet()));
         declared.add(TaskApiSocket.VARIABLE);
+        network = new TaskLaunch.Network(TaskNetwork.modeOf(group), null, "", "");
+    }
+
+    private TaskEnvironment variables() {
+        if (variables != null) {
+            return variables;
+        }
         Task bare = group.tasks().get(0).toBuilder()
                 .env(new TreeMap<>())
                 .meta(new TreeMap<>())
@@ -105,16 +113,34 @@ final class TaskCheck {
                 .build();
         AssignedAllocation allocation = new AssignedAllocation(
                 new AllocationId(1, 1), new Allocation.Slot(job.key(), group.name(), 0), withoutMeta, Held.NONE);
-        network = new TaskLaunch.Network(TaskNetwork.modeOf(group), null, "", "");
         NetworkStatus own = network.isHost() ? NetworkStatus.NONE : new NetworkStatus("eth0", "127.0.0.1", "");
         variables =
                 new TaskEnvironment(allocation, bare, NODE, "${node.region}", DIRECTORIES, ports, own, LIMITS, false);
+        return variables;
+    }
+
+    private String replaced(String text) {
+        return text.contains(TARGET) ? variables().replaced(text) : text;
+    }
+
+    /** Without a brace, a config has neither a target nor an escaped one. */
+    private static boolean hasBrace(Object value) {
+        if (value instanceof Map<?, ?> map) {
+            return hasBrace(map.keySet()) || hasBrace(map.values());
+        } else if (value instanceof Collection<?> items) {
+            for (Object item : items) {
+                if (hasBrace(item)) {
+                    return true;
+                }
+            }
+        }
+        return value instanceof String text && text.indexOf('{') >= 0;
     }
 
     /** @param driver null if it is not installed here */
     void task(Task task, GroupSettings.Task settings, @Nullable DriverValidator driver, Findings findings) {
         settings.identities().forEach(identity -> identity(identity, findings));
-        for (TaskRules.Rule rule : TaskRules.of(group, settings, DIRECTORIES, variables)) {
+        for (TaskRules.Rule rule : TaskRules.of(group, settings, DIRECTORIES, this::replaced)) {
             apply(rule, findings);
         }
         if (task.driver().isEmpty()) {
@@ -177,7 +203,7 @@ final class TaskCheck {
 
     /** Refuses an address with targets if no value of theirs could make it one that clients fetch. */
     private void scheme(String field, String source, Findings findings) {
-        String address = variables.replaced(source);
+        String address = replaced(source);
         String known = address.substring(0, Math.max(0, address.indexOf(TARGET)));
         if (!ArtifactDownload.mayBeginWith(known)) {
             findings.add(
@@ -239,7 +265,8 @@ final class TaskCheck {
                 "check",
                 task.name(),
                 settings.user(),
-                TaskOptions.of(variables.replaced(settings.config())),
+                TaskOptions.of(
+                        hasBrace(settings.config()) ? variables().replaced(settings.config()) : settings.config()),
                 task.env(),
                 DIRECTORIES,
                 ports,
@@ -436,7 +463,7 @@ final class TaskCheck {
                     && !target.contains(":")
                     && !declared.contains(target)
                     && Stream.of("NOMAD_META_", "NOMAD_JOB_PARENT_ID").noneMatch(target::startsWith);
-            if ((isOfClient && !variables.has(target))
+            if ((isOfClient && !variables().has(target))
                     || UNKNOWN_ATTRIBUTES.stream().anyMatch(target::startsWith)) {
                 findings.add(Severity.IGNORED, field, "uses " + target + ", to which clients give no value");
             }

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * The rules for a task that need neither a node nor a driver. A client applies them before it starts an allocation, and
@@ -42,15 +43,18 @@ final class TaskRules {
         void run() throws DriverFault, ArtifactFault;
     }
 
-    /** @param variables with paths as the machine sees them */
+    /** @param interpolation replaces targets, with paths as the machine sees them */
     static List<Rule> of(
-            TaskGroup group, GroupSettings.Task task, TaskLaunch.Directories directories, TaskEnvironment variables) {
+            TaskGroup group,
+            GroupSettings.Task task,
+            TaskLaunch.Directories directories,
+            UnaryOperator<String> interpolation) {
         List<Rule> rules = new ArrayList<>();
         for (int i = 0; i < task.artifacts().size(); i++) {
             Artifact artifact = task.artifacts().get(i);
             rules.add(new Rule("Artifacts[" + i + "]", Severity.UNSUPPORTED, () -> {
-                download(artifact, variables);
-                confined(directories, variables.replaced(artifact.destination()));
+                download(artifact, interpolation);
+                confined(directories, interpolation.apply(artifact.destination()));
             }));
         }
         for (int i = 0; i < task.templates().size(); i++) {
@@ -58,11 +62,11 @@ final class TaskRules {
             String field = "Templates[" + i + "]";
             rules.add(new Rule(field, Severity.INVALID, () -> wellFormed(template)));
             rules.add(new Rule(field, Severity.UNSUPPORTED, () -> {
-                confined(directories, variables.replaced(template.destination()));
+                confined(directories, interpolation.apply(template.destination()));
                 if (template.sourcePath().isEmpty()) {
                     TemplateFiles.parsed(template, template.text());
                 } else {
-                    confined(directories, variables.replaced(template.sourcePath()));
+                    confined(directories, interpolation.apply(template.sourcePath()));
                 }
             }));
         }
@@ -71,7 +75,7 @@ final class TaskRules {
             rules.add(new Rule("VolumeMounts[" + i + "].Volume", Severity.UNSUPPORTED, () -> volume(group, mount)));
         }
         for (TaskIdentity identity : task.identities()) {
-            rules.add(new Rule("Identities", Severity.INVALID, () -> wellFormed(identity, directories, variables)));
+            rules.add(new Rule("Identities", Severity.INVALID, () -> wellFormed(identity, directories, interpolation)));
         }
         if (!task.killSignal().isEmpty()) {
             rules.add(new Rule("KillSignal", Severity.INVALID, () -> SignalName.bare(task.killSignal())));
@@ -121,10 +125,11 @@ final class TaskRules {
         }
     }
 
-    private static void wellFormed(TaskIdentity identity, TaskLaunch.Directories directories, TaskEnvironment variables)
+    private static void wellFormed(
+            TaskIdentity identity, TaskLaunch.Directories directories, UnaryOperator<String> interpolation)
             throws DriverFault {
         if (!identity.file().isEmpty()) {
-            confined(directories, variables.replaced(identity.file()));
+            confined(directories, interpolation.apply(identity.file()));
         }
         if (identity.changeMode().equals("signal")) {
             SignalName.bare(identity.changeSignal());
@@ -132,14 +137,14 @@ final class TaskRules {
     }
 
     /** The download that an artifact describes, not yet begun. */
-    static ArtifactDownload download(Artifact artifact, TaskEnvironment variables) throws ArtifactFault {
+    static ArtifactDownload download(Artifact artifact, UnaryOperator<String> interpolation) throws ArtifactFault {
         Map<String, String> options = new TreeMap<>();
-        artifact.options().forEach((name, value) -> options.put(name, variables.replaced(value)));
+        artifact.options().forEach((name, value) -> options.put(name, interpolation.apply(value)));
         Map<String, String> headers = new TreeMap<>();
-        artifact.headers().forEach((name, value) -> headers.put(name, variables.replaced(value)));
+        artifact.headers().forEach((name, value) -> headers.put(name, interpolation.apply(value)));
         return ArtifactDownload.of(new ArtifactRequest(
-                variables.replaced(artifact.source()),
-                variables.replaced(artifact.destination()),
+                interpolation.apply(artifact.source()),
+                interpolation.apply(artifact.destination()),
                 artifact.mode(),
                 options,
                 headers,

@@ -62,7 +62,7 @@ final class TaskSetup {
     /** Refuses what could never start. Writes nothing and sends no request. */
     void check() throws DriverFault, ArtifactFault {
         for (TaskRules.Rule rule :
-                TaskRules.of(allocation.group(), settings, directories.of(task.name()), variables(false))) {
+                TaskRules.of(allocation.group(), settings, directories.of(task.name()), variables(false)::replaced)) {
             rule.check().run();
         }
         payload();
@@ -106,7 +106,7 @@ final class TaskSetup {
             writePayload(files);
             TaskEnvironment onMachine = variables(false);
             for (Artifact artifact : settings.artifacts()) {
-                parts.artifacts().fetch(TaskRules.download(artifact, onMachine), files);
+                parts.artifacts().fetch(TaskRules.download(artifact, onMachine::replaced), files);
             }
         } catch (EscapingPathException e) {
             throw DriverFault.lasting(String.valueOf(e.getMessage()));
@@ -134,7 +134,7 @@ final class TaskSetup {
             TaskEnvironment onMachine = variables(false);
             for (Artifact artifact : settings.artifacts()) {
                 if (files.isSecret(onMachine.replaced(artifact.destination()))) {
-                    parts.artifacts().fetch(TaskRules.download(artifact, onMachine), files);
+                    parts.artifacts().fetch(TaskRules.download(artifact, onMachine::replaced), files);
                 }
             }
             isFilled = true;

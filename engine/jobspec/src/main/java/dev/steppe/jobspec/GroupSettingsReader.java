@@ -51,11 +51,11 @@ public final class GroupSettingsReader {
     private static final CheckRestart NO_RESTART = new CheckRestart(0, 1_000, false);
 
     /** Fields of a task that need something which clients do not have, and what that is. */
-    private static final Map<String, String> UNSUPPORTED_OF_TASK = Map.of(
+    private static final Map<String, String> UNSUPPORTED_OF_TASK = new TreeMap<>(Map.of(
             "CSIPluginConfig", "CSI plugins",
             "Kind", "Consul Connect",
             "Schedule", "schedules of tasks",
-            "Secrets", "secret providers");
+            "Secrets", "secret providers"));
 
     private final String group;
     private final Consumer<JobFinding> findings;
@@ -219,7 +219,7 @@ public final class GroupSettingsReader {
     }
 
     private void refuse(ObjectReader owner, Map<String, String> unsupported) {
-        new TreeMap<>(unsupported).forEach((name, needed) -> {
+        unsupported.forEach((name, needed) -> {
             if (owner.has(name)) {
                 unsupported(owner, name, "needs " + needed + ", which clients do not have; remove it");
             }

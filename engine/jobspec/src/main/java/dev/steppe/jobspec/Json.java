@@ -40,7 +40,8 @@ public sealed interface Json {
 
         /** The field {@code name}, in any letter case; null if absent. */
         public @Nullable Json field(String name) {
-            return fields.get(written(name));
+            Json exact = fields.get(name);
+            return exact != null ? exact : fields.get(written(name));
         }
 
         /** The object as compact text. */

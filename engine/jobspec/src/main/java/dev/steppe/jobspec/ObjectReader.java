@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +25,10 @@ public final class ObjectReader {
     private final Json.Obj object;
     private final String path;
     private final Problems problems;
-    private final List<String> taken = new ArrayList<>(); // few: the names that the code knows
-    private final TreeMap<String, ObjectReader> parts = new TreeMap<>();
-    private final List<ObjectReader> items = new ArrayList<>();
+    // Most objects are absent or have no parts, so each of these is immutable until its first element.
+    private List<String> taken = List.of(); // few: the names that the code knows
+    private Map<String, ObjectReader> parts = Map.of();
+    private List<ObjectReader> items = List.of();
 
     /** The {@link #markOf marks} of all names. Most fields that are requested are absent, and need no search. */
     private final long marks;
@@ -45,8 +47,9 @@ public final class ObjectReader {
 
     /** One bit, which is equal for names that differ only in letter case. */
     private static long markOf(String name) {
-        int initial = name.isEmpty() ? 0 : Character.toLowerCase(Character.toUpperCase(name.codePointAt(0)));
-        return 1L << (initial + 7 * name.length());
+        int initial = name.isEmpty() ? 0 : name.codePointAt(0);
+        int folded = initial < 0x80 ? initial | 0x20 : Character.toLowerCase(Character.toUpperCase(initial));
+        return 1L << (folded + 7 * name.length());
     }
 
     /** Collects the problems found. */
@@ -125,10 +128,11 @@ public final class ObjectReader {
         if (text.isEmpty()) {
             return whenAbsent;
         }
+        String wanted = text.strip().toLowerCase(Locale.ROOT).replace('-', '_');
         List<String> words = new ArrayList<>();
         for (E constant : type.getEnumConstants()) {
             String word = constant.name().toLowerCase(Locale.ROOT);
-            if (word.equals(text.strip().toLowerCase(Locale.ROOT).replace('-', '_'))) {
+            if (word.equals(wanted)) {
                 return constant;
             }
             words.add(word);
@@ -253,6 +257,7 @@ public final class ObjectReader {
             return null;
         }
         ObjectReader fields = new ObjectReader(part, path + name + ".", problems);
+        parts = parts.isEmpty() ? new TreeMap<>() : parts;
         parts.put(name, fields);
         return fields;
     }
@@ -280,6 +285,7 @@ public final class ObjectReader {
                 wrongKind(at, list.items().get(i), "an object");
             }
         }
+        items = items.isEmpty() ? new ArrayList<>() : items;
         items.addAll(objects);
         return objects;
     }
@@ -369,9 +375,11 @@ public final class ObjectReader {
         if ((marks & markOf(name)) == 0) {
             return null;
         }
-        String written = object.written(name);
-        Json value = object.fields().get(written);
+        Json value = object.fields().get(name);
+        String written = value == null ? object.written(name) : name;
+        value = written.equals(name) ? value : object.fields().get(written);
         if (value != null && !taken.contains(name)) {
+            taken = taken.isEmpty() ? new ArrayList<>() : taken;
             taken.add(name);
             if (!written.equals(name)) {
                 taken.add(written);
@@ -389,7 +397,7 @@ public final class ObjectReader {
         String violation = null;
         // Checked before the number is expanded: 1e999999999 would exhaust the memory.
         boolean isHuge = value.precision() - value.scale() > LONG_DIGITS;
-        if (!isHuge && value.stripTrailingZeros().scale() > 0) {
+        if (!isHuge && value.scale() > 0 && value.stripTrailingZeros().scale() > 0) {
             violation = "a whole number";
         } else if (value.compareTo(BigDecimal.valueOf(least)) < 0) {
             violation = least + " or more";
