@@ -4,16 +4,12 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.TemplateCache;
-import dev.steppe.model.volume.Volume;
 import dev.steppe.state.NodePartitions;
 import dev.steppe.state.StateView;
-import dev.steppe.state.VerifyView;
 import dev.steppe.state.proposal.ProposedState;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +26,6 @@ public final class FeasibilityMemo {
     private final Map<@Nullable List<String>, NodeFamilies> byTargets = new HashMap<>(); // never iterated
     private final NodePartitions partitions = new NodePartitions(target -> NodeTarget.of(target)::valueOn);
     private final int setsMax;
-    private final Function<VerifyView, Collection<Volume>> volumes;
     private final List<FeasibilityCheck> checks;
     private @Nullable ConditionParser conditionParser;
     private @Nullable PlacementConstraints noConstraints; // shared by all groups that have none
@@ -48,17 +43,12 @@ public final class FeasibilityMemo {
 
     /** The same with other checks than the installed ones. */
     public FeasibilityMemo(int setsMax, PluginChecks checks) {
-        this(setsMax, VerifyView::volumes, checks.all());
+        this(setsMax, checks.all());
     }
 
-    /**
-     * Caches at most {@code setsMax} (1 and up) sets of requirements; clears the cache when another one is needed.
-     *
-     * @param volumes returns the registered volumes of a view, in a defined order
-     */
-    FeasibilityMemo(int setsMax, Function<VerifyView, Collection<Volume>> volumes, List<FeasibilityCheck> checks) {
+    /** Caches at most {@code setsMax} (1 and up) sets of requirements; clears the cache when another one is needed. */
+    FeasibilityMemo(int setsMax, List<FeasibilityCheck> checks) {
         this.setsMax = setsMax;
-        this.volumes = volumes;
         this.checks = checks;
     }
 
@@ -75,12 +65,12 @@ public final class FeasibilityMemo {
 
     private PlacementConstraints constraintsOf(Job job, TaskGroup group, StateView view) {
         if (PlacementConstraints.matter(job, group)) {
-            PlacementConstraints own = new PlacementConstraints(job, group, volumes);
+            PlacementConstraints own = new PlacementConstraints(job, group);
             own.use(new ProposedState(view), 0);
             return own;
         }
         if (noConstraints == null) {
-            noConstraints = new PlacementConstraints(job, group, volumes);
+            noConstraints = new PlacementConstraints(job, group);
         }
         return noConstraints;
     }

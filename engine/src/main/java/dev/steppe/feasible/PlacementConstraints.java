@@ -7,13 +7,9 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.volume.Volume;
-import dev.steppe.state.VerifyView;
 import dev.steppe.state.proposal.ProposedRows;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,11 +23,7 @@ public final class PlacementConstraints {
 
     /** The requirements of {@code group} of {@code job}, with the volumes of the view in use. */
     public PlacementConstraints(Job job, TaskGroup group) {
-        this(job, group, VerifyView::volumes);
-    }
-
-    PlacementConstraints(Job job, TaskGroup group, Function<VerifyView, Collection<Volume>> volumesOf) {
-        volumes = new VolumeRequirements(job.key(), group, volumesOf);
+        volumes = new VolumeRequirements(job.key(), group);
         distinctRules = new DistinctRules(job, group);
     }
 

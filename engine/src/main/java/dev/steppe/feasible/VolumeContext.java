@@ -7,27 +7,19 @@ import dev.steppe.model.volume.Volume;
 import dev.steppe.state.VerifyView;
 import dev.steppe.state.proposal.ProposedRows;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What the checks of volumes read: registered volumes, and the allocations that would be live on each node. */
 final class VolumeContext {
-    private final Collection<Volume> volumes;
-    private final Map<Key, Volume> byId = new HashMap<>(); // look-up only, never iterated
     private final ProposedRows proposal;
 
-    private record Key(Volume.Kind kind, String namespace, String id) {}
-
-    VolumeContext(Collection<Volume> volumes, ProposedRows proposal) {
-        this.volumes = volumes;
+    VolumeContext(ProposedRows proposal) {
         this.proposal = proposal;
-        volumes.forEach(volume -> byId.put(new Key(volume.kind(), volume.namespace(), volume.id()), volume));
     }
 
     Collection<Volume> volumes() {
-        return volumes;
+        return proposal.view().volumes();
     }
 
     ProposedRows proposal() {
@@ -36,7 +28,8 @@ final class VolumeContext {
 
     @Nullable
     Volume find(Volume.Kind kind, String namespace, String id) {
-        return byId.get(new Key(kind, namespace, id));
+        Volume volume = proposal.view().volume(namespace, id);
+        return volume != null && volume.kind() == kind ? volume : null;
     }
 
     /** The volume requests of an allocation's group; null if its version or group no longer exists. */

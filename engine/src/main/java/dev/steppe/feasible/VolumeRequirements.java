@@ -4,15 +4,11 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.volume.Volume;
-import dev.steppe.state.VerifyView;
 import dev.steppe.state.proposal.ProposedRows;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +20,6 @@ final class VolumeRequirements {
     private final JobKey job;
     private final String group;
     private final List<VolumeAsk> volumeRequests;
-    private final Function<VerifyView, Collection<Volume>> volumes;
     private @Nullable Requests current;
 
     /** The state for one proposal and the current allocation. */
@@ -37,15 +32,10 @@ final class VolumeRequirements {
      */
     private record Request(VolumeAsk volume, String source, Set<String> reserved) {}
 
-    /**
-     * The requests of {@code group} of {@code job}.
-     *
-     * @param volumes returns the registered volumes of a view, in a defined order
-     */
-    VolumeRequirements(JobKey job, TaskGroup group, Function<VerifyView, Collection<Volume>> volumes) {
+    /** The requests of {@code group} of {@code job}. */
+    VolumeRequirements(JobKey job, TaskGroup group) {
         this.job = job;
         this.group = group.name();
-        this.volumes = volumes;
         volumeRequests = hostFirst(group.needs().volumes());
     }
 
@@ -75,7 +65,7 @@ final class VolumeRequirements {
             host = before.host();
             csi = before.csi();
         } else {
-            VolumeContext context = new VolumeContext(volumes.apply(proposal.view()), proposal);
+            VolumeContext context = new VolumeContext(proposal);
             host = new HostVolumes(job, group, context);
             csi = new CsiVolumes(job, context);
         }

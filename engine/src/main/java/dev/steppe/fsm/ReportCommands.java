@@ -42,11 +42,12 @@ final class ReportCommands {
     }
 
     static CommandOutcome report(EntryTx entry, Command.ReportAllocations command) {
-        if (entry.state().node(command.nodeId()) == null) {
+        NodeRow node = entry.state().node(command.nodeId());
+        if (node == null) {
             return entry.refused(RefusalCode.NODE_NOT_FOUND, command.nodeId());
         }
         ReportCommands reports = new ReportCommands(entry);
-        reports.apply(command);
+        reports.apply(command, node);
         reports.deltas.flush(entry);
         reports.createEvaluation();
         return entry.done();
@@ -56,10 +57,11 @@ final class ReportCommands {
         ReportCommands reports = new ReportCommands(entry);
         Set<String> unknownNodeIds = new HashSet<>(); // never iterated here
         for (Command.ReportAllocations report : command.reports()) {
-            if (entry.state().node(report.nodeId()) == null) {
+            NodeRow node = entry.state().node(report.nodeId());
+            if (node == null) {
                 unknownNodeIds.add(report.nodeId());
             } else {
-                reports.apply(report);
+                reports.apply(report, node);
             }
         }
         reports.deltas.flush(entry);
@@ -67,12 +69,12 @@ final class ReportCommands {
         return new CommandOutcome.NodesReported(entry.index(), unknownNodeIds);
     }
 
-    private void apply(Command.ReportAllocations command) {
+    private void apply(Command.ReportAllocations command, NodeRow node) {
         for (Command.ReportAllocations.Report report : command.reports()) {
             AllocationEdit row = entry.state().editAllocation(report.id());
             boolean isForClients = report.client() != ClientStatus.LOST && report.client() != ClientStatus.UNKNOWN;
             if (isForClients && row != null && row.nodeId().equals(command.nodeId())) {
-                apply(row, report);
+                apply(row, report, node.status());
             }
         }
     }
@@ -100,7 +102,7 @@ final class ReportCommands {
         });
     }
 
-    private void apply(AllocationEdit row, Command.ReportAllocations.Report report) {
+    private void apply(AllocationEdit row, Command.ReportAllocations.Report report, NodeStatus nodeStatus) {
         Allocation.Status before = row.status();
         boolean wasLive = !row.isTerminal();
         ClientStatus client = client(before.client(), report.client());
@@ -126,23 +128,28 @@ final class ReportCommands {
             cancelFollowUp(row);
             triggers.put(row.job(), Trigger.RECONNECT);
         } else if (wasLive && client.isTerminal() && row.followUpEvalId() == 0 && !isDone(row)) {
-            triggers.putIfAbsent(row.job(), Trigger.ALLOC_FAILURE);
-        } else if (before.client() == ClientStatus.PENDING && client != ClientStatus.PENDING && isStartAwaited(row)) {
+            JobVersion job = entry.state().job(row.job());
+            boolean isOnEveryNode = job != null && job.spec().type().isOnEveryNode();
+            triggers.putIfAbsent(row.job(), isOnEveryNode ? Trigger.NODE_UPDATE : Trigger.ALLOC_FAILURE);
+        } else if (before.client() == ClientStatus.PENDING
+                && client != ClientStatus.PENDING
+                && isStartAwaited(row, nodeStatus)) {
             triggers.putIfAbsent(row.job(), Trigger.NODE_UPDATE);
         }
     }
 
     /**
-     * Whether a planner has to learn of the first report: of a stopped allocation on a node that is down, or of one
-     * whose start ends its turn in a system job's update without a deployment.
+     * Whether a planner has to learn of the first report: of a stopped allocation on a node that is down, of a live one
+     * on a disconnected node, or of one whose start ends its turn in a system job's update without a deployment.
      */
-    private boolean isStartAwaited(AllocationCursor row) {
+    private boolean isStartAwaited(AllocationCursor row, NodeStatus nodeStatus) {
         if (!entry.state().follows(ApplyRule.LEADERS_SWEEP_JOBS)) {
             return false;
         }
         if (row.isServerTerminal()) {
-            NodeRow node = entry.state().node(row.nodeId());
-            return row.isShuttingDown() && node != null && node.status() == NodeStatus.DOWN;
+            return row.isShuttingDown() && nodeStatus == NodeStatus.DOWN;
+        } else if (nodeStatus == NodeStatus.DISCONNECTED) {
+            return true;
         }
         JobVersion job = row.previous() == null || row.origin().deploymentId() != 0
                 ? null
@@ -157,11 +164,12 @@ final class ReportCommands {
 
     /**
      * Whether no evaluation is needed: the allocation completed as intended, or its job runs on every node and does not
-     * reschedule.
+     * reschedule. The end of an outdated allocation changes an update that is held up.
      */
     private boolean isDone(AllocationCursor row) {
         JobVersion job = entry.state().job(row.job());
         return job != null
+                && (row.origin().isOf(job) || !entry.state().follows(ApplyRule.LEADERS_SWEEP_JOBS))
                 && (job.spec().type().isOnEveryNode()
                         || (row.status().client() == ClientStatus.COMPLETE
                                 && job.spec().type().runsToCompletion()));

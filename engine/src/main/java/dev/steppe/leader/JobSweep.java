@@ -27,6 +27,11 @@ final class JobSweep {
     /** The budget. A slice that exceeds its size, for the sake of one large job, is paid for by a longer pause. */
     static final int ROWS_PER_MS = 20;
 
+    /** Beyond this cost, a pass gives way to evaluations: a slice that follows a lease has a longer pause. */
+    private static final long PROMPT_ROWS = 40_000;
+
+    private static final int BUSY_PAUSE_FACTOR = 4;
+
     /** From the start of a pass to that of the next, if the state has changed. */
     private static final long PASS_MS = 2_000;
     /** The same if only time has passed. */
@@ -41,6 +46,8 @@ final class JobSweep {
     private long notBeforeMs;
     private long passMs;
     private long passIndex;
+    private long passRowCount;
+    private boolean hasLeased; // since the last slice
     private @Nullable Claims passClaims;
     /** When a suspect needs the next pass, even if nothing changes. */
     private long firstDueMs = Long.MAX_VALUE;
@@ -70,6 +77,7 @@ final class JobSweep {
 
     /** A planner gets an evaluation of the job. */
     void onLease(JobKey job) {
+        hasLeased = true;
         Suspect suspect = suspects.isEmpty() ? null : suspects.get(job);
         if (suspect != null) {
             suspect.dueMs = UNCONFIRMED;
@@ -93,6 +101,7 @@ final class JobSweep {
                 return null;
             }
             nextOrdinal = 0;
+            passRowCount = 0;
             passMs = nowMs;
             passIndex = state.index();
             passClaims = claims;
@@ -115,7 +124,10 @@ final class JobSweep {
     List<Finding> judge(Report report, Predicate<JobKey> isPlanning, long nowMs) {
         open = null;
         nextOrdinal = report.nextOrdinal();
-        notBeforeMs = nowMs + Math.max(1, (report.rowCount() + ROWS_PER_MS - 1) / ROWS_PER_MS);
+        long pauseMs = Math.max(1, (report.rowCount() + ROWS_PER_MS - 1) / ROWS_PER_MS);
+        notBeforeMs = nowMs + pauseMs * (hasLeased && passRowCount > PROMPT_ROWS ? BUSY_PAUSE_FACTOR : 1);
+        passRowCount += report.rowCount();
+        hasLeased = false;
         List<Finding> repairs = new ArrayList<>();
         for (Finding finding : report.findings()) {
             Suspect suspect = suspects.computeIfAbsent(finding.job(), unused -> new Suspect());

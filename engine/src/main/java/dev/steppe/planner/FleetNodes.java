@@ -23,20 +23,20 @@ final class FleetNodes implements SystemNodes {
             new Constraint("${attr.nomad.version}", Constraint.Operator.VERSION, "< 1.11.0"), ConditionParser.FIRST);
 
     private final StateView view;
-    private final @Nullable JoinedNodes joined;
+    private final @Nullable ChangedNodes changed;
     private final @Nullable GroupContext groupContext;
 
     /**
      * @param job null if it was purged; then it wants no node
-     * @param joined the only nodes to list; null = all
+     * @param changed the only nodes to list; null = all
      */
     FleetNodes(
             StateView view,
             ProposedState proposal,
             @Nullable JobVersion job,
             PlanDraft.TermsSource source,
-            @Nullable JoinedNodes joined) {
-        this.joined = joined;
+            @Nullable ChangedNodes changed) {
+        this.changed = changed;
         this.view = view;
         List<TaskGroup> groups = job == null ? List.of() : job.spec().groups();
         // Candidates depend only on the job, so any group will do.
@@ -50,8 +50,8 @@ final class FleetNodes implements SystemNodes {
 
     @Override
     public List<NodeRow> nodes() {
-        if (joined != null) {
-            return joined.nodes();
+        if (changed != null) {
+            return changed.nodes();
         }
         List<NodeRow> nodes = new ArrayList<>(view.nodeCount());
         for (int ordinal = 0; ordinal < view.nodes().nodeCount(); ordinal++) {

@@ -6,6 +6,7 @@ import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +99,8 @@ public record PlanAttempt(
 
     /**
      * Such a plan changes the grounds of its own decisions: the policies of allocations, the room for an update in
-     * place, the health of the deployment. The evaluation ends only with a pass that changes nothing.
+     * place, the health of the deployment, whether an allocation or its replacement counts. The evaluation ends only
+     * with a pass that changes nothing.
      */
     static boolean isStepOfUpdate(JobVersion job, Plan plan, StateView view) {
         if (plan.isEmpty() || view.allocationCountOf(plan.job()) == 0) {
@@ -110,8 +112,15 @@ public record PlanAttempt(
                                 || !plan.stops().isEmpty()
                                 || !plan.marks().isEmpty()))
                 || !plan.deployment().create().isEmpty()
+                || (!plan.stops().isEmpty() && view.countOfJob(job.key(), PlanAttempt::isReplacedButNotStopped) > 0)
                 || view.cursorOfJob(job.key()).hasLive(row -> !row.origin().isOf(job))
                 || plan.places().stream()
                         .anyMatch(place -> place.jobVersion() != plan.basis().jobVersion());
+    }
+
+    private static boolean isReplacedButNotStopped(AllocationCursor row) {
+        return !row.isServerTerminal()
+                && !row.hasPlainHistory()
+                && row.history().next() != null;
     }
 }

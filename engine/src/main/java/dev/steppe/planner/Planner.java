@@ -63,6 +63,7 @@ public final class Planner {
     private final PluginChecks checks;
     private FeasibilityMemo memo;
     private boolean checksEachNode;
+    private boolean sparesVictims = true;
     private final @Nullable RecordCache records; // kept only for scorers, which may read every node for every plan
     private ConditionParser conditionParser = ConditionParser.NEWEST;
     private @Nullable PlacementSearch search; // created on demand
@@ -101,6 +102,13 @@ public final class Planner {
     /** The checks that the embedder has added. */
     public PluginChecks checks() {
         return checks;
+    }
+
+    /** Keeps every eviction that a placement has chosen, so that an oracle can follow its plans row by row. */
+    static Planner withoutSparing() {
+        Planner planner = new Planner(PlannerConfig.DEFAULT);
+        planner.sparesVictims = false;
+        return planner;
     }
 
     private void renewSearch() {
@@ -269,7 +277,7 @@ public final class Planner {
         private QueuePosition position = QueuePosition.LAST;
         private @Nullable ClaimFilter claims;
         private @Nullable GroupOrder groupOrder; // null unless the job is a gang
-        private @Nullable JoinedNodes joined; // null unless only they are reconciled
+        private @Nullable ChangedNodes changed; // null unless only they are reconciled
         private @Nullable QuotaBudget quota;
         private @Nullable GroupContext inPlaceTerms; // of the last allocation that was checked for an update in place
 
@@ -340,14 +348,14 @@ public final class Planner {
 
         /** The reconciler needs to know which nodes have capacity: {@code engine/docs/jobs/system-jobs.md}. */
         private SystemReconcileResult onEveryNode(@Nullable JobVersion job) {
-            joined = job == null || isAccount ? null : JoinedNodes.of(evaluation, job, view);
+            changed = job == null || isAccount ? null : ChangedNodes.of(evaluation, job, view);
             JobKey key = evaluation.job();
             return SystemReconciler.reconcile(
                     reconcileInput(
-                            job, joined == null ? view.cursorOfJob(key) : AllocationCursor.of(joined.examples())),
-                    new FleetNodes(view, proposal, job, this, joined),
+                            job, changed == null ? view.cursorOfJob(key) : AllocationCursor.of(changed.allocations())),
+                    new FleetNodes(view, proposal, job, this, changed),
                     new SystemNodeCheck(proposal, shownSearch(), job, this),
-                    joined == null ? view.evaluationsOfJob(key) : List.of());
+                    changed == null ? view.evaluationsOfJob(key) : List.of());
         }
 
         /** Only {@link #wanted} begins before the search has seen a view. */
@@ -417,7 +425,9 @@ public final class Planner {
                 updates = List.of();
                 change = new Plan.DeploymentChange(List.of(), change.cancelId(), false);
             }
-            draft.spareVictims();
+            if (sparesVictims) {
+                draft.spareVictims();
+            }
             if (draft.sizeBytes() > bytesMax) {
                 return FaultReport.tooLong(evaluation, view, draft.sizeBytes(), bytesMax, allAtOnce);
             }
@@ -466,7 +476,7 @@ public final class Planner {
                     draft.hasMore()
                             || (job != null
                                     && !job.stopped()
-                                    && joined == null
+                                    && changed == null
                                     && PlanAttempt.isStepOfUpdate(job, plan, view)),
                     failures,
                     waits ? waiting(draft, fullNodeId) : Waiting.NONE,
@@ -513,7 +523,7 @@ public final class Planner {
             JobKey key = evaluation.job();
             long firstOfRun = job == null ? BatchRun.UNRECORDED : BatchRun.firstVersionWith(view, job);
             boolean isStored = submitted == null
-                    && joined == null
+                    && changed == null
                     && (job == null || MemberLoss.of(job.spec()) == MemberLoss.REPLACE);
             EndedAllocations ended =
                     isStored ? endedCache.of(job, firstOfRun, view) : new EndedAllocations(job, firstOfRun);

@@ -10,17 +10,20 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.QueuePosition;
+import dev.steppe.rank.preempt.GangChanges;
 import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +50,9 @@ final class CapacityMatcher {
     /** Waiters under a quota whose rolling update has allocations left to replace. */
     private final TreeSet<Waiter> updating = new TreeSet<>(Waiter.ORDER);
 
+    private final TreeSet<Waiter> toWake = new TreeSet<>(Waiter.ORDER); // once their planners have answered
     private StateView view;
+    private boolean hasPreemptor;
 
     /** {@code waiters} is read only; the owner reports each change of it. */
     CapacityMatcher(StateView view, Map<JobKey, Waiter> waiters, LongConsumer wake, PluginChecks checks) {
@@ -66,6 +71,9 @@ final class CapacityMatcher {
             read(waiter);
             waiter.demands.forEach(index::add);
         }
+        IntStream.range(0, view.nodeCount())
+                .filter(node -> !view.nodeAt(node).isReady())
+                .forEach(this::onClosed);
         claims.offerAll(view);
     }
 
@@ -82,6 +90,9 @@ final class CapacityMatcher {
             after.journal().forEachNode(ordinal -> {
                 if (FreedNodes.isNewOrChanged(before, after, ordinal)) {
                     claims.freed(ordinal, after.index());
+                } else if (!after.nodeAt(ordinal).isReady()
+                        && after.nodeAt(ordinal).modifyIndex() > before.index()) {
+                    onClosed(ordinal);
                 }
             });
         }
@@ -111,6 +122,12 @@ final class CapacityMatcher {
                 areVolumesFreed |= !mounting.isEmpty() && mayMountVolumes(now);
             }
         }
+        if (hasPreemptor) {
+            GangChanges.forEachExposed(before, after, row -> {
+                quotas.onChange(row, true, before);
+                claims.freed(Objects.requireNonNull(after.node(row.nodeId())).ordinal(), after.index());
+            });
+        }
         if (areVolumesFreed) {
             affected.addAll(mounting);
         }
@@ -118,6 +135,17 @@ final class CapacityMatcher {
             affected.addAll(everywhere);
         }
         affected.forEach(this::reread);
+    }
+
+    /** An update passes over the allocations of a closed node, and may get further with the others. */
+    private void onClosed(int ordinal) {
+        for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
+            Waiter waiter = waiters.get(live.job());
+            JobVersion job = waiter == null ? null : view.job(live.job());
+            if (waiter != null && job != null && !live.origin().isOf(job)) {
+                toWake.add(waiter);
+            }
+        }
     }
 
     private void onChange(AllocationChanges change, NodeRow node, boolean isNew, boolean hasFreed) {
@@ -152,6 +180,7 @@ final class CapacityMatcher {
     void leave(Waiter waiter) {
         withdraw(waiter);
         reservations.remove(waiter);
+        toWake.remove(waiter);
     }
 
     /** Settles reservations and offers; jobs down to {@code lowestArrival} in priority are being planned. */
@@ -172,6 +201,11 @@ final class CapacityMatcher {
         for (Waiter waiter : updating) {
             // A missing allocation holds up replacements only while the quota has room for it.
             if (!waiter.isWoken && quotas.isNewlyShortFor(waiter)) {
+                toWake.add(waiter);
+            }
+        }
+        for (Waiter waiter : List.copyOf(toWake)) {
+            if (!waiter.isWoken && toWake.remove(waiter)) {
                 wake.accept(waiter.evalId);
             }
         }
@@ -191,8 +225,12 @@ final class CapacityMatcher {
 
     private void offer(NodeOffering offering) {
         for (Demand demand = first(offering); demand != null; demand = first(offering)) {
+            QueuePosition position = demand.waiter.position;
+            if (offering.countGrants(holder -> !outranks(position, holder.position))) {
+                continue;
+            }
             if (mayOvertake(demand)) {
-                turns.add(new Turn(demand.waiter.position, offering));
+                turns.add(new Turn(position, offering));
                 return;
             }
             // With shares, each allocation may change whose turn it is.
@@ -206,6 +244,11 @@ final class CapacityMatcher {
                 wake.accept(demand.waiter.evalId);
             }
         }
+    }
+
+    /** A grant does not hold against a job ahead, unless the shares have decided between the two. */
+    private boolean outranks(QueuePosition position, QueuePosition holder) {
+        return shares == null ? position.isBefore(holder) : position.priority() > holder.priority();
     }
 
     /** Whether a job ahead of the demand might take the same quota on a node that is still to be offered. */
@@ -272,6 +315,7 @@ final class CapacityMatcher {
         waiter.demands = reader.demandsOf(waiter, view);
         for (Demand demand : waiter.demands) {
             demand.ungrantedCount = demand.count;
+            hasPreemptor |= demand.lane.reclaim().priority() != 0;
             if (demand.needs != null && demand.needs.mountsVolumes()) {
                 mounting.add(waiter);
             }

@@ -1,7 +1,6 @@
 package dev.steppe.queue;
 
 import dev.steppe.feasible.GroupFeasibility;
-import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Plan;
@@ -62,15 +61,8 @@ final class FuturePlan {
         view = horizon.view();
     }
 
-    /** At most {@code countMax} allocations, those on the best nodes first. Services are awaited last of all. */
+    /** At most {@code countMax} allocations, those on the best nodes first. */
     List<Slot> slots(int countMax) {
-        if (horizon.waitsForServices()) {
-            Horizon near = new Horizon(waiter, false, horizon.gainsShare(), view, horizon.nowMs(), horizon.contents());
-            List<Slot> sooner = new FuturePlan(near, sources, ownNodes).slots(countMax);
-            if (!sooner.isEmpty()) {
-                return sooner;
-            }
-        }
         QuotaBudget quota = futureQuota();
         if (quota == null) {
             return onNodes(countMax);
@@ -157,15 +149,13 @@ final class FuturePlan {
 
     /** What the jobs ahead leave of the waiter's quota once enough allocations have ended; null if it has none. */
     private @Nullable QuotaBudget futureQuota() {
-        QuotaBudget budget = Quota.budgetOf(view, waiter.job.namespace());
+        QuotaBudget budget = sources.quotas().leftFor(waiter);
         if (budget == null) {
             return null;
         }
-        Usage reserved = sources.quotas().reservedBefore(waiter);
-        isBehindOthers |= !reserved.equals(Usage.NONE);
+        isBehindOthers |= !sources.quotas().reservedBefore(waiter).equals(Usage.NONE);
         Usage need = waiter.usage();
         String quota = budget.quota();
-        budget = budget.after(reserved);
         for (int ordinal = 0; ordinal < view.nodeCount() && budget.shortage(need) != null; ordinal++) {
             Usage ending = outlook(ordinal).endingUsage(job -> quota.equals(view.quotaOf(job.namespace())));
             budget = budget.after(ending.times(-1));

@@ -1,6 +1,5 @@
 package dev.steppe.queue;
 
-import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.planner.NodeAmounts;
@@ -8,7 +7,6 @@ import dev.steppe.planner.NodeClaim.Reservation;
 import dev.steppe.planner.Precedence;
 import dev.steppe.queue.FuturePlan.Slot;
 import dev.steppe.queue.NodeOutlook.Horizon;
-import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -67,10 +65,11 @@ final class Hold {
         boolean isAllAtOnce = waiter.isAllAtOnce();
         usage = usageOf(planned.stream());
         slots.clear();
+        QuotaBudget budget = sources.quotas().leftFor(waiter);
         Usage admitted = Usage.NONE;
         for (Slot slot : planned) {
             admitted = isAllAtOnce ? usage : admitted.plus(slot.usage());
-            int key = isAdmitted(admitted, horizon.view()) ? slot.ordinal() : NO_NODE;
+            int key = budget == null || budget.shortage(admitted) == null ? slot.ordinal() : NO_NODE;
             slots.computeIfAbsent(key, unused -> new ArrayList<>()).add(slot);
         }
         Map<Integer, Long> expectedMs = new TreeMap<>();
@@ -117,13 +116,17 @@ final class Hold {
     }
 
     /** Whether it holds nodes for more allocations than the quota has room for, or for fewer. */
-    boolean differsFromQuota(StateView view) {
+    boolean differsFromQuota() {
+        QuotaBudget budget = slots.isEmpty() ? null : sources.quotas().leftFor(waiter);
+        if (budget == null) {
+            return false;
+        }
         Usage held = usageOf(slots.headMap(NO_NODE).values().stream().flatMap(List::stream));
         List<Slot> next = slots.get(NO_NODE);
         Usage more = next == null || waiter.isAllAtOnce()
                 ? usage
                 : held.plus(next.get(0).usage());
-        return (!nodes().isEmpty() && !isAdmitted(held, view)) || (next != null && isAdmitted(more, view));
+        return (!nodes().isEmpty() && budget.shortage(held) != null) || (next != null && budget.shortage(more) == null);
     }
 
     /** Writes the claim on the node, without the slots that can no longer come free there. */
@@ -168,12 +171,6 @@ final class Hold {
         return waiter.isAllAtOnce()
                 ? allOn(ordinal)
                 : Objects.requireNonNull(slots.get(ordinal)).get(0).amounts();
-    }
-
-    private boolean isAdmitted(Usage need, StateView view) {
-        QuotaBudget budget = Quota.budgetOf(view, waiter.job.namespace());
-        return budget == null
-                || budget.after(sources.quotas().reservedBefore(waiter)).shortage(need) == null;
     }
 
     private static Usage usageOf(Stream<Slot> some) {

@@ -9,9 +9,11 @@ import dev.steppe.planner.QueuePosition;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.table.NodeColumns;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** One ready node while its capacity is offered to the queue: what is left of it, and which demands can use that. */
 final class NodeOffering {
@@ -23,8 +25,10 @@ final class NodeOffering {
     private final long nowMs;
     private final List<NodeClaim.Reservation> reservations;
     private final Map<ReclaimRule, NodeRoom> rooms = new LinkedHashMap<>();
+    private final List<ClaimTable.Grant> uncounted;
+    private final List<Demand.Needs> taken = new ArrayList<>();
     /** What is neither used nor granted; counted only if the node has reservations. */
-    private NodeAmounts free = NodeAmounts.NONE;
+    private NodeAmounts free;
 
     NodeOffering(
             StateView view, int ordinal, ClaimTable claims, DemandReader reader, QuotaHeadroom quotas, long nowMs) {
@@ -35,10 +39,20 @@ final class NodeOffering {
         this.quotas = quotas;
         this.nowMs = nowMs;
         reservations = claims.reservationsOn(ordinal);
-        if (!reservations.isEmpty()) {
-            free = NodeAmounts.freeOn(ordinal, view);
-            claims.grantsOn(ordinal).forEach(grant -> free = free.minus(grant.amounts(view)));
+        free = reservations.isEmpty() ? NodeAmounts.NONE : NodeAmounts.freeOn(ordinal, view);
+        uncounted = new ArrayList<>(claims.grantsOn(ordinal));
+    }
+
+    /** Takes what was granted before to the waiters that {@code holds} accepts; returns whether there was any. */
+    boolean countGrants(Predicate<Waiter> holds) {
+        int takenBefore = taken.size();
+        for (ClaimTable.Grant grant : uncounted) {
+            for (int i = 0; i < grant.count && holds.test(grant.demand.waiter); i++) {
+                take(grant.demand);
+            }
         }
+        uncounted.removeIf(grant -> holds.test(grant.demand.waiter));
+        return taken.size() > takenBefore;
     }
 
     int ordinal() {
@@ -64,11 +78,7 @@ final class NodeOffering {
                 gone.addAll(view.shuttingDownOn(ordinal));
             }
             room = new NodeRoom(view, ordinal, gone);
-            for (ClaimTable.Grant grant : claims.grantsOn(ordinal)) {
-                for (int i = 0; i < grant.count && grant.demand.needs != null; i++) {
-                    room.take(grant.demand.needs);
-                }
-            }
+            taken.forEach(room::take);
             rooms.put(reclaim, room);
         }
         return room;
@@ -129,6 +139,7 @@ final class NodeOffering {
     void take(Demand demand) {
         Demand.Needs needs = demand.needs;
         if (needs != null) {
+            taken.add(needs);
             rooms.values().forEach(room -> room.take(needs));
             free = reservations.isEmpty() ? free : free.minus(needs.amounts().on(ordinal, view));
         }

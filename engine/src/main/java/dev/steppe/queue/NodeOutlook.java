@@ -48,6 +48,13 @@ final class NodeOutlook {
     /** What is equal for all waiters, until the node or one of its allocations changes. Only batch work ends here. */
     record Contents(NodeAmounts free, List<Ending> endings) {}
 
+    /** Which allocations of other jobs a waiter counts on; each includes the ones before. */
+    enum Reach {
+        BATCH,
+        EVICTABLE,
+        SERVICES
+    }
+
     /**
      * When allocations end, as seen by {@code waiter} at {@code nowMs}.
      *
@@ -56,7 +63,7 @@ final class NodeOutlook {
      */
     record Horizon(
             Waiter waiter,
-            boolean waitsForServices,
+            Reach reach,
             boolean gainsShare,
             StateView view,
             long nowMs,
@@ -76,8 +83,8 @@ final class NodeOutlook {
             ReclaimRule reclaim = waiter.demands.get(0).lane.reclaim();
             boolean mayEnd = ending.job.equals(waiter.job)
                     ? reclaim.replaced() != null && !live.origin().isOf(job)
-                    : reclaim.covers(live, view)
-                            || (waitsForServices && job.spec().type() == JobType.SERVICE);
+                    : (reach != Reach.BATCH && reclaim.covers(live, view))
+                            || (reach == Reach.SERVICES && job.spec().type() == JobType.SERVICE);
             return mayEnd ? SOME_TIME : NEVER;
         }
 

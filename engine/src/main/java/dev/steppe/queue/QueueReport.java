@@ -6,9 +6,7 @@ import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
@@ -279,14 +277,9 @@ public final class QueueReport {
     }
 
     private static Shape shapeOf(TaskGroup group) {
-        SortedMap<String, Long> devices = new TreeMap<>();
-        for (Task task : group.tasks()) {
-            for (DeviceAsk device : task.needs().devices()) {
-                devices.merge(device.name(), Usage.WHOLE_DEVICE * device.count() + device.thousandths(), Long::sum);
-            }
-        }
         GroupResources resources = GroupResources.of(group);
-        return new Shape(resources.shares(), resources.coreCount(), devices);
+        return new Shape(
+                resources.shares(), resources.coreCount(), Usage.of(group).devices());
     }
 
     private static Map<JobKey, Reserved> reservedIn(@Nullable QueueView leaders) {

@@ -53,13 +53,13 @@ final class QuotaHeadroom {
             limit = Quota.limitOf(view, name);
         }
 
-        QuotaBudget budget() {
-            return new QuotaBudget(name, limit, view.quotaUsage(name).plus(granted));
+        QuotaBudget budget(Usage claimed) {
+            return new QuotaBudget(name, limit, view.quotaUsage(name).plus(claimed));
         }
 
-        /** The same, less the reservations that hold against a job at {@code position}. */
+        /** Less the grants, and the reservations that hold against a job at {@code position}. */
         QuotaBudget budget(String namespace, QueuePosition position) {
-            QuotaBudget budget = budget();
+            QuotaBudget budget = budget(granted);
             for (QuotaClaim claim : reserved.values()) {
                 budget = claim.precedence().binds(namespace, position) ? budget.after(claim.amounts()) : budget;
             }
@@ -113,7 +113,7 @@ final class QuotaHeadroom {
         if (account == null) {
             return room;
         }
-        QuotaBudget budget = account.budget();
+        QuotaBudget budget = account.budget(account.granted);
         Size capped = new Size(
                 (int) Math.min(room.cpuMhz(), budget.cpuMhzLeft()),
                 (int) Math.min(room.memoryMb(), budget.memoryMbLeft()),
@@ -190,7 +190,7 @@ final class QuotaHeadroom {
     /** Whether the quota lacks room for some allocations of the waiter, and its last planner saw another usage. */
     boolean isNewlyShortFor(Waiter waiter) {
         Account account = Objects.requireNonNull(accountOf(waiter.job.namespace()));
-        QuotaBudget budget = new QuotaBudget(account.name, account.limit, view.quotaUsage(account.name));
+        QuotaBudget budget = account.budget(Usage.NONE);
         return waiter.failedIndex < account.changedIndex
                 && waiter.demands.stream().anyMatch(demand -> budget.shortage(demand.usage()) != null);
     }
@@ -236,6 +236,13 @@ final class QuotaHeadroom {
             account.onGrowth();
             snapshot = null;
         }
+    }
+
+    /** What the reservations of jobs ahead leave of the waiter's quota; null if it has none. */
+    @Nullable
+    QuotaBudget leftFor(Waiter waiter) {
+        Account account = accountOf(waiter.job.namespace());
+        return account == null ? null : account.budget(reservedBefore(waiter));
     }
 
     /** What the jobs ahead of the waiter have reserved of its quota. */

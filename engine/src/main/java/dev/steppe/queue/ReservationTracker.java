@@ -13,6 +13,7 @@ import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.planner.Precedence;
 import dev.steppe.queue.NodeOutlook.Horizon;
+import dev.steppe.queue.NodeOutlook.Reach;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -98,6 +99,7 @@ final class ReservationTracker {
         private final Line line;
         private final Hold hold;
         private final long dueMs;
+        private Reach reach = Reach.BATCH; // of its plan
         private boolean isDue;
         private boolean hasPlanned;
         private int plannedFor; // how many allocations the waiter lacked then; -1 if it outranked nobody
@@ -199,7 +201,7 @@ final class ReservationTracker {
             holders()
                     .forEach(holder ->
                             holder.hold.setPrecedence(precedenceOf(holder)).forEach(outdated::set));
-            holders().filter(holder -> holder.hold.differsFromQuota(view)).forEach(this::reconsider);
+            holders().filter(holder -> holder.hold.differsFromQuota()).forEach(this::reconsider);
         }
         needsCheck = false;
         rewrite(null, nowMs);
@@ -263,7 +265,11 @@ final class ReservationTracker {
     }
 
     private void release(Member member) {
-        member.hold.take(List.of(), horizonOf(member, false, view.logTimeMs())).forEach(outdated::set);
+        if (member.hold.count() > 0 || member.hold.isSpent()) {
+            member.hold
+                    .take(List.of(), horizonOf(member, false, view.logTimeMs()))
+                    .forEach(outdated::set);
+        }
         member.hasPlanned = false;
     }
 
@@ -314,29 +320,39 @@ final class ReservationTracker {
         reviewMs = Math.min(reviewMs, nowMs + REVIEW_MS);
         boolean gainsShare = isBelowShare(member, Usage.NONE);
         int count = turnCount(member, gainsShare);
-        Horizon horizon = horizonOf(member, false, nowMs);
-        List<FuturePlan.Slot> slots = gainsShare
-                ? new FuturePlan(horizonOf(member, true, nowMs), sources, member.hold.nodes()).slots(count)
-                : List.of();
-        FuturePlan plan = new FuturePlan(horizon, sources, member.hold.nodes());
         // A waiter that gets nothing does not leave its nodes for a better share: it would start over again and again.
         Set<Integer> kept = member.plannedFor == member.waiter.allocationCount() ? member.hold.nodes() : Set.of();
-        boolean isBetter = slots.stream().anyMatch(slot -> kept.isEmpty() || kept.contains(slot.ordinal()));
-        slots = isBetter ? slots : plan.slots(count);
+        List<FuturePlan.Slot> slots = List.of();
+        boolean isBehindOthers = false;
+        for (Reach reach : Reach.values()) {
+            if (slots.isEmpty() && mayCountOn(reach, member, nowMs)) {
+                member.reach = reach;
+                FuturePlan gain = new FuturePlan(horizonOf(member, true, nowMs), sources, member.hold.nodes());
+                FuturePlan any = new FuturePlan(horizonOf(member, false, nowMs), sources, member.hold.nodes());
+                slots = gainsShare ? gain.slots(count) : slots;
+                boolean isBetter = slots.stream().anyMatch(slot -> kept.isEmpty() || kept.contains(slot.ordinal()));
+                slots = isBetter ? slots : any.slots(count);
+                isBehindOthers = any.isBehindOthers();
+            }
+        }
         member.plannedFor = member.outranks(lowestPriority) ? member.waiter.allocationCount() : -1;
         member.hold.setPrecedence(precedenceOf(member));
-        member.hold.take(slots, horizon).forEach(outdated::set);
-        if (slots.isEmpty() && !plan.isBehindOthers()) {
+        member.hold.take(slots, horizonOf(member, false, nowMs)).forEach(outdated::set);
+        if (slots.isEmpty() && !isBehindOthers) {
             member.line.candidates.remove(member);
             member.line.unplaceable.add(member);
         }
     }
 
+    private boolean mayCountOn(Reach reach, Member member, long nowMs) {
+        long afterMs = Math.max(1_000, member.dueMs - member.waiter.sinceMs);
+        return reach == Reach.SERVICES
+                ? member.isDue && nowMs - Math.max(member.dueMs, serviceStopMs) <= SERVICE_WAIT_FACTOR * afterMs
+                : reach == Reach.BATCH || member.line.key.reclaim().priority() != 0;
+    }
+
     private Horizon horizonOf(Member member, boolean gainsShare, long nowMs) {
-        boolean waitsForServices = member.isDue
-                && nowMs - Math.max(member.dueMs, serviceStopMs)
-                        <= SERVICE_WAIT_FACTOR * Math.max(1_000, member.dueMs - member.waiter.sinceMs);
-        return new Horizon(member.waiter, waitsForServices, gainsShare, view, nowMs, contents);
+        return new Horizon(member.waiter, member.reach, gainsShare, view, nowMs, contents);
     }
 
     /** Shares are compared without grants, which come and go while nothing is placed. */

@@ -48,6 +48,11 @@ final class AssignableResources {
         this.fragments = fragments;
     }
 
+    /** Whether the group requests no ports, cores or devices. */
+    boolean needsNoParts() {
+        return needs.isEverywhere() && requested.coreCount() == 0;
+    }
+
     /** The resources that the group takes on this node; the CPU of its reserved cores depends on the node. */
     Resources requestedOn(int ordinal) {
         return requested.coreCount() == 0 ? requested.shares() : requested.on(nodeAt(ordinal));

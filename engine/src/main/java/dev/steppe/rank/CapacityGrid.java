@@ -1,6 +1,7 @@
 package dev.steppe.rank;
 
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
  * Nodes of similar capacity, in cells by free CPU (rows) and free memory (columns) in the steps of
@@ -8,12 +9,16 @@ import java.util.Arrays;
  */
 final class CapacityGrid {
     private static final int STEPS = CapacityScale.STEPS;
+    private static final int[] EMPTY_ROW =
+            IntStream.generate(() -> NodeTreaps.NONE).limit(2L * STEPS).toArray();
 
     private final int number;
     private final int cpuMhz;
     private final int memoryMb;
     private final long[] filled = new long[STEPS]; // by row: columns of the cells that have nodes
-    private final int[] sets = new int[2 * STEPS * STEPS]; // by cell: the root of its set, the head of its queue
+    /** By row and column: the root of a cell's set, the head of its queue. Rows that never had a node are shared. */
+    private final int[][] sets = new int[STEPS][];
+
     private long filledRows;
 
     /** An empty grid for nodes with at most this capacity, and not much less. */
@@ -21,7 +26,7 @@ final class CapacityGrid {
         this.number = number;
         this.cpuMhz = cpuMhz;
         this.memoryMb = memoryMb;
-        Arrays.fill(sets, NodeTreaps.NONE);
+        Arrays.fill(sets, EMPTY_ROW);
     }
 
     /** Whether this grid is for smaller nodes; grids are searched in this order. */
@@ -49,19 +54,22 @@ final class CapacityGrid {
 
     /** The root of the ordered nodes of a cell. */
     int root(int cell) {
-        return sets[2 * cell];
+        return sets[cell / STEPS][2 * (cell % STEPS)];
     }
 
     /** The first of the nodes of a cell that are not ordered yet. */
     int head(int cell) {
-        return sets[2 * cell + 1];
+        return sets[cell / STEPS][2 * (cell % STEPS) + 1];
     }
 
     /** Replaces the nodes of a cell. */
     void set(int cell, int root, int head) {
-        sets[2 * cell] = root;
-        sets[2 * cell + 1] = head;
         int row = cell / STEPS;
+        if (sets[row] == EMPTY_ROW) {
+            sets[row] = EMPTY_ROW.clone();
+        }
+        sets[row][2 * (cell % STEPS)] = root;
+        sets[row][2 * (cell % STEPS) + 1] = head;
         long bit = 1L << (cell % STEPS);
         filled[row] = root == NodeTreaps.NONE && head == NodeTreaps.NONE ? filled[row] & ~bit : filled[row] | bit;
         long rowBit = 1L << row;

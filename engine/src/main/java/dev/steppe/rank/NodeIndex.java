@@ -23,6 +23,10 @@ import org.agrona.collections.Long2ObjectHashMap;
 final class NodeIndex {
     private static final int CELLS = CapacityScale.STEPS * CapacityScale.STEPS;
     private static final int SPARE_CACHES_MAX = 64;
+    /** Capacities that are equal in this many significant bits share a grid: they differ by less than a sixteenth. */
+    private static final int FINE_BITS = 5;
+    /** A search visits every grid, so further capacities are rounded to one bit less. */
+    private static final int FINE_GRIDS_MAX = 64;
 
     private final NodeTreaps trees = new NodeTreaps();
     private final BitSet aside;
@@ -51,7 +55,7 @@ final class NodeIndex {
 
     /** Inserts or moves a node by its class, capacity and free amounts. */
     void put(int ordinal, int nodeClass, int capacityCpuMhz, int capacityMemoryMb, int freeCpuMhz, int freeMemoryMb) {
-        CapacityGrid grid = gridFor(capacityCpuMhz, capacityMemoryMb);
+        CapacityGrid grid = gridFor(capacityCpuMhz, capacityMemoryMb, FINE_BITS);
         int cell = grid.cellOf(freeCpuMhz, freeMemoryMb);
         int set = grid.number() * CELLS + cell;
         if (trees.setOf(ordinal) != set || trees.classOf(ordinal) != nodeClass) {
@@ -172,13 +176,16 @@ final class NodeIndex {
         return visitedCount;
     }
 
-    private CapacityGrid gridFor(int cpuMhz, int memoryMb) {
-        int most = roundUp(cpuMhz);
-        int mostMemory = roundUp(memoryMb);
+    private CapacityGrid gridFor(int cpuMhz, int memoryMb, int bitCount) {
+        int most = roundUp(cpuMhz, bitCount);
+        int mostMemory = roundUp(memoryMb, bitCount);
         long key = ((long) most << Integer.SIZE) | mostMemory;
         CapacityGrid known = byCapacity.get(key);
         if (known != null) {
             return known;
+        }
+        if (bitCount == FINE_BITS && grids.size() >= FINE_GRIDS_MAX) {
+            return gridFor(cpuMhz, memoryMb, FINE_BITS - 1);
         }
         CapacityGrid grid = new CapacityGrid(byNumber.size(), most, mostMemory);
         byNumber.add(grid);
@@ -191,9 +198,8 @@ final class NodeIndex {
         return grid;
     }
 
-    /** Rounds up to 5 significant bits: capacities that differ by less than a sixteenth share a grid. */
-    private static int roundUp(int amount) {
-        int shift = Math.max(0, Integer.SIZE - Integer.numberOfLeadingZeros(amount) - 5);
+    private static int roundUp(int amount, int bitCount) {
+        int shift = Math.max(0, Integer.SIZE - Integer.numberOfLeadingZeros(amount) - bitCount);
         long unit = 1L << shift;
         return (int) Math.min(Integer.MAX_VALUE, (amount + unit - 1) & -unit);
     }

@@ -305,8 +305,12 @@ public final class PlacementSearch {
         GroupTerms terms = termsOf(request);
         Shortages all = new Shortages(ordinals.length, FragmentTerm.SHORTAGES);
         boolean isCapacityKnown = terms.assignable().noteShortages(ordinals, all);
+        boolean needsOnlyAmounts = terms.assignable().needsNoParts();
+        Resources requested = terms.requested();
         for (int i = 0; i < ordinals.length; i++) {
-            if (all.hasCapacity(i)) {
+            if (needsOnlyAmounts && rows.allocationsMax(ordinals[i]) == 0) {
+                all.setFit(i, nodes.check(ordinals[i], requested));
+            } else if (all.hasCapacity(i)) {
                 all.set(i, isCapacityKnown ? shortageOfAmounts(terms, ordinals[i]) : shortage(terms, ordinals[i]));
             }
         }

@@ -6,7 +6,9 @@ import dev.steppe.rank.score.VictimTerm;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,12 +97,7 @@ final class PreemptionSelector {
         if (first == NodeSearch.NONE) {
             return first;
         }
-        least = lossOn(first, request);
-        for (int i = 0; i < losses.length; i++) {
-            if (losses[i] < least && isOption(i, filter, nodes)) {
-                least = Math.min(least, lossOn(i, request));
-            }
-        }
+        least = leastLoss(lossOn(first, request), request, filter, nodes);
         int best = bestOf(least, request, filter, terms, nodes);
         if (best == NodeSearch.NONE || lossOn(best, request) == least) {
             return best;
@@ -111,6 +108,21 @@ final class PreemptionSelector {
             }
         }
         return bestOf(least, request, filter, terms, nodes);
+    }
+
+    /** Searches victims where the bound is below {@code known}, the lowest bound first, which excludes most others. */
+    private long leastLoss(long known, Wish request, NodeFilter filter, NodeSearch nodes) {
+        PriorityQueue<Integer> open = new PriorityQueue<>(Comparator.comparingLong(ordinal -> losses[ordinal]));
+        for (int i = 0; i < losses.length; i++) {
+            if (losses[i] < known && isOption(i, filter, nodes)) {
+                open.add(i);
+            }
+        }
+        long least = known;
+        while (!open.isEmpty() && losses[open.element()] < least) {
+            least = Math.min(least, lossOn(open.remove(), request));
+        }
+        return least;
     }
 
     private static boolean isOption(int ordinal, NodeFilter filter, NodeSearch nodes) {

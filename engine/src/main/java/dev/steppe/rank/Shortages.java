@@ -1,5 +1,7 @@
 package dev.steppe.rank;
 
+import dev.steppe.capacity.Dimension;
+import dev.steppe.capacity.NodeFit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -15,6 +17,7 @@ public final class Shortages {
 
     private final int[] reasonOfNode; // by position: index in reasons
     private final List<String> reasons;
+    private final int[] numberOfFit = new int[Dimension.values().length + 1]; // by result of NodeFit; 0 if not met yet
 
     /** For this many nodes, all of which fit until a shortage is set. */
     public Shortages(int nodeCount) {
@@ -40,6 +43,15 @@ public final class Shortages {
             reasons.add(reason);
         }
         reasonOfNode[place] = number;
+    }
+
+    /** Sets what the node at {@code place} lacks, as a result of {@link NodeFit}. */
+    void setFit(int place, int fit) {
+        if (fit != NodeFit.FITS && numberOfFit[fit] == NOTHING) {
+            set(place, NodeFit.dimension(fit).text());
+            numberOfFit[fit] = reasonOfNode[place];
+        }
+        reasonOfNode[place] = numberOfFit[fit];
     }
 
     /** Whether the request fits on the node at {@code place}. */

@@ -136,7 +136,7 @@ final class AllocationClassifier {
 
     private Category ofDisconnected(Allocation allocation) {
         if (allocation.status().client() == ClientStatus.UNKNOWN) {
-            return Category.UNTAINTED;
+            return ofUnknown(allocation);
         }
         boolean isWaitedFor = allocation.status().client() != ClientStatus.PENDING
                 && policiesOf(allocation).disconnect().lostAfterMs() > 0;
@@ -148,10 +148,20 @@ final class AllocationClassifier {
             return Category.LOST;
         }
         return switch (allocation.status().client()) {
-            case UNKNOWN -> Category.UNTAINTED;
+            case UNKNOWN -> ofUnknown(allocation);
             case RUNNING -> Category.DISCONNECTING;
             default -> Category.LOST;
         };
+    }
+
+    /** The timeout begins again if its follow-up would miss its end, as after an update of {@code lost_after}. */
+    private Category ofUnknown(Allocation allocation) {
+        long lostAfterMs = policiesOf(allocation).disconnect().lostAfterMs();
+        Evaluation followUp = input.followUpOf(allocation);
+        long earlyMs = followUp == null || followUp.trigger() != Evaluation.Trigger.MAX_DISCONNECT_TIMEOUT
+                ? 0
+                : DisconnectTimeouts.sinceMs(allocation) + lostAfterMs - followUp.waitUntilMs();
+        return lostAfterMs > 0 && (earlyMs < 0 || earlyMs > EARLY_MAX_MS) ? Category.DISCONNECTING : Category.UNTAINTED;
     }
 
     /** Whether it has no replacement that goes on: each was stopped, as after a reconnection. */

@@ -274,6 +274,17 @@ final class GroupAllocations extends GroupStep {
                 slots.take(allocations.ordinal(position));
             }
         }
+        // Finished work is no surplus beside its drained replacement: a stop would have the next version repeat it.
+        for (Allocation done : allocations.records(AllocationColumns.where(untainted, this::isDoneBesideReplacement))) {
+            untainted.clear(allocations.positionOf(done.id()));
+            slots.release(done.slot().ordinal());
+        }
+    }
+
+    private boolean isDoneBesideReplacement(int position) {
+        return allocations.status(position).client() == ClientStatus.COMPLETE
+                && slots.isShared(allocations.ordinal(position))
+                && allocations.record(position).history().next() != null;
     }
 
     /** Whether it is unknown, and its replacement has taken over its name. */

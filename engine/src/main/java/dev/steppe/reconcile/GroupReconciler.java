@@ -283,7 +283,10 @@ final class GroupReconciler extends GroupStep {
                 waitingCount++;
             }
         }
-        for (int count = heldCount + waitingCount; count < wantedCount; count++) {
+        int repairCount = update.isHeld() && !update.isCanarying() ? wantedCount - heldCount - waitingCount : 0;
+        for (int count = heldCount + waitingCount + addRepairs(predecessors, repairCount);
+                count < wantedCount;
+                count++) {
             boolean isExtra = count >= group.count();
             int ordinal = isExtra ? members.slots.nextBeyond(servingCount) : members.slots.next();
             Allocation previous = predecessors.remove(ordinal);
@@ -301,6 +304,22 @@ final class GroupReconciler extends GroupStep {
             }
             count += furtherCount;
         }
+    }
+
+    /** A version that is held gets only repairs, so lower free names must not use up its count. Returns how many. */
+    private int addRepairs(Map<Integer, Allocation> predecessors, int countMax) {
+        List<Allocation> lost = predecessors.values().stream()
+                .filter(each -> isLeftUnreplaced(each) && !members.lostWaits.holdsName(each))
+                .filter(each ->
+                        each.slot().ordinal() < group.count() || each.origin().isOf(job))
+                .limit(Math.max(0, countMax))
+                .toList();
+        for (Allocation previous : lost) {
+            int ordinal = previous.slot().ordinal();
+            members.slots.take(ordinal);
+            items.add(new Item(ordinal, predecessors.remove(ordinal), Cause.LOST));
+        }
+        return lost.size();
     }
 
     /** Whether an earlier plan stopped it as lost or migrating. A node that is lost afterwards changes nothing. */

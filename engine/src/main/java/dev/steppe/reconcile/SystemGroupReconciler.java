@@ -299,7 +299,6 @@ final class SystemGroupReconciler extends GroupStep {
         Placement placement = new Placement(
                 group.name(), ordinal, update.version(), update.isCounted(), id, stop, isCanary, false, nodeId, 1);
         (!target.fits() ? waiting : stop == null ? draft.places : draft.destructive).add(placement);
-        reconnected.remove(id);
         count(Change.CANARY, isCanary ? 1 : 0);
     }
 

@@ -6,8 +6,11 @@ import dev.steppe.metrics.ServerMeter;
 import dev.steppe.metrics.StateUsage;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.QueueStatus;
+import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.raft.api.RaftGauges;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.node.MemberBuild;
@@ -17,6 +20,7 @@ import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -85,31 +89,47 @@ public final class RegionGauges {
 
     /** Adds how many rows of each table are in each status. Reads every row. */
     public RegionGauges addRows(StateView view, Function<AllocationCursor, Allocation.ClientStatus> statusOf) {
-        StateContent content = view.content();
-        Map<Enum<?>, Integer> counts = new TreeMap<>(Comparator.comparing(Enum::name));
-        for (int at = content.allocationFrom(0); at != StateContent.NONE; at = content.allocationFrom(at + 1)) {
-            counts.merge(statusOf.apply(content.allocationCursorAt(at)), 1, Integer::sum);
+        return addRows(view, countRows(view, statusOf));
+    }
+
+    /** The same with the result of {@link #countRows}; reads only the nodes. */
+    public RegionGauges addRows(StateView view, Map<Enum<?>, Integer> rowCounts) {
+        Map<Enum<?>, Integer> nodeCounts = new HashMap<>();
+        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+            nodeCounts.merge(view.nodeAt(ordinal).status(), 1, Integer::sum);
         }
-        drain("steppe_allocations", counts);
-        for (int at = content.evaluationFrom(0); at != StateContent.NONE; at = content.evaluationFrom(at + 1)) {
-            counts.merge(content.evaluationViewAt(at).status(), 1, Integer::sum);
-        }
-        drain("steppe_evaluations", counts);
-        for (int at = content.deploymentFrom(0); at != StateContent.NONE; at = content.deploymentFrom(at + 1)) {
-            counts.merge(content.deploymentAt(at).status(), 1, Integer::sum);
-        }
-        drain("steppe_deployments", counts);
-        for (int ordinal = 0; ordinal < content.nodeCount(); ordinal++) {
-            counts.merge(content.nodeAt(ordinal).status(), 1, Integer::sum);
-        }
-        drain("steppe_nodes", counts);
+        addByStatus("steppe_allocations", Allocation.ClientStatus.class, rowCounts);
+        addByStatus("steppe_evaluations", Evaluation.Status.class, rowCounts);
+        addByStatus("steppe_deployments", DeploymentStatus.class, rowCounts);
+        addByStatus("steppe_nodes", NodeStatus.class, nodeCounts);
         return this;
     }
 
-    private void drain(String name, Map<Enum<?>, Integer> counts) {
-        counts.forEach((status, count) ->
-                add(name, Map.of("status", status.name().toLowerCase(Locale.ROOT)), count));
-        counts.clear();
+    /** The numbers of allocations, evaluations and deployments by status. Reads all of them. */
+    public static Map<Enum<?>, Integer> countRows(
+            StateView view, Function<AllocationCursor, Allocation.ClientStatus> statusOf) {
+        StateContent content = view.content();
+        Map<Enum<?>, Integer> counts = new HashMap<>();
+        for (int at = content.allocationFrom(0); at != StateContent.NONE; at = content.allocationFrom(at + 1)) {
+            counts.merge(statusOf.apply(content.allocationCursorAt(at)), 1, Integer::sum);
+        }
+        for (int at = content.evaluationFrom(0); at != StateContent.NONE; at = content.evaluationFrom(at + 1)) {
+            counts.merge(content.evaluationViewAt(at).status(), 1, Integer::sum);
+        }
+        for (int at = content.deploymentFrom(0); at != StateContent.NONE; at = content.deploymentFrom(at + 1)) {
+            counts.merge(content.deploymentAt(at).status(), 1, Integer::sum);
+        }
+        return counts;
+    }
+
+    private void addByStatus(String name, Class<? extends Enum<?>> type, Map<Enum<?>, Integer> counts) {
+        SortedMap<String, Integer> byName = new TreeMap<>();
+        counts.forEach((status, count) -> {
+            if (type.isInstance(status)) {
+                byName.put(status.name().toLowerCase(Locale.ROOT), count);
+            }
+        });
+        byName.forEach((status, count) -> add(name, Map.of("status", status), count));
     }
 
     /**

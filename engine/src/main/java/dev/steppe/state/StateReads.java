@@ -102,7 +102,7 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return List.copyOf(settings().volumes().values());
     }
 
-    /** The volume, or null. */
+    @Override
     public final @Nullable Volume volume(String namespace, String id) {
         return settings().volumes().get(new Settings.VolumeKey(namespace, id));
     }

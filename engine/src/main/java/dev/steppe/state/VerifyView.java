@@ -139,6 +139,10 @@ public interface VerifyView {
     /** All registered volumes, by namespace and id. */
     List<Volume> volumes();
 
+    /** The volume, or null. */
+    @Nullable
+    Volume volume(String namespace, String id);
+
     /** Number of nodes; ordinals are below it. */
     int nodeCount();
 

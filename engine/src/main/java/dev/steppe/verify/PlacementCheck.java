@@ -112,6 +112,7 @@ final class PlacementCheck {
     /** Whether the verdict on a repeat of accepted place {@code row} depends on no other allocation or placement. */
     private boolean needsOnlyAmounts(int row, PlacedGroup kind) {
         return occupancy == null
+                && !context.isOnEveryNode()
                 && context.quota() == null
                 && context.plan().evictions().isEmpty()
                 && !kind.demands().hasConstraints()

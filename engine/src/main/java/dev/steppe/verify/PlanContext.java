@@ -302,6 +302,9 @@ final class PlanContext {
     }
 
     private void countLive() {
+        if (isOnEveryNode()) {
+            return; // Such a job has no limit for the whole fleet, and a join must not read all its allocations.
+        }
         AllocationCursor row = allocations.rows();
         for (int from = 0; row.nextLive(from); from = row.position() + 1) {
             if (allocations.stopReason() == null && !allocations.isDisconnected()) {

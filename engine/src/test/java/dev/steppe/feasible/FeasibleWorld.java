@@ -24,6 +24,7 @@ import dev.steppe.model.node.NodeNetwork;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.volume.Volume;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
@@ -52,6 +53,13 @@ public final class FeasibleWorld {
     public FeasibleWorld with(Job job) {
         store.tx().putJob(version(job));
         return this;
+    }
+
+    /** Everything stored so far, with exactly these volumes. */
+    public StateView viewWith(Volume... volumes) {
+        store.tx().volumes().forEach(volume -> store.tx().dropVolume(volume.namespace(), volume.id()));
+        List.of(volumes).forEach(store.tx()::putVolume);
+        return view();
     }
 
     /** Stores a live allocation of a stored job. */

@@ -306,7 +306,7 @@ final class GroupFeasibilityTest {
                 .with(node("n1", Map.of()))
                 .view();
         TaskGroup group = group("g");
-        FeasibilityMemo memo = new FeasibilityMemo(2, unused -> List.of(), List.of(unique));
+        FeasibilityMemo memo = new FeasibilityMemo(2, List.of(unique));
         GroupFeasibility requested = memo.of(version(job("j", List.of(), group)), group, view);
         assertNull(requested.reason(0));
         assertEquals("odd for j", requested.reason(1));
@@ -315,7 +315,7 @@ final class GroupFeasibilityTest {
                 "odd for k",
                 memo.of(version(job("k", List.of(), group)), group, view).reason(1),
                 "the job is part of the question");
-        FeasibilityMemo byClass = new FeasibilityMemo(2, unused -> List.of(), List.of(even));
+        FeasibilityMemo byClass = new FeasibilityMemo(2, List.of(even));
         GroupFeasibility shared = byClass.of(version(job("j", List.of(), group)), group, view);
         assertTrue(shared.admits(0, 0));
         assertTrue(shared.admits(1, 0), "one answer for the class, as promised");
@@ -328,7 +328,7 @@ final class GroupFeasibilityTest {
         Broken check = new Broken();
         String reason =
                 "feasibility check " + Broken.class.getName() + " threw java.lang.IllegalStateException: no rack of n0";
-        FeasibilityMemo memo = new FeasibilityMemo(2, unused -> List.of(), List.of(check));
+        FeasibilityMemo memo = new FeasibilityMemo(2, List.of(check));
         GroupFeasibility requested = memo.of(version(job), job.groups().get(0), view);
         assertFalse(requested.admits(0, 0));
         assertEquals(Map.of(reason, 1), requested.refusals().byReason());
@@ -344,7 +344,7 @@ final class GroupFeasibilityTest {
             world.with(node("n" + i, Map.of()));
         }
         Job job = job("j", List.of(), group("g"));
-        FeasibilityMemo memo = new FeasibilityMemo(2, unused -> List.of(), List.of(new Broken()));
+        FeasibilityMemo memo = new FeasibilityMemo(2, List.of(new Broken()));
         SortedMap<String, Integer> byReason = memo.of(version(job), job.groups().get(0), world.view())
                 .refusals()
                 .byReason();

@@ -34,18 +34,19 @@ final class VolumeRequirementsTest {
     private static final AllocationId GONE = AllocationId.of(9, 9, 0);
 
     private final FeasibleWorld world = new FeasibleWorld();
+    /** Of the last feasibility. */
+    private StateView view = world.view();
 
     @Test
     void f15ReadsWhatIsReadOnly() {
         world.with(node("n0", Map.of(), storage(Map.of("data", new HostVolume(true, "")), Map.of())))
                 .with(node("n1", Map.of(), storage(Map.of("data", new HostVolume(false, "")), Map.of())))
                 .with(node("n2", Map.of()));
-        StateView view = world.view();
-        assertNull(refusal(view, 0, host("data", true, "", false)));
-        assertEquals(NO_HOST_VOLUME, refusal(view, 0, host("data", false, "", false)));
-        assertNull(refusal(view, 1, host("data", false, "", false)));
-        assertEquals(NO_HOST_VOLUME, refusal(view, 1, host("data", true, "", true)), "sticky");
-        assertEquals(NO_HOST_VOLUME, refusal(view, 2, host("data", true, "", false)), "not there");
+        assertNull(refusal(0, host("data", true, "", false)));
+        assertEquals(NO_HOST_VOLUME, refusal(0, host("data", false, "", false)));
+        assertNull(refusal(1, host("data", false, "", false)));
+        assertEquals(NO_HOST_VOLUME, refusal(1, host("data", true, "", true)), "sticky");
+        assertEquals(NO_HOST_VOLUME, refusal(2, host("data", true, "", false)), "not there");
     }
 
     @Test
@@ -53,17 +54,16 @@ final class VolumeRequirementsTest {
         Volume.Mode writer = new Volume.Mode("single-node-writer", "file-system");
         Volume.Mode reader = new Volume.Mode("single-node-reader-only", "file-system");
         world.with(node("n0", Map.of(), storage(Map.of("data", new HostVolume(false, "v0")), Map.of())));
-        StateView view = world.view();
         VolumeAsk writes = host("data", false, "", false);
         VolumeAsk reads = host("data", true, "", false);
-        assertNull(refusal(view, 0, writes, dynamic("v0", "n0", true, List.of(writer))));
-        assertEquals(NO_HOST_VOLUME, refusal(view, 0, writes, dynamic("v0", "n0", false, List.of(writer))));
-        assertEquals(NO_HOST_VOLUME, refusal(view, 0, writes, dynamic("v0", "n0", true, List.of(reader))));
-        assertEquals(NO_HOST_VOLUME, refusal(view, 0, reads, dynamic("v0", "n0", true, List.of(writer))));
-        assertNull(refusal(view, 0, reads, dynamic("v0", "n0", true, List.of(writer, reader))));
-        assertEquals(NO_HOST_VOLUME, refusal(view, 0, writes, dynamic("v1", "n0", true, List.of(writer))));
+        assertNull(refusal(0, writes, dynamic("v0", "n0", true, List.of(writer))));
+        assertEquals(NO_HOST_VOLUME, refusal(0, writes, dynamic("v0", "n0", false, List.of(writer))));
+        assertEquals(NO_HOST_VOLUME, refusal(0, writes, dynamic("v0", "n0", true, List.of(reader))));
+        assertEquals(NO_HOST_VOLUME, refusal(0, reads, dynamic("v0", "n0", true, List.of(writer))));
+        assertNull(refusal(0, reads, dynamic("v0", "n0", true, List.of(writer, reader))));
+        assertEquals(NO_HOST_VOLUME, refusal(0, writes, dynamic("v1", "n0", true, List.of(writer))));
         VolumeAsk readsAsWriter = host("data", true, "single-node-writer", false);
-        assertEquals(NO_HOST_VOLUME, refusal(view, 0, readsAsWriter, dynamic("v0", "n0", true, List.of(writer))));
+        assertEquals(NO_HOST_VOLUME, refusal(0, readsAsWriter, dynamic("v0", "n0", true, List.of(writer))));
     }
 
     @Test
@@ -80,17 +80,16 @@ final class VolumeRequirementsTest {
         }
         world.run(job, "w", 0, "n0");
         world.run(job, "r", 0, "n1");
-        StateView view = world.view();
         Volume volume = dynamic("v", "n0", true, List.of(new Volume.Mode(single, "file-system")));
+        GroupFeasibility requested = feasibility(job, writer, volume);
         ProposedState proposal = new ProposedState(view);
         place(proposal, unknown, "g", 0, "n2");
-        GroupFeasibility requested = feasibility(view, job, writer, volume);
         requested.use(proposal, 1);
         assertEquals(NO_HOST_VOLUME, requested.reason(0));
         assertNull(requested.reason(1), "there is a reader only");
         assertEquals(NO_HOST_VOLUME, requested.reason(2), "who is not known may write");
         assertNull(requested.reason(3));
-        assertNull(feasibility(view, job, reader, volume).reason(0), "a reader disturbs nobody");
+        assertNull(feasibility(job, reader, volume).reason(0), "a reader disturbs nobody");
         place(proposal, job, "w", 1, "n3");
         requested.use(proposal, 2);
         assertEquals(NO_HOST_VOLUME, requested.reason(3), "the plan itself put a writer there");
@@ -106,14 +105,13 @@ final class VolumeRequirementsTest {
             world.with(node("n" + i, Map.of(), storage(Map.of("data", new HostVolume(false, "v" + i)), Map.of())));
         }
         AllocationId old = world.run(job, "g", 0, "n1");
-        StateView view = world.view();
         Volume.Claim claim = new Volume.Claim(old, job.key(), "g", true);
         Volume[] volumes = {
             dynamic("v0", "n0", true, modes),
             dynamic("v1", "n1", true, modes, claim),
             dynamic("v2", "n2", true, modes, new Volume.Claim(GONE, job.key(), "g", true))
         };
-        GroupFeasibility requested = feasibility(view, job, group, volumes);
+        GroupFeasibility requested = feasibility(job, group, volumes);
         assertNull(requested.reason(0), "the claim is met: any will do");
         ProposedState proposal = new ProposedState(view);
         proposal.stop(old);
@@ -137,27 +135,26 @@ final class VolumeRequirementsTest {
         world.with(other).with(ours);
         AllocationId theirs = world.run(other, "g", 0, "n0");
         AllocationId own = world.run(ours, "g", 0, "n0");
-        StateView view = world.view();
         VolumeAsk writes = csi("data", false);
         VolumeAsk reads = csi("data", true);
-        assertEquals("CSI volume data not found", refusal(view, 2, writes));
-        assertEquals("CSI plugin ebs is missing", refusal(view, 0, writes, registered(true, List.of())));
-        assertEquals("CSI plugin ebs is unhealthy", refusal(view, 1, writes, registered(true, List.of())));
-        assertNull(refusal(view, 2, writes, registered(true, List.of())));
-        assertNull(refusal(view, 2, writes, registered(true, List.of(map("zone", "b"), map("zone", "a")))));
+        assertEquals("CSI volume data not found", refusal(2, writes));
+        assertEquals("CSI plugin ebs is missing", refusal(0, writes, registered(true, List.of())));
+        assertEquals("CSI plugin ebs is unhealthy", refusal(1, writes, registered(true, List.of())));
+        assertNull(refusal(2, writes, registered(true, List.of())));
+        assertNull(refusal(2, writes, registered(true, List.of(map("zone", "b"), map("zone", "a")))));
         assertEquals(
                 "CSI volume data cannot be reached from the node's topology",
-                refusal(view, 2, writes, registered(true, List.of(map("zone", "b")))));
-        assertEquals("CSI volume data takes no more writers", refusal(view, 2, writes, registered(false, List.of())));
-        assertNull(refusal(view, 2, reads, registered(false, List.of())));
+                refusal(2, writes, registered(true, List.of(map("zone", "b")))));
+        assertEquals("CSI volume data takes no more writers", refusal(2, writes, registered(false, List.of())));
+        assertNull(refusal(2, reads, registered(false, List.of())));
         assertEquals(
                 "CSI volume data is written by job default/other",
-                refusal(view, 2, writes, registered(true, List.of(), claim(theirs, other))));
-        assertNull(refusal(view, 2, reads, registered(true, List.of(), claim(theirs, other))));
-        assertNull(refusal(view, 2, writes, registered(true, List.of(), claim(own, ours))));
+                refusal(2, writes, registered(true, List.of(), claim(theirs, other))));
+        assertNull(refusal(2, reads, registered(true, List.of(), claim(theirs, other))));
+        assertNull(refusal(2, writes, registered(true, List.of(), claim(own, ours))));
         assertEquals(
                 "CSI volume data waits for the claim of an allocation that is gone",
-                refusal(view, 2, writes, registered(true, List.of(), claim(GONE, ours))));
+                refusal(2, writes, registered(true, List.of(), claim(GONE, ours))));
     }
 
     @Test
@@ -166,14 +163,13 @@ final class VolumeRequirementsTest {
         Job other = job("other", List.of(), needing(group("g"), NetworkAsk.NONE, csi("disk", false)));
         world.with(other);
         AllocationId id = world.run(other, "g", 0, "n0");
-        StateView view = world.view();
         Volume disk = new Volume(
                 "default", "disk", Volume.Kind.CSI, "disk", "ebs", true, true, true, List.of(), List.of(), List.of());
         String full = "CSI plugin ebs has its most volumes, 1";
         Volume data = registered(true, List.of());
-        assertEquals(full, refusal(view, 0, csi("data", false), data, disk));
+        assertEquals(full, refusal(0, csi("data", false), data, disk));
         TaskGroup group = needing(group("g"), NetworkAsk.NONE, csi("data", false));
-        GroupFeasibility requested = feasibility(view, job("ours", List.of(), group), group, data, disk);
+        GroupFeasibility requested = feasibility(job("ours", List.of(), group), group, data, disk);
         ProposedState proposal = new ProposedState(view);
         proposal.stop(id);
         requested.use(proposal, 0);
@@ -184,10 +180,9 @@ final class VolumeRequirementsTest {
     void s33FindsTheVolumeOfEachAllocation() {
         world.with(node("n0", Map.of(), storage(Map.of("data[0]", new HostVolume(false, "")), Map.of())))
                 .with(node("n1", Map.of(), storage(Map.of("data[1]", new HostVolume(false, "")), Map.of())));
-        StateView view = world.view();
         VolumeAsk each = new VolumeAsk("v", Kind.HOST, "data", false, "", "", true, false);
         TaskGroup group = needing(group("g"), NetworkAsk.NONE, each);
-        GroupFeasibility requested = feasibility(view, job("j", List.of(), group), group);
+        GroupFeasibility requested = feasibility(job("j", List.of(), group), group);
         for (int ordinal = 0; ordinal < 2; ordinal++) {
             requested.use(new ProposedState(view), ordinal);
             assertNull(requested.reason(ordinal));
@@ -198,24 +193,23 @@ final class VolumeRequirementsTest {
     @Test
     void s33NamesTheMissingVolume() {
         world.with(node("n0", Map.of()));
-        StateView view = world.view();
         VolumeAsk each = new VolumeAsk("v", Kind.CSI, "data", false, "", "", true, false);
         TaskGroup group = needing(group("g"), NetworkAsk.NONE, each);
-        GroupFeasibility requested = feasibility(view, job("j", List.of(), group), group);
+        GroupFeasibility requested = feasibility(job("j", List.of(), group), group);
         requested.use(new ProposedState(view), 3);
         assertEquals("CSI volume data[3] not found", requested.reason(0));
         assertEquals(List.of("csi-volume:default:data[3]"), requested.missing());
         assertEquals(true, requested.escapes());
     }
 
-    private static @Nullable String refusal(StateView view, int nodeOrdinal, VolumeAsk request, Volume... volumes) {
+    private @Nullable String refusal(int nodeOrdinal, VolumeAsk request, Volume... volumes) {
         TaskGroup group = needing(group("g"), NetworkAsk.NONE, request);
-        return feasibility(view, job("ours", List.of(), group), group, volumes).reason(nodeOrdinal);
+        return feasibility(job("ours", List.of(), group), group, volumes).reason(nodeOrdinal);
     }
 
-    private static GroupFeasibility feasibility(StateView view, Job job, TaskGroup group, Volume... volumes) {
-        return new FeasibilityMemo(1, unused -> List.of(volumes), List.of())
-                .of(FeasibleWorld.version(job), group, view);
+    private GroupFeasibility feasibility(Job job, TaskGroup group, Volume... volumes) {
+        view = world.viewWith(volumes);
+        return new FeasibilityMemo(1, List.of()).of(FeasibleWorld.version(job), group, view);
     }
 
     private static VolumeAsk host(String source, boolean readOnly, String access, boolean sticky) {

@@ -22,6 +22,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.retention.Retention;
+import dev.steppe.planner.Claims;
 import dev.steppe.server.ServerFixture;
 import dev.steppe.server.SteppedRegion;
 import dev.steppe.server.planning.ServerWatch;
@@ -192,6 +193,29 @@ final class JobSweepTest {
         assertEquals(firstCount, sweptRowCount());
         region.advance(2);
         assertTrue(sweptRowCount() > firstCount);
+    }
+
+    @Test
+    void slowsOnlyALongPassDownWhileEvaluationsArePlanned() {
+        run(job("web", 1, 500));
+        AppendedView view = AppendedView.ofCommitted(region.view());
+        JobSweep sweep = new JobSweep();
+        sweep.reset(0);
+        long nowMs = 2_000;
+        List<Long> pausesMs = new ArrayList<>();
+        JobExaminer.Slice slice = sweep.next(view, Claims.NONE, nowMs);
+        for (boolean isBusy : List.of(true, true, true, false)) {
+            if (isBusy) {
+                sweep.onLease(JobKey.of("web"));
+            }
+            sweep.judge(new JobExaminer.Report(slice, List.of(), 0, 30_000), job -> false, nowMs);
+            long judgedMs = nowMs;
+            do {
+                slice = sweep.next(view, Claims.NONE, ++nowMs);
+            } while (slice == null);
+            pausesMs.add(nowMs - judgedMs);
+        }
+        assertEquals(List.of(1_500L, 1_500L, 6_000L, 1_500L), pausesMs);
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.steppe.applier.PlanCommitter;
 import dev.steppe.command.Command;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
+import dev.steppe.planner.EngineWorld;
 import dev.steppe.planner.PlanAttempt;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,13 +41,14 @@ final class PlansHoldTest {
     @ValueSource(
             longs = {
                 501_912, 205_067, 301_230, 1_026_341, 1_037_960, 1_054_398, 1_073_127, 1_076_266, 1_010_081, 1_013_790,
-                1_018_984, 1_019_115, 1_063_425, 1_066_950, 1_003_894
+                1_018_984, 1_019_115, 1_063_425, 1_066_950, 1_003_894, 1_025_488, 1_005_657, 1_015_796, 1_012_931,
+                1_009_429, 1_003_888, 1_002_383, 1_005_245, 1_000_077
             })
     void acceptsThoseOfRegionsThatWereTrouble(long seed) {
         run(seed, 1);
     }
 
-    /** Takes an hour of one core. */
+    /** Takes some minutes of one core. */
     @Test
     @Tag("extended")
     void acceptsThoseOfAHundredThousandRegions() {
@@ -76,6 +79,23 @@ final class PlansHoldTest {
         return all.toString();
     }
 
+    /** A plan that has taken evictions back is followed as it was before, and its result is judged as a whole. */
+    private static void judge(PlanAttempt attempt, Evaluation evaluation, StateView view, Consumer<String> complaints) {
+        List<String> found = new ArrayList<>();
+        new ReplayedPlan(view, found::add).check(attempt, view.job(evaluation.job()));
+        if (!found.isEmpty()) {
+            PlanAttempt unspared = EngineWorld.attemptWithoutSparing(evaluation, view);
+            Plan plan = attempt.plan();
+            if (plan == null
+                    || plan.evictions().size() >= unspared.plan().evictions().size()) {
+                found.forEach(complaints);
+            } else {
+                new ReplayedPlan(view, complaints).check(unspared, view.job(evaluation.job()));
+                new ReplayedPlan(view, complaints).checkSpared(plan, unspared.plan());
+            }
+        }
+    }
+
     static long live(long seed, SortedMap<String, List<Long>> trouble) {
         SplittableRandom random = new SplittableRandom(seed);
         RegionHistory region = new RegionHistory(random);
@@ -92,8 +112,7 @@ final class PlansHoldTest {
                 PlanAttempt attempt = planner.attempt(evaluation, view);
                 Plan plan = attempt.plan();
                 long where = seed * 1000 + step;
-                new ReplayedPlan(view, what -> note(trouble, "oracle: " + what, where))
-                        .check(attempt, view.job(evaluation.job()));
+                judge(attempt, evaluation, view, what -> note(trouble, "oracle: " + what, where));
                 if (plan != null) {
                     plans++;
                     PlanAnswer response = queue.commit(plan, region::apply);

@@ -45,6 +45,8 @@ final class ReplayedPlan {
     private final List<Allocation> ending = new ArrayList<>();
     private final List<List<Allocation>> stages = new ArrayList<>();
     private long sequence;
+    /** Whether the row at hand may have the parts of allocations that are shutting down. */
+    private boolean takesOver;
 
     ReplayedPlan(StateView view, Consumer<String> complaints) {
         this.view = view;
@@ -86,6 +88,34 @@ final class ReplayedPlan {
         return plan == null ? 0 : plan.places().size();
     }
 
+    /**
+     * The plan places as much as {@code unspared} with some of its victims, and all of that fits once they are gone.
+     */
+    void checkSpared(Plan plan, Plan unspared) {
+        List<AllocationId> victims =
+                plan.evictions().stream().map(Plan.Eviction::id).toList();
+        if (plan.places().size() != unspared.places().size()
+                || !unspared.evictions().stream()
+                        .map(Plan.Eviction::id)
+                        .toList()
+                        .containsAll(victims)) {
+            complaints.accept("sparing has changed the placements or added a victim");
+        }
+        victims.forEach(this::free);
+        plan.stops().forEach(stop -> free(stop.id()));
+        takesOver = true;
+        for (Plan.Place place : plan.places()) {
+            JobVersion version = view.jobVersion(plan.job(), place.jobVersion());
+            TaskGroup group = version.spec().group(place.group()).orElseThrow();
+            NodeRow node = view.node(place.nodeId());
+            String reason = search(version, group, place, live, null).reason(node.node());
+            if (reason != null) {
+                complaints.accept("after sparing, placed where it cannot be: " + reason);
+            }
+            live.add(placed(plan, place, group, node));
+        }
+    }
+
     /** Some go only once their successor has a node. */
     private static boolean waits(Plan.Stop stop, Plan plan) {
         return (stop.reason() == StopReason.UPDATED || stop.reason() == StopReason.RESCHEDULED)
@@ -116,6 +146,11 @@ final class ReplayedPlan {
             isEvicting |= eviction.place() == row;
         }
         boolean isAnywhere = !version.spec().type().isOnEveryNode();
+        boolean fitsNow = isAnywhere ? search.best() != Double.NEGATIVE_INFINITY : search.reason(node.node()) == null;
+        if (!fitsNow && view.config().preemption().isAllowedFor(version.spec().type())) {
+            takesOver = true;
+            search = search(version, group, place, live, previous);
+        }
         if (isEvicting) {
             if (isAnywhere && search.best() != Double.NEGATIVE_INFINITY) {
                 complaints.accept("evicts, though a node has capacity");
@@ -133,6 +168,7 @@ final class ReplayedPlan {
                     && (group.needs().stickyDisk() || group.needs().migrateDisk());
             compare(place, search, node, isAnywhere && !isDrawnBack);
         }
+        takesOver = false;
         live.add(placed(plan, place, group, node));
     }
 
@@ -195,7 +231,7 @@ final class ReplayedPlan {
                 group,
                 ordinal,
                 view.config().in(view.pool(version.spec().nodePool())),
-                new SlowSearch.Scene(view, nodes, now, met, ending),
+                new SlowSearch.Scene(view, nodes, now, met, takesOver ? List.of() : ending),
                 penalised,
                 canary);
     }
@@ -307,14 +343,16 @@ final class ReplayedPlan {
         }
     }
 
-    /** What is to run once on each node, and did, is not wanted there again. */
+    /** What is to run once on each node, and did, is not wanted there again; nor is what has crashed there. */
     private boolean hasRun(JobVersion job, TaskGroup group, NodeRow node) {
-        return job.spec().type() == JobType.SYSBATCH
-                && view.allocationsOfJob(job.key()).stream()
-                        .filter(Allocation::isTerminal)
-                        .filter(allocation -> allocation.slot().group().equals(group.name()))
-                        .anyMatch(allocation ->
-                                allocation.nodeId().equals(node.node().id()));
+        return view.allocationsOfJob(job.key()).stream()
+                .filter(Allocation::isTerminal)
+                .filter(allocation -> job.spec().type() == JobType.SYSBATCH
+                        || (allocation.history().next() == null
+                                && (!allocation.isServerTerminal()
+                                        || allocation.history().transition().migrate())))
+                .filter(allocation -> allocation.slot().group().equals(group.name()))
+                .anyMatch(allocation -> allocation.nodeId().equals(node.node().id()));
     }
 
     private static String said(SlowSearch search, NodeRow node) {

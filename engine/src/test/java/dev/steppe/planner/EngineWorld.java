@@ -152,4 +152,9 @@ public final class EngineWorld {
         live.removeIf(Allocation::isTerminal);
         return live;
     }
+
+    /** See {@link Planner#withoutSparing}. */
+    public static PlanAttempt attemptWithoutSparing(Evaluation evaluation, StateView view) {
+        return Planner.withoutSparing().attempt(evaluation, view);
+    }
 }

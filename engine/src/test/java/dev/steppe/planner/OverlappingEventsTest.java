@@ -13,6 +13,7 @@ import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.MemberLoss;
+import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.DrainSpec;
@@ -27,6 +28,8 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job converges although a second event meets its allocation while the first is under way. */
 final class OverlappingEventsTest {
@@ -98,6 +101,81 @@ final class OverlappingEventsTest {
     }
 
     @Test
+    void marksASystemAllocationWhoseFirstReportFindsItsNodeDisconnected() {
+        fleet.nodes(1, 8, 0);
+        fleet.region.write(
+                new Command.SubmitJob(batch("agent", 50, 1, 1).withType(JobType.SYSTEM), Command.ANY_INDEX, 0));
+        fleet.region.settle();
+
+        fleet.setStatus(NodeStatus.DISCONNECTED, "n0");
+
+        assertEquals(ClientStatus.UNKNOWN, fleet.live("agent").get(0).status().client());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {60_000, 7_200_000})
+    void losesAnUnknownAllocationAfterTheTimeoutOfItsUpdate(long lostAfterMs) {
+        fleet.nodes(1, 8, 0);
+        Job job = awaited(batch("web", 50, 1, 1).withType(JobType.SERVICE), false);
+        fleet.submit(job);
+        Allocation original = fleet.live("web").get(0);
+        fleet.setStatus(NodeStatus.DISCONNECTED, "n0");
+        Disconnect policy = new Disconnect(lostAfterMs, 0, false, Disconnect.Keep.KEEP_ORIGINAL);
+        fleet.submit(each(
+                job,
+                group -> group.toBuilder()
+                        .policies(group.policies().withDisconnect(policy))
+                        .build()));
+
+        fleet.advance(lostAfterMs - 10_000);
+        assertEquals(ClientStatus.UNKNOWN, current(original).status().client());
+        fleet.advance(10_000);
+        assertEquals(ClientStatus.LOST, current(original).status().client());
+    }
+
+    @Test
+    void wakesAPreemptorWhenAGangLosesItsMostImportantMemberElsewhere() {
+        fleet.nodes(2, 2, 0);
+        Job first = gang(
+                each(batch("gang", 50, 2, 2).withType(JobType.SERVICE), group -> group.withUpdate(Update.DEFAULT)));
+        fleet.submit(first);
+        fleet.nodes(1, 8, 0);
+        fleet.submit(each(
+                first.withPriority(20),
+                group -> group.withTasks(SteppedFleet.group("g", 2, 5).tasks())));
+        fleet.submit(batch("middle", 40, 1, 8));
+        assertEquals(List.of(), fleet.evicted());
+
+        fleet.setStatus(NodeStatus.DOWN, fleet.live("gang").get(0).nodeId());
+
+        assertEquals(1, fleet.live("middle").size());
+    }
+
+    @Test
+    void endsAtAFixedPointWhenAStopLetsAFinishedOriginalCountAgain() {
+        fleet.nodes(3, 8, 0);
+        Reschedule always = new Reschedule(0, 0, 5_000, Reschedule.Growth.CONSTANT, 0, true);
+        Job job = awaited(each(batch("work", 50, 1, 1), group -> group.withReschedule(always)), true);
+        fleet.submit(job);
+        fleet.setStatus(NodeStatus.DISCONNECTED, fleet.live("work").get(0).nodeId());
+        fleet.setStatus(NodeStatus.DISCONNECTED, fleet.live("work").get(1).nodeId());
+        List<Allocation> chain = fleet.live("work");
+        fleet.end(chain.get(0), ClientStatus.COMPLETE);
+        fleet.write(new Command.DrainNodes(List.of(chain.get(2).nodeId()), DrainSpec.atOnce()));
+        fleet.advance(1_000);
+        fleet.finishShutdowns();
+        fleet.setStatus(NodeStatus.READY, chain.get(1).nodeId());
+        fleet.end(chain.get(1), ClientStatus.FAILED);
+        List<Allocation> atRest = fleet.view().allocationsOfJob(job.key());
+
+        fleet.write(new Command.EvaluateJob(job.key(), false));
+        assertEquals(atRest, fleet.view().allocationsOfJob(job.key()));
+
+        fleet.submit(job.withPriority(60));
+        assertEquals(List.of(), fleet.live("work"), "finished work is not repeated");
+    }
+
+    @Test
     void keepsAGangDownWhoseMemberFailsForGoodInADrain() {
         fleet.nodes(3, 8, 0);
         Job job = gang(each(batch("gang", 50, 2, 8), group -> group.withReschedule(Reschedule.NEVER)));
@@ -148,5 +226,16 @@ final class OverlappingEventsTest {
 
         assertEquals(1, shortfall.groups().size());
         assertFalse(shortfall.replaces());
+    }
+
+    @Test
+    void grantsANodeToAJobAheadAlthoughAJobBehindHasBeenGrantedAPart() {
+        fleet.nodes(1, 8, 0);
+        fleet.submit(batch("running", 50, 2, 4));
+        fleet.submit(batch("large", 50, 1, 8));
+        fleet.submit(batch("small", 50, 1, 4));
+        fleet.beforePlanning(() -> fleet.live("running").forEach(row -> fleet.end(row, ClientStatus.COMPLETE)));
+        assertEquals(1, fleet.live("large").size());
+        assertEquals(List.of(), fleet.live("small"));
     }
 }

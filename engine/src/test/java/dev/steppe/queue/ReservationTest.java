@@ -11,6 +11,7 @@ import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -133,6 +134,34 @@ final class ReservationTest {
         world.run(batch("first", 1, 4), batch("large", 1, 4));
 
         assertEquals(Map.of("working", "large"), world.reservations());
+    }
+
+    @Test
+    void waitsForBatchWorkAloneRatherThanForBatchWorkAndAnEviction() {
+        world.reserve(AT_ONCE);
+        SchedulerConfig.Preemption all = new SchedulerConfig.Preemption(true, true, true, true);
+        world.apply(new Command.SetSchedulerConfig(
+                new SchedulerConfig(SchedulerConfig.DEFAULT.algorithm(), all, false, false, false)));
+        world.register(node("serving", 4));
+        world.run(batch("web", 1, 1).withType(JobType.SERVICE).withPriority(10), batch("first", 1, 1));
+        world.register(node("working", 4));
+        world.run(batch("second", 1, 4), batch("large", 1, 4));
+
+        assertEquals(Map.of("working", "large"), world.reservations());
+    }
+
+    @Test
+    void movesAtOnceWhenAServiceAheadTakesItsNode() {
+        world.reserve(AT_ONCE);
+        world.register(node("near", 4));
+        world.run(batch("first", 1, 1));
+        world.register(node("far", 4));
+        world.run(batch("second", 1, 4), batch("large", 1, 4));
+        assertEquals(Map.of("near", "large"), world.reservations());
+
+        world.run(batch("web", 1, 1).withType(JobType.SERVICE).withPriority(90));
+
+        assertEquals(Map.of("far", "large"), world.reservations());
     }
 
     @Test

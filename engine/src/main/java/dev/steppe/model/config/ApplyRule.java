@@ -253,7 +253,8 @@ public enum ApplyRule {
 
     /**
      * The leader creates the evaluations that jobs lack, and the state records which jobs are older than this rule.
-     * Before, an evaluation has no such trigger, and the start of an allocation never evaluates its job.
+     * Before, an evaluation has no such trigger, the start of an allocation never evaluates its job, and the end of an
+     * outdated one does so only like any other end.
      */
     LEADERS_SWEEP_JOBS(3),
 

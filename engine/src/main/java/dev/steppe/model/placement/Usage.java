@@ -108,7 +108,7 @@ public record Usage(
 
     /** The sum. */
     public Usage plus(Usage other) {
-        return plus(other, 1);
+        return other.isNone() ? this : plus(other, 1);
     }
 
     /** The difference, which may be negative. */
@@ -119,6 +119,10 @@ public record Usage(
     /** Each amount times {@code factor}, which may be negative. */
     public Usage times(long factor) {
         return NONE.plus(this, factor);
+    }
+
+    private boolean isNone() {
+        return (cpuMhz | coreCount | memoryMb | memoryMaxMb | unboundedCount) == 0 && devices.isEmpty();
     }
 
     private Usage plus(Usage other, long factor) {

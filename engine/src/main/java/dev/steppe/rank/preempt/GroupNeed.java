@@ -7,6 +7,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Held;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.HostAddresses;
 import dev.steppe.rank.score.NodeOffer;
@@ -37,6 +38,7 @@ final class GroupNeed {
     private final GroupRequest request;
     private final List<NetworkAsk.Port> ports;
     private final NodeReader reader;
+    private final long[] lackingBound = new long[MEASURES];
 
     /** {@code request} is the request of {@code group}. */
     GroupNeed(TaskGroup group, GroupRequest request, NodeReader reader) {
@@ -86,21 +88,21 @@ final class GroupNeed {
 
     /**
      * A lower bound of {@link #lackingOn} that does not read the allocations: it ignores ports and accepts devices of
-     * any model.
+     * any model. The next call overwrites the result.
      */
     long[] lackingAtLeast(Node node, int freeCpuMhz, int freeMemoryMb, int freeDiskMb, RankedAllocations live) {
         Resources demand = requested.on(node);
-        long[] lacking = new long[MEASURES];
+        long[] lacking = lackingBound;
         lacking[CPU] = (long) demand.cpuMhz() - freeCpuMhz;
         lacking[MEMORY] = (long) demand.memoryMb() - freeMemoryMb;
         lacking[DISK] = (long) demand.diskMb() - freeDiskMb;
-        lacking[SLOTS] = slotsShort(node, live.count());
+        lacking[SLOTS] = live.slotsShort();
         lacking[CORES] = request.coreCount() == 0 ? 0 : request.coreCount() - live.freeCores();
         lacking[DEVICES] = request.wholeDeviceCount() == 0 ? 0 : request.wholeDeviceCount() - live.freeDevices();
         return lacking;
     }
 
-    private static long slotsShort(Node node, int liveCount) {
+    static long slotsShort(Node node, int liveCount) {
         int slotsMax = node.equipment().allocationsMax();
         return slotsMax == 0 ? 0 : liveCount + 1L - slotsMax;
     }
@@ -118,7 +120,7 @@ final class GroupNeed {
     long[] freedBy(Allocation allocation) {
         long[] freed = new long[MEASURES];
         for (int measure = 0; measure < MEASURES; measure++) {
-            freed[measure] = freedBy(allocation, measure);
+            freed[measure] = freedBy(allocation.resources(), allocation.held(), measure);
         }
         for (NetworkAsk.Port port : ports) {
             freed[PORTS] += allocation.held().ports().stream()
@@ -129,17 +131,19 @@ final class GroupNeed {
     }
 
     /** The same for one measure; 0 for ports, as each group needs different ones. */
-    static long freedBy(Allocation allocation, int measure) {
+    static int freedBy(Resources resources, Held held, int measure) {
         return switch (measure) {
-            case CPU -> allocation.resources().cpuMhz();
-            case MEMORY -> allocation.resources().memoryMb();
-            case DISK -> allocation.resources().diskMb();
+            case CPU -> resources.cpuMhz();
+            case MEMORY -> resources.memoryMb();
+            case DISK -> resources.diskMb();
             case SLOTS -> 1;
-            case CORES -> allocation.held().cores().size();
+            case CORES -> held.cores().size();
             case DEVICES ->
-                allocation.held().devices().stream()
-                        .mapToInt(device -> device.instances().size())
-                        .sum();
+                held.devices().isEmpty()
+                        ? 0
+                        : held.devices().stream()
+                                .mapToInt(device -> device.instances().size())
+                                .sum();
             default -> 0;
         };
     }

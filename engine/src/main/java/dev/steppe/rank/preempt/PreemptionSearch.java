@@ -93,7 +93,7 @@ public final class PreemptionSearch implements VictimSearch {
         }
         RankedAllocations known = ranked[ordinal];
         if (known == null || !known.isValidFor(proposal.view(), ordinal, node)) {
-            known = new RankedAllocations(proposal.view(), ordinal, neighboursIn(proposal));
+            known = new RankedAllocations(proposal.view(), ordinal);
             ranked[ordinal] = known;
         }
         return known;

@@ -23,7 +23,7 @@ final class ProposedNeighbours implements Neighbours {
 
     private record Kind(JobKey job, long createIndex, long version, String group) {}
 
-    private record Facts(int priority, int migrateMaxParallel, boolean isVersionKept) {}
+    private record Facts(int priority, int migrateMaxParallel) {}
 
     ProposedNeighbours(ProposedState proposal) {
         this.proposal = proposal;
@@ -36,14 +36,6 @@ final class ProposedNeighbours implements Neighbours {
     @Override
     public int priority(Allocation allocation) {
         return factsOf(allocation).priority();
-    }
-
-    /**
-     * Whether the version that the allocation runs is still stored, and so its properties are final; otherwise another
-     * version is used in its place.
-     */
-    boolean isVersionKept(Allocation allocation) {
-        return factsOf(allocation).isVersionKept();
     }
 
     @Override
@@ -94,21 +86,21 @@ final class ProposedNeighbours implements Neighbours {
         Facts facts = known.get(kind);
         if (facts == null) {
             JobVersion own = proposal.view().jobVersion(job, kind.createIndex(), kind.version());
-            facts = facts(own == null ? proposal.view().job(job) : own, kind.group(), own != null);
+            facts = facts(own == null ? proposal.view().job(job) : own, kind.group());
             known.put(kind, facts);
         }
         return facts;
     }
 
-    private static Facts facts(@Nullable JobVersion version, String group, boolean isVersionKept) {
+    private static Facts facts(@Nullable JobVersion version, String group) {
         if (version == null) {
-            return new Facts(PRIORITY_DEFAULT, 0, false);
+            return new Facts(PRIORITY_DEFAULT, 0);
         }
         int most = version.spec()
                 .group(group)
                 .map(TaskGroup::policies)
                 .map(policies -> policies.migrate().maxParallel())
                 .orElse(0);
-        return new Facts(version.spec().priority(), most, isVersionKept);
+        return new Facts(version.spec().priority(), most);
     }
 }

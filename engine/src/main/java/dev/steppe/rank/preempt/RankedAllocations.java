@@ -1,12 +1,16 @@
 package dev.steppe.rank.preempt;
 
 import dev.steppe.capacity.Occupancy;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Held;
 import dev.steppe.rank.PreemptionLoss;
 import dev.steppe.rank.score.DeviceCapacity;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -15,46 +19,70 @@ import java.util.List;
  */
 final class RankedAllocations {
     private static final int MEASURES = GroupNeed.MEASURES;
+    // The columns that follow the amounts that each allocation frees, by measure.
+    private static final int PRIORITY = MEASURES;
+    private static final int AMOUNT = MEASURES + 1;
+    private static final int HOLDS_PARTS = MEASURES + 2;
 
     private final Node node;
     private final Object live; // see StateView.liveMarkOn
     private final Allocation.Origin[] origins; // in the order of the view
     private final boolean isLongRunning;
-    private final int[] priorities;
-    private final long[] amounts;
-    private final boolean[] holdParts;
-    private final long[][] freed; // by measure, then by allocation
+    private final int count;
+    /** By column, then by allocation. One array, since a search reads those of all nodes. */
+    private final int[] numbers;
+
+    private final long slotsShort;
     private final int freeCores;
     private final int freeDevices;
     private long originChangeCount; // of the view in which the origins were last compared
 
-    RankedAllocations(StateView view, int nodeOrdinal, ProposedNeighbours neighbours) {
-        List<Allocation> records = view.liveAllocationsOn(nodeOrdinal);
+    RankedAllocations(StateView view, int nodeOrdinal) {
         node = view.nodeAt(nodeOrdinal).node();
         live = view.liveMarkOn(nodeOrdinal);
         originChangeCount = view.originChangeCount();
-        origins = records.stream().map(Allocation::origin).toArray(Allocation.Origin[]::new);
-        isLongRunning = records.stream().allMatch(neighbours::isVersionKept);
-        List<Victim> ranked = records.stream()
-                .map(allocation -> Victim.of(allocation, neighbours))
-                .sorted(Victim.LEAST_IMPORTANT)
-                .toList();
-        priorities = ranked.stream().mapToInt(Victim::priority).toArray();
-        amounts = ranked.stream().mapToLong(Victim::amount).toArray();
-        holdParts = new boolean[priorities.length];
-        freed = new long[MEASURES][priorities.length];
-        for (int i = 0; i < priorities.length; i++) {
-            Allocation allocation = ranked.get(i).members().get(0);
-            holdParts[i] = !allocation.held().isNone();
-            for (int measure = 0; measure < MEASURES; measure++) {
-                freed[measure][i] = GroupNeed.freedBy(allocation, measure);
-            }
+        AllocationCursor row = view.liveCursorOn(nodeOrdinal);
+        count = row.count();
+        slotsShort = GroupNeed.slotsShort(node, count);
+        origins = new Allocation.Origin[count];
+        long[] order = new long[count]; // priority, position
+        boolean areVersionsKept = true;
+        while (row.next()) {
+            Allocation.Origin origin = row.origin();
+            JobVersion own = view.jobVersion(row.job(), origin.jobCreateIndex(), origin.jobVersion());
+            long priority = own == null
+                    ? ProposedNeighbours.priorityOf(row, view)
+                    : own.spec().priority();
+            areVersionsKept &= own != null;
+            origins[row.position()] = origin;
+            order[row.position()] = priority << Integer.SIZE | row.position();
+        }
+        isLongRunning = areVersionsKept;
+        Arrays.sort(order);
+        numbers = new int[(HOLDS_PARTS + 1) * count];
+        for (int i = 0; i < count; i++) {
+            row.moveTo((int) order[i]);
+            write(i, (int) (order[i] >> Integer.SIZE), row.resources(), row.held());
         }
         boolean hasParts = !node.equipment().devices().isEmpty()
                 || !node.equipment().cores().ids().isEmpty();
-        Occupancy taken = hasParts ? Occupancy.of(node, records, List.of()) : new Occupancy(node);
+        Occupancy taken =
+                hasParts ? Occupancy.of(node, view.liveAllocationsOn(nodeOrdinal), List.of()) : new Occupancy(node);
         freeCores = GroupNeed.freeCores(node, taken);
         freeDevices = DeviceCapacity.of(node, taken).wholeCount();
+    }
+
+    private void write(int rank, int priority, Resources resources, Held held) {
+        for (int measure = 0; measure < MEASURES; measure++) {
+            numbers[measure * count + rank] = GroupNeed.freedBy(resources, held, measure);
+        }
+        numbers[PRIORITY * count + rank] = priority;
+        numbers[AMOUNT * count + rank] = (int) Math.min(Integer.MAX_VALUE, Victim.amountOf(resources, held));
+        numbers[HOLDS_PARTS * count + rank] = held.isNone() ? 0 : 1;
+    }
+
+    private int at(int column, int rank) {
+        return numbers[column * count + rank];
     }
 
     /** Whether it is still valid; an allocation whose version was deleted may have another priority now. */
@@ -89,12 +117,12 @@ final class RankedAllocations {
 
     /** Whether some allocation has at most this priority. */
     boolean hasAnyUpTo(int priorityMax) {
-        return priorities.length > 0 && priorities[0] <= priorityMax;
+        return count > 0 && at(PRIORITY, 0) <= priorityMax;
     }
 
-    /** The number of allocations. */
-    int count() {
-        return origins.length;
+    /** See {@link GroupNeed#slotsShort}. */
+    long slotsShort() {
+        return slotsShort;
     }
 
     /**
@@ -105,28 +133,31 @@ final class RankedAllocations {
      * @param priorityMax the highest priority that may be preempted
      */
     long lossAtLeast(long[] lacking, int priorityMax) {
-        boolean isMeasured = !GroupNeed.isCovered(lacking);
-        int enough = isMeasured ? enoughFor(lacking) : firstWithParts();
-        if (enough == 0 || priorities[enough - 1] > priorityMax) {
+        if (!hasAnyUpTo(priorityMax)) {
             return PreemptionLoss.NONE_HELP;
         }
-        int priority = priorities[enough - 1];
-        while (enough < priorities.length && priorities[enough] == priority) {
+        boolean isMeasured = !GroupNeed.isCovered(lacking);
+        int enough = isMeasured ? enoughFor(lacking) : firstWithParts();
+        if (enough == 0 || at(PRIORITY, enough - 1) > priorityMax) {
+            return PreemptionLoss.NONE_HELP;
+        }
+        int priority = at(PRIORITY, enough - 1);
+        while (enough < count && at(PRIORITY, enough) == priority) {
             enough++;
         }
         long least = Long.MAX_VALUE;
         long leastAlone = Long.MAX_VALUE;
         for (int i = 0; i < enough; i++) {
-            least = Math.min(least, amounts[i]);
-            boolean isAlone = amounts[i] < leastAlone && (isMeasured ? frees(i, lacking) : holdParts[i]);
-            leastAlone = isAlone ? amounts[i] : leastAlone;
+            least = Math.min(least, at(AMOUNT, i));
+            boolean isAlone = at(AMOUNT, i) < leastAlone && (isMeasured ? frees(i, lacking) : at(HOLDS_PARTS, i) != 0);
+            leastAlone = isAlone ? at(AMOUNT, i) : leastAlone;
         }
         if (leastAlone != Long.MAX_VALUE) {
             return PreemptionLoss.of(priority, 1, leastAlone);
         }
-        int count = countAtLeast(lacking, enough);
+        int fewest = countAtLeast(lacking, enough);
         long amount = Math.max(GroupNeed.amountOf(lacking), amountAtLeast(lacking, enough));
-        return PreemptionLoss.of(priority, count, Math.max(count * least, amount));
+        return PreemptionLoss.of(priority, fewest, Math.max(fewest * least, amount));
     }
 
     /** What covering {@code lacking} costs at the best rate of any of the first {@code among} allocations. */
@@ -136,7 +167,7 @@ final class RankedAllocations {
             if (lacking[measure] > 0) {
                 double rate = Double.MAX_VALUE;
                 for (int i = 0; i < among; i++) {
-                    rate = freed[measure][i] > 0 ? Math.min(rate, (double) amounts[i] / freed[measure][i]) : rate;
+                    rate = at(measure, i) > 0 ? Math.min(rate, (double) at(AMOUNT, i) / at(measure, i)) : rate;
                 }
                 most = Math.max(most, (long) (rate * lacking[measure]));
             }
@@ -149,23 +180,21 @@ final class RankedAllocations {
         int enough = 0;
         for (int measure = 0; measure < MEASURES; measure++) {
             long left = lacking[measure];
-            long[] amounts = freed[measure];
-            int count = 0;
+            int rank = 0;
             while (left > 0) {
-                if (count == amounts.length) {
+                if (rank == count) {
                     return 0;
                 }
-                left -= amounts[count];
-                count++;
+                left -= at(measure, rank++);
             }
-            enough = Math.max(enough, count);
+            enough = Math.max(enough, rank);
         }
         return enough;
     }
 
     private int firstWithParts() {
-        for (int i = 0; i < holdParts.length; i++) {
-            if (holdParts[i]) {
+        for (int i = 0; i < count; i++) {
+            if (at(HOLDS_PARTS, i) != 0) {
                 return i + 1;
             }
         }
@@ -174,7 +203,7 @@ final class RankedAllocations {
 
     private boolean frees(int allocation, long[] lacking) {
         for (int measure = 0; measure < MEASURES; measure++) {
-            if (lacking[measure] > 0 && freed[measure][allocation] < lacking[measure]) {
+            if (lacking[measure] > 0 && at(measure, allocation) < lacking[measure]) {
                 return false;
             }
         }
@@ -185,14 +214,14 @@ final class RankedAllocations {
      * A lower bound for the number of victims, if none of the first {@code among} allocations frees everything alone.
      */
     private int countAtLeast(long[] lacking, int among) {
-        long count = 2;
+        long fewest = 2;
         for (int measure = 0; measure < MEASURES; measure++) {
             long most = 1;
             for (int i = 0; lacking[measure] > 0 && i < among; i++) {
-                most = Math.max(most, freed[measure][i]);
+                most = Math.max(most, at(measure, i));
             }
-            count = Math.max(count, (lacking[measure] + most - 1) / most);
+            fewest = Math.max(fewest, (lacking[measure] + most - 1) / most);
         }
-        return (int) Math.min(among, count);
+        return (int) Math.min(among, fewest);
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.rank.preempt;
 
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
@@ -48,12 +49,16 @@ record Victim(List<Allocation> members, int priority, long amount, int crowding)
     }
 
     private static long amountOf(Allocation allocation) {
+        return amountOf(allocation.resources(), allocation.held());
+    }
+
+    static long amountOf(Resources resources, Held held) {
         long thousandths = 0;
-        for (Held.Device device : allocation.held().devices()) {
+        for (Held.Device device : held.devices()) {
             thousandths +=
                     (long) device.instances().size() * (device.thousandths() == 0 ? WHOLE : device.thousandths());
         }
-        return PreemptionLoss.amountOf(allocation.resources(), thousandths);
+        return PreemptionLoss.amountOf(resources, thousandths);
     }
 
     /** The number of members, then their amount, as one number that can be summed. */

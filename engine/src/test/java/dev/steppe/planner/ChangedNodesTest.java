@@ -14,8 +14,10 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** When a system job is reconciled only on new nodes, and that the result is that of a whole reconciliation. */
-final class JoinedNodesTest {
+/**
+ * When a system job is reconciled only on new and lost nodes, and that the result is that of a whole reconciliation.
+ */
+final class ChangedNodesTest {
     private static final Job AGENT = Job.of("agent", SteppedFleet.group("a", 1, 1), SteppedFleet.group("b", 2, 1))
             .withType(JobType.SYSTEM);
 
@@ -47,10 +49,10 @@ final class JoinedNodesTest {
     private List<String> visited(Evaluation evaluation) {
         StateView view = world.view();
         assertEquals(planner.account(evaluation, view).attempt(), planner.attempt(evaluation, view));
-        JoinedNodes joined = JoinedNodes.of(evaluation, Objects.requireNonNull(view.job(AGENT.key())), view);
-        return joined == null
+        ChangedNodes changed = ChangedNodes.of(evaluation, Objects.requireNonNull(view.job(AGENT.key())), view);
+        return changed == null
                 ? null
-                : joined.nodes().stream().map(row -> row.node().id()).toList();
+                : changed.nodes().stream().map(row -> row.node().id()).toList();
     }
 
     @Test
@@ -68,8 +70,25 @@ final class JoinedNodesTest {
     }
 
     @Test
-    void visitsAllNodesAfterAnEarlierEvent() {
+    void visitsANodeThatWentDown() {
+        world.status(NodeStatus.DOWN, "old-1");
+        assertEquals(List.of("old-1"), visited(newest()));
+        world.nodes(node("new"));
         world.status(NodeStatus.DOWN, "old-2");
+        assertEquals(List.of("old-1", "old-2", "new"), visited(newest()));
+    }
+
+    @Test
+    void visitsAllNodesIfTheLostNodeIsBack() {
+        world.status(NodeStatus.DOWN, "old-2");
+        Evaluation ofLoss = newest();
+        world.status(NodeStatus.READY, "old-2");
+        assertNull(visited(ofLoss));
+    }
+
+    @Test
+    void visitsAllNodesAfterAnEarlierEvent() {
+        world.status(NodeStatus.DISCONNECTED, "old-2");
         world.nodes(node("new"));
 
         assertNull(visited(newest()));
@@ -79,7 +98,7 @@ final class JoinedNodesTest {
     void visitsAllNodesAfterALaterEvent() {
         world.nodes(node("new"));
         Evaluation ofJoin = newest();
-        world.status(NodeStatus.DOWN, "old-2");
+        world.status(NodeStatus.DISCONNECTED, "old-2");
 
         assertNull(visited(ofJoin));
     }
