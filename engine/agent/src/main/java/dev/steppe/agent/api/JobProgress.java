@@ -76,7 +76,7 @@ public record JobProgress(String status, SortedMap<String, Counts> groups, long 
     }
 
     /** The status alone, which the youngest rows mostly decide. */
-    static String status(StateView view, JobVersion row) {
+    public static String status(StateView view, JobVersion row) {
         AllocationCursor allocation = view.cursorOfJob(row.key());
         for (int position = allocation.count() - 1; position >= 0; position--) {
             allocation.moveTo(position);

@@ -5,11 +5,13 @@ import static dev.steppe.agent.http.HttpStatus.UNAVAILABLE;
 
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Response;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Sends the buffered events of one region to its subscribers, a piece to each in turn. Its methods may be called from
@@ -17,15 +19,25 @@ import java.util.function.Function;
  */
 public final class EventPublisher {
     private static final int STREAMS_MAX = 1_000;
+    private static final int PAUSE_MAX_MS = 20;
 
     private final EventRecorder recorder;
     private final Executor executor;
     private final EventEncoder encoder;
     private final List<Subscriber> subscribers = new ArrayList<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private final ByteArrayOutputStream piece = new ByteArrayOutputStream();
+    private final ObjIntConsumer<Runnable> timer;
+    private boolean isPaused;
+    private boolean isDue; // whether a round was put off by the pause
 
-    /** {@code json} encodes an object of the API on one line. */
-    public EventPublisher(EventRecorder recorder, Executor executor, Function<Object, byte[]> json) {
+    /**
+     * @param timer runs a task on the executor after so many milliseconds
+     * @param json encodes an object of the API on one line
+     */
+    public EventPublisher(
+            EventRecorder recorder, Executor executor, ObjIntConsumer<Runnable> timer, Function<Object, byte[]> json) {
+        this.timer = timer;
         this.recorder = recorder;
         this.executor = executor;
         encoder = new EventEncoder(recorder, json);
@@ -70,11 +82,16 @@ public final class EventPublisher {
         }
     }
 
+    /** Each round costs a write for each stream, so several streams get the events of some milliseconds together. */
     private void publish() {
+        if (isPaused) {
+            isDue = true;
+            return;
+        }
         isScheduled.set(false);
         boolean hasMore = false;
         for (Subscriber subscriber : subscribers) {
-            hasMore |= !subscriber.hasEnded() && subscriber.advance(recorder.buffer(), encoder);
+            hasMore |= !subscriber.hasEnded() && subscriber.advance(recorder.buffer(), encoder, piece);
         }
         subscribers.removeIf(Subscriber::hasEnded);
         long neededIndex = Long.MAX_VALUE;
@@ -86,6 +103,17 @@ public final class EventPublisher {
             recorder.listen(null);
         } else if (hasMore) {
             schedule();
+        } else if (subscribers.size() > 1) {
+            isPaused = true;
+            timer.accept(this::resume, Math.min(PAUSE_MAX_MS, subscribers.size()));
+        }
+    }
+
+    private void resume() {
+        isPaused = false;
+        if (isDue) {
+            isDue = false;
+            publish();
         }
     }
 }

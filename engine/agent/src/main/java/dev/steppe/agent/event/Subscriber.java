@@ -59,9 +59,13 @@ final class Subscriber {
         }
     }
 
-    /** Sends at most one piece, or ends the stream if it has missed events. Returns whether more may be ready. */
-    boolean advance(EventBuffer buffer, EventEncoder encoder) {
-        ByteArrayOutputStream piece = new ByteArrayOutputStream();
+    /**
+     * Sends at most one piece, or ends the stream if it has missed events. Returns whether more may be ready.
+     *
+     * @param piece scratch space
+     */
+    boolean advance(EventBuffer buffer, EventEncoder encoder, ByteArrayOutputStream piece) {
+        piece.reset();
         String loss;
         try {
             loss = fill(piece, buffer, encoder);

@@ -27,6 +27,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +66,10 @@ final class EventStreams {
             EventPublisher publisher = null;
             if (recorder != null) {
                 recorder.runOn(recording);
-                publisher = new EventPublisher(recorder, publishing, event -> Responses.jsonBytes(event, false));
+                ObjIntConsumer<Runnable> timer = (task, delayMs) -> {
+                    ScheduledFuture<?> unused = publishing.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+                };
+                publisher = new EventPublisher(recorder, publishing, timer, event -> Responses.jsonBytes(event, false));
                 ScheduledFuture<?> unused = publishing.scheduleWithFixedDelay(
                         publisher::sendHeartbeats, HEARTBEAT_SECONDS, HEARTBEAT_SECONDS, TimeUnit.SECONDS);
             }

@@ -2,7 +2,6 @@ package dev.steppe.agent.routes;
 
 import static dev.steppe.agent.http.HttpStatus.OK;
 
-import dev.steppe.agent.api.ReportedTasks;
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.metrics.HttpMetrics;
@@ -19,6 +18,7 @@ import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.NodeClient;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess;
+import dev.steppe.agent.state.StatusCounts;
 import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.api.Gauge;
 import dev.steppe.client.ClientUsage;
@@ -108,10 +108,12 @@ final class MetricsRoute {
         if (meter == null) {
             return;
         }
-        StateView view = call.region().feed().state().view();
+        StatusCounts.Reading counts =
+                call.region().feed().counts().read(readableNamespaces(call), NomadServerMetrics.GROUPS_MAX);
+        StateView view = counts.view();
         QueueStatus queue = access.queue();
         scrape.gauges()
-                .addRows(view, allocation -> ReportedTasks.status(view, allocation))
+                .addRows(view, counts.rows())
                 .addReplication(access.authority(), view)
                 .addQueue(queue, wallClock.getAsLong());
         RaftStatus status = access.status();
@@ -119,7 +121,7 @@ final class MetricsRoute {
         nomad.addLog(status);
         if (status.role() == RaftStatus.Role.LEADER) { // Dashboards for Nomad add these up over all servers.
             nomad.addQueues(meter, queue);
-            nomad.addJobs(view, readableNamespaces(call));
+            nomad.addJobs(counts);
         }
     }
 

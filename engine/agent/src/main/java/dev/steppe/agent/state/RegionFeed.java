@@ -61,6 +61,7 @@ public final class RegionFeed {
     private final NodeAllocations nodeAllocations = new NodeAllocations();
     private final JobOrder jobOrder = new JobOrder();
     private final ScalingPolicies scalingPolicies = new ScalingPolicies();
+    private final StatusCounts counts;
     private final ServiceCatalog catalog;
     private CatalogChanges catalogChanges = CatalogChanges.NONE;
     private final Supplier<StateView> published;
@@ -75,6 +76,7 @@ public final class RegionFeed {
         this.blockingQueries = blockingQueries;
         published = access::view;
         StateView view = access.view();
+        counts = new StatusCounts(view);
         catalog = new ServiceCatalog(access.region(), view);
         EntryTimes times = new EntryTimes();
         times.applied(view, wallClock.getAsLong());
@@ -96,6 +98,11 @@ public final class RegionFeed {
     /** The keys of the jobs in one of the feed's states, ordered, and perhaps some of later states. Any thread. */
     public List<JobKey> jobKeys(RegionState shown) {
         return jobOrder.in(shown.view());
+    }
+
+    /** The numbers of rows, as of {@link #state} or later. Any thread. */
+    public StatusCounts counts() {
+        return counts;
     }
 
     /** The scaling policies in the feed's states. Any thread. */
@@ -198,6 +205,7 @@ public final class RegionFeed {
                 services.isEmpty() ? before.changes().servicesIndex() : ServiceCatalog.sourceIndex(view));
         RegionRows rows = before.rows();
         RegionState next = new RegionState(new RegionRows(rows.region(), view, rows.ids(), rows.times()), changes);
+        counts.onView(view, isNext);
         scalingPolicies.onState(next);
         state = next;
         blockingQueries.onState(next, isNext && blockingQueries.hasRowReads() ? touched(view) : null);

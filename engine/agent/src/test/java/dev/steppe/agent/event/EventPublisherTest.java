@@ -52,11 +52,13 @@ final class EventPublisherTest {
     private final EventRecorder recorder = new EventRecorder("east", store.view(), BUFFER_BYTES, () -> 1);
     private final EngineFsm fsm = new EngineFsm(store, recorder::onView);
     private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private Queue<Runnable> timers = tasks;
     private int encodedCount;
-    private final EventPublisher publisher = new EventPublisher(recorder, tasks::add, event -> {
-        encodedCount++;
-        return Responses.jsonBytes(event, false);
-    });
+    private final EventPublisher publisher =
+            new EventPublisher(recorder, tasks::add, (task, delayMs) -> timers.add(task), event -> {
+                encodedCount++;
+                return Responses.jsonBytes(event, false);
+            });
     private long index;
 
     private void runTasks() {
@@ -133,6 +135,23 @@ final class EventPublisherTest {
         expected.addAll(List.of("3 JobDeregistered 8", "4 JobDeregistered -"));
         assertEquals(expected, live.events("Version"));
         assertEquals(live.lines(), subscribe(Topic.JOB, 1).lines());
+    }
+
+    @Test
+    void severalStreamsGetTheEventsOfAPauseTogether() throws IOException {
+        timers = new ArrayDeque<>();
+        RecordedStream first = subscribe(Topic.JOB, 1);
+        apply(submit("web", "a"));
+        assertEquals(1, first.events("Version").size(), "a lone stream has no pause");
+        RecordedStream second = subscribe(Topic.JOB, 1);
+        apply(submit("web", "b"));
+        apply(submit("web", "c"));
+        assertEquals(1, first.events("Version").size());
+
+        timers.remove().run();
+
+        assertEquals(3, first.events("Version").size());
+        assertEquals(first.lines(), second.lines());
     }
 
     @Test
