@@ -6,21 +6,26 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.quota.QuotaLimit;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /** What the live allocations under a quota use, summed from their rows. All devices of the simulation are GPUs. */
 record QuotaUsage(long cpuMhz, long memoryMb, long gpuThousandths) {
     private static final QuotaUsage NONE = new QuotaUsage(0, 0, 0);
 
-    static QuotaUsage sum(Stream<Allocation> rows) {
+    static QuotaUsage sum(StateView view, IntPredicate nodes, Predicate<AllocationCursor> isCounted) {
         QuotaUsage sum = NONE;
-        for (Allocation row : rows.toList()) {
-            sum = sum.plus(row.resources().cpuMhz(), row.resources().memoryMb(), thousandths(row.held()));
+        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+            for (AllocationCursor row = view.liveCursorOn(ordinal); nodes.test(ordinal) && row.next(); ) {
+                if (isCounted.test(row)) {
+                    sum = sum.plus(row.resources().cpuMhz(), row.resources().memoryMb(), thousandths(row.held()));
+                }
+            }
         }
         return sum;
     }
@@ -30,25 +35,24 @@ record QuotaUsage(long cpuMhz, long memoryMb, long gpuThousandths) {
         return Quota.ASSIGNMENTS.valueOr(view, namespace, "");
     }
 
-    /** The live allocations in {@code view} of the namespaces that have the quota in {@code assignments}. */
-    private static Stream<Allocation> rowsUnder(String quota, StateView assignments, StateView view) {
+    /** Accepts the allocations of the namespaces that have the quota in {@code assignments}. */
+    private static Predicate<AllocationCursor> isUnder(String quota, StateView assignments) {
         List<String> namespaces = Quota.ASSIGNMENTS.keys(assignments).stream()
                 .filter(namespace -> quotaOf(assignments, namespace).equals(quota))
                 .toList();
-        return IntStream.range(0, view.nodeCount())
-                .mapToObj(view::liveAllocationsOn)
-                .flatMap(List::stream)
-                .filter(row -> namespaces.contains(row.slot().job().namespace()));
+        return row -> namespaces.contains(row.job().namespace());
     }
 
     private static QuotaUsage of(String quota, StateView assignments, StateView view) {
-        return sum(rowsUnder(quota, assignments, view));
+        return sum(view, ordinal -> true, isUnder(quota, assignments));
     }
 
     static long thousandths(Held held) {
-        return held.devices().stream()
-                .mapToLong(device -> (long) device.instances().size() * NodeUsage.thousandthsOfEach(device))
-                .sum();
+        long sum = 0;
+        for (Held.Device device : held.devices()) {
+            sum += (long) device.instances().size() * NodeUsage.thousandthsOfEach(device);
+        }
+        return sum;
     }
 
     /** PL16: no entry raises a usage above its limit. H5: the state has the same sums. */
@@ -89,8 +93,10 @@ record QuotaUsage(long cpuMhz, long memoryMb, long gpuThousandths) {
         if (quota.isEmpty()) {
             return true;
         }
-        QuotaUsage before =
-                sum(rowsUnder(quota, view, view).filter(outlook.quotas().stay()));
+        QuotaUsage before = sum(
+                view,
+                ordinal -> true,
+                isUnder(quota, view).and(row -> outlook.quotas().stay().test(row.record())));
         for (Outlook.Hold hold : outlook.quotas().holds()) {
             if (quotaOf(view, hold.job().key().namespace()).equals(quota)) {
                 before = before.plus(Collections.nCopies(hold.count(), hold.group()));

@@ -192,7 +192,7 @@ final class RandomJobs {
         return new GroupPolicies(reschedule, migrate, disconnect, 0, null);
     }
 
-    private Disconnect disconnect(JobType type) {
+    Disconnect disconnect(JobType type) {
         long timeoutMs = random.between(5_000, 20_000);
         if (!type.isOnEveryNode() && random.hits(300)) {
             return new Disconnect(0, timeoutMs, true, Disconnect.Keep.BEST_SCORE);

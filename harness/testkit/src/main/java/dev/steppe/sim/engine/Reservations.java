@@ -13,9 +13,11 @@ import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.sim.engine.Outlook.Hold;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -31,6 +33,9 @@ final class Reservations {
 
     /** By the id of the blocked evaluation, and whether it has waited for {@code After}. Look-up only. */
     private final Map<List<Object>, List<Hold>> known = new HashMap<>();
+
+    /** By job and version. Look-up only. */
+    private final Map<List<Object>, BitSet> admitted = new HashMap<>();
 
     Reservations(StateView view) {
         this.view = view;
@@ -97,8 +102,10 @@ final class Reservations {
     /** The share of {@code second} counts only what was placed up to {@code lastIndex}. */
     private boolean isCertainlyBefore(JobVersion first, JobVersion second, long lastIndex) {
         if (goByShare(first, second)) {
-            QuotaUsage most = usage(first, node -> true, Long.MAX_VALUE);
-            QuotaUsage least = usage(second, node -> admits(node, first) && admits(node, second), lastIndex);
+            QuotaUsage most = usage(first, ordinal -> true, Long.MAX_VALUE);
+            BitSet ofFirst = nodesOf(first);
+            BitSet ofSecond = nodesOf(second);
+            QuotaUsage least = usage(second, ordinal -> ofFirst.get(ordinal) && ofSecond.get(ordinal), lastIndex);
             return most.times(weight(second)).isBelow(least.times(weight(first)));
         }
         return first.spec().priority() == second.spec().priority()
@@ -107,13 +114,18 @@ final class Reservations {
     }
 
     /** Of the job's namespace. */
-    private QuotaUsage usage(JobVersion job, Predicate<Node> nodes, long lastIndex) {
-        return QuotaUsage.sum(IntStream.range(0, view.nodeCount())
-                .filter(ordinal -> nodes.test(view.nodeAt(ordinal).node()))
-                .mapToObj(view::liveAllocationsOn)
-                .flatMap(List::stream)
-                .filter(row -> row.slot().job().namespace().equals(job.key().namespace()))
-                .filter(row -> row.createIndex() <= lastIndex));
+    private QuotaUsage usage(JobVersion job, IntPredicate nodes, long lastIndex) {
+        String namespace = job.key().namespace();
+        return QuotaUsage.sum(
+                view, nodes, row -> row.job().namespace().equals(namespace) && row.createIndex() <= lastIndex);
+    }
+
+    private BitSet nodesOf(JobVersion job) {
+        return admitted.computeIfAbsent(
+                List.of(job.key(), job.indexes().createIndex(), job.version()),
+                unused -> IntStream.range(0, view.nodeCount())
+                        .filter(ordinal -> admits(view.nodeAt(ordinal).node(), job))
+                        .collect(BitSet::new, BitSet::set, BitSet::or));
     }
 
     private static boolean admits(Node node, JobVersion job) {

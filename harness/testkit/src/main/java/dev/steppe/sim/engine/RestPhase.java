@@ -8,6 +8,7 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -122,9 +123,20 @@ final class RestPhase {
     private void checkQueue() {
         EngineServer leader = world.leader();
         if (leader != null) {
-            queue.check(world.view(), leader.nowMs(), leader::queue);
+            queue.check(world.view(), leader.nowMs(), queueOf(leader));
         }
         world.after(world.setup().scheduling().heartbeatMs(), this::checkQueue);
+    }
+
+    /** Reads the leader's queue at most once. */
+    private static Supplier<QueueStatus> queueOf(EngineServer leader) {
+        List<QueueStatus> read = new ArrayList<>();
+        return () -> {
+            if (read.isEmpty()) {
+                read.add(leader.queue());
+            }
+            return read.get(0);
+        };
     }
 
     private static List<Evaluation> openEvaluations(StateView view) {
@@ -181,6 +193,7 @@ final class RestPhase {
         }
         List<JobVersion> jobs = new ArrayList<>();
         view.forEachJob(jobs::add);
+        Supplier<QueueStatus> status = queueOf(leader);
         for (JobVersion job : jobs) {
             JobDemand demand = new JobDemand(view, job.key());
             Deployment deployment = view.activeDeployment(job);
@@ -197,7 +210,7 @@ final class RestPhase {
             if (demand.blocked().size() > 1) {
                 return new Unrest("PL14", "several are blocked: " + demand.blocked());
             }
-            QueueChecker.Unused unused = queue.unused(view, job.key(), leader.nowMs(), leader::queue);
+            QueueChecker.Unused unused = queue.unused(view, job.key(), leader.nowMs(), status);
             if (unused != null) {
                 return new Unrest(unused.rule(), unused.nodeId() + " has capacity for " + job.key());
             }

@@ -55,12 +55,14 @@ class MixedSimulationTest {
      * In this order: under a quota with shares, waiters woke each other for ever (two seeds); a waiter left its node
      * for a better share; a reconnected allocation was drained and left missing; canaries reserved what only their
      * promotion would free; an evicted allocation was lost during its shutdown, and only the sweep replaced it; a gang
-     * restarted without a member that had failed in a drain.
+     * restarted without a member that had failed in a drain; a reservation awaited services instead of batch work; a
+     * replaced allocation was stopped only by the sweep; the grant of a job whose planner hung kept a node from a job
+     * ahead; a failed deployment left lost allocations missing while lower names were free (two seeds).
      */
     @Test
     @Tag("campaign")
     void keepsRulesInSeedsOfPastFailures() {
-        assertClean(LongStream.of(1713, 1820, 2051, 2149, 2371, 2604, 3799));
+        assertClean(LongStream.of(1713, 1820, 2051, 2149, 2371, 2604, 3799, 600361, 700123, 800437, 801743, 802128));
     }
 
     /** CI derives the property from the commit, so that each commit meets other histories. */
