@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /** The middle of some measurements. */
-final class Median {
+public final class Median {
     private Median() {}
 
     /** Of an even number of samples, the mean of the middle two. There is at least one sample. */
-    static <T> double of(List<T> samples, ToDoubleFunction<T> value) {
+    public static <T> double of(List<T> samples, ToDoubleFunction<T> value) {
         double[] sorted = samples.stream().mapToDouble(value).sorted().toArray();
         return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }

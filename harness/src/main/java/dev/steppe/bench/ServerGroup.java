@@ -5,12 +5,14 @@ import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.transport.tcp.PortReservations;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Three server processes of Steppe or of Nomad on the loopback interface. They end with this JVM, even if it is killed.
  * Owned by one thread.
  */
-final class ServerGroup implements AutoCloseable {
+public final class ServerGroup implements AutoCloseable {
     static final int SERVER_COUNT = 3;
 
     /** Each server has consecutive ports for HTTP, for its log, and for gossip or requests. */
@@ -74,24 +76,35 @@ final class ServerGroup implements AutoCloseable {
     private final List<Process> guards = new ArrayList<>();
 
     /** Starts nothing yet. */
-    ServerGroup(Path directory) throws OperatingFault {
+    public ServerGroup(Path directory) throws OperatingFault {
         this.directory = directory;
         firstPort = PortReservations.reserve(SERVER_COUNT * PORT_COUNT + 1);
     }
 
     /** Starts the program {@code nomad}; if it is null, Steppe's agent with the flags of this JVM. */
     void start(@Nullable Path nomad) throws IOException {
+        if (nomad == null) {
+            startEach(() -> ForkRunner.java(System.getProperty("java.class.path"), List.of(Fork.STEPPE_MAIN)), false);
+        } else {
+            start(List.of(nomad.toString()), true);
+        }
+    }
+
+    /** Starts the agent of the program that {@code command} runs. */
+    public void start(List<String> command, boolean isNomad) throws IOException {
+        startEach(() -> new ProcessBuilder(new ArrayList<>(command)), isNomad);
+    }
+
+    private void startEach(Supplier<ProcessBuilder> program, boolean isNomad) throws IOException {
         for (int server = 0; server < SERVER_COUNT; server++) {
             Path home = Files.createDirectories(home(server));
             int port = httpPort(server);
-            String own = nomad == null
+            String own = !isNomad
                     ? text(STEPPE, server + 1, httpPort(0) + 1, httpPort(1) + 1, httpPort(2) + 1)
                     : text(NOMAD, httpPort(SERVER_COUNT), httpPort(0) + 2);
             Path config = home.resolve("agent.hcl");
             Files.writeString(config, text(COMMON, server + 1, port, port + 1, port + 2) + own);
-            ProcessBuilder builder = nomad == null
-                    ? ForkRunner.java(System.getProperty("java.class.path"), List.of(Fork.STEPPE_MAIN))
-                    : new ProcessBuilder(nomad.toString());
+            ProcessBuilder builder = program.get();
             builder.command()
                     .addAll(List.of(
                             "agent",
@@ -103,7 +116,7 @@ final class ServerGroup implements AutoCloseable {
             builder.environment()
                     .keySet()
                     .removeIf(name -> Stream.of("NOMAD_", "CONSUL_", "VAULT_").anyMatch(name::startsWith));
-            if (nomad == null) {
+            if (!isNomad) {
                 builder.environment().put("CONSUL_HTTP_ADDR", "off");
                 builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2"); // as the launcher does
             }
@@ -128,7 +141,7 @@ final class ServerGroup implements AutoCloseable {
     }
 
     /** The address of the leader's API; fails unless the region has a leader and all its voters. */
-    String leader() throws OperatingFault, InterruptedException {
+    public String leader() throws OperatingFault, InterruptedException {
         AgentClient first = AgentClient.of("http://127.0.0.1:" + firstPort, "", "");
         String leader = first.read("/v1/status/leader").asText();
         JsonNode peers = first.read("/v1/status/peers");
@@ -140,8 +153,14 @@ final class ServerGroup implements AutoCloseable {
         throw new OperatingFault("the servers have not elected a leader");
     }
 
+    /** The process of the server whose API has this address. */
+    public long pidAt(String address) {
+        return servers.get((URI.create(address).getPort() - firstPort) / PORT_COUNT)
+                .pid();
+    }
+
     /** Fails if a server has ended, with the last line that it printed. */
-    void check() throws OperatingFault, IOException {
+    public void check() throws OperatingFault, IOException {
         for (int server = 0; server < servers.size(); server++) {
             if (!servers.get(server).isAlive()) {
                 throw new OperatingFault("server " + (server + 1) + " ended with code "
@@ -152,7 +171,7 @@ final class ServerGroup implements AutoCloseable {
     }
 
     /** The processor time of the servers' processes so far. */
-    long cpuNs() {
+    public long cpuNs() {
         return servers.stream()
                 .mapToLong(server ->
                         server.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())

@@ -149,7 +149,7 @@ final class ServerProcess implements AutoCloseable {
         return leading(new ServerProcess(directory, port, command));
     }
 
-    private static List<String> command(Path program, String... arguments) {
+    static List<String> command(Path program, String... arguments) {
         List<String> command = new ArrayList<>();
         if (program.toString().endsWith(".jar")) {
             command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -206,11 +206,15 @@ final class ServerProcess implements AutoCloseable {
         return process.pid();
     }
 
+    ProcessorMeter meter() throws IOException {
+        return meterOf(pid());
+    }
+
     /** Attaches to the agent's JVM; the connection ends with the process. */
     @SuppressWarnings("BanJNDI") // The address is that of a process which the benchmark started.
-    ProcessorMeter meter() throws IOException {
+    static ProcessorMeter meterOf(long pid) throws IOException {
         try {
-            VirtualMachine machine = VirtualMachine.attach(Long.toString(pid()));
+            VirtualMachine machine = VirtualMachine.attach(Long.toString(pid));
             try {
                 JMXServiceURL address = new JMXServiceURL(machine.startLocalManagementAgent());
                 return ProcessorMeter.of(JMXConnectorFactory.connect(address).getMBeanServerConnection());
@@ -218,7 +222,7 @@ final class ServerProcess implements AutoCloseable {
                 machine.detach();
             }
         } catch (AttachNotSupportedException fault) {
-            throw new IOException("process " + pid() + " is no JVM that can be measured: name a steppe.jar", fault);
+            throw new IOException("process " + pid + " is no JVM that can be measured: name a steppe.jar", fault);
         }
     }
 

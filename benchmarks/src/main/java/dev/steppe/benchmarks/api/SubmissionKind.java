@@ -6,7 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/** The ways in which a batch job of one allocation arrives. Bodies have every field, as {@code nomad job run} sends. */
+/** The ways in which a job arrives. Batch jobs have one allocation and every field, as {@code nomad job run} sends. */
 public enum SubmissionKind {
     /** Each job has its own id and {@code Meta}. */
     META,
@@ -15,9 +15,12 @@ public enum SubmissionKind {
     /** As {@link #META}, with the file that the job was made of. */
     SOURCE,
     /** A child of the job {@link #parent()}, with its own {@code Meta}. */
-    DISPATCH;
+    DISPATCH,
+    /** A service of three allocations with ports, a template and a sidecar, each with its own texts. */
+    SERVICE;
 
     private static final String JOB = resource("batch.json");
+    private static final String SERVICE_JOB = resource("service.json");
     private static final String FILE =
             resource("batch.nomad.hcl").replace("\"", "\\\"").replace("\n", "\\n");
 
@@ -36,6 +39,7 @@ public enum SubmissionKind {
         String job = JOB.replace("JOBID", id).replace("ITEM", id);
         return switch (this) {
             case META -> job;
+            case SERVICE -> SERVICE_JOB.replace("JOBID", id);
             case UNIQUE -> job.replace("\"info\"", "\"" + id + "\"");
             case SOURCE ->
                 "{\"Submission\":{\"Source\":\"" + FILE.replace("JOBID", id) + "\",\"Format\":\"hcl2\"},"

@@ -20,7 +20,9 @@ import java.util.stream.IntStream;
  * thread.
  */
 final class SubmissionLoop {
-    private static final String PLACEHOLDER = "job-#########";
+    /** Gets the number of each request. */
+    static final String PLACEHOLDER = "job-#########";
+
     private static final int DIGIT_COUNT = 9;
     private static final long TIMEOUT_MS = 30_000;
 
@@ -54,10 +56,14 @@ final class SubmissionLoop {
     }
 
     SubmissionLoop(String address, SubmissionKind kind) {
+        this(address, kind.path(), kind.body(PLACEHOLDER));
+    }
+
+    /** Counts each request as one job. */
+    SubmissionLoop(String address, String path, String body) {
         this.address = URI.create(address);
-        String body = kind.body(PLACEHOLDER);
-        String text = "PUT " + kind.path() + " HTTP/1.1\r\nHost: " + this.address.getAuthority()
-                + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+        String text = "PUT " + path + " HTTP/1.1\r\nHost: " + this.address.getAuthority() + "\r\nContent-Length: "
+                + body.length() + "\r\n\r\n" + body;
         request = text.getBytes(StandardCharsets.US_ASCII);
         numberEnds = IntStream.range(0, text.length())
                 .filter(offset -> text.startsWith(PLACEHOLDER, offset))
@@ -115,7 +121,7 @@ final class SubmissionLoop {
 
     private final class Connection {
         private final SocketChannel channel;
-        private final ByteBuffer response = ByteBuffer.allocate(1 << 14);
+        private final ByteBuffer response = ByteBuffer.allocate(1 << 16);
         private long sentNs;
 
         private Connection(SocketChannel channel) {
@@ -136,7 +142,7 @@ final class SubmissionLoop {
             }
         }
 
-        /** Whether the response is whole: its body is one flat object. */
+        /** Whether the response is whole: its body is one flat object, or a list. */
         private boolean receive() throws IOException {
             if (channel.read(response) < 0) {
                 throw new EOFException(address + " closed a connection");
@@ -145,7 +151,7 @@ final class SubmissionLoop {
             if (text.contains("\r\n") && !text.startsWith("HTTP/1.1 200")) {
                 throw new IOException(address + " refused a job: " + text);
             }
-            return text.endsWith("}") || text.endsWith("}\n");
+            return text.contains("\r\n\r\n[") ? text.endsWith("}]") : text.endsWith("}") || text.endsWith("}\n");
         }
     }
 }

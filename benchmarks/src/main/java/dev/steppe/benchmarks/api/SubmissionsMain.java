@@ -50,7 +50,7 @@ public final class SubmissionsMain extends BenchmarkProgram {
             paramLabel = "KIND",
             required = true,
             description = "meta: jobs differ in ID and Meta; unique: also in their environment; source: as meta,"
-                    + " with the job file; dispatch: children of one job.")
+                    + " with the job file; dispatch: children of one job; service: distinct services.")
     private SubmissionKind kind;
 
     @Option(

@@ -1,0 +1,172 @@
+package dev.steppe.benchmarks.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.bench.ServerGroup;
+import dev.steppe.meter.ProcessorMeter;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** Three servers of one program, with the simulated nodes and the readers that load them. Owned by one thread. */
+final class RegionUnderLoad implements AutoCloseable {
+    /** The id of the first job of the first loop. */
+    static final String FIRST_JOB = SubmissionLoop.PLACEHOLDER.replace('#', '0') + "-0-0";
+
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(180);
+    private static final long POLL_MS = 100;
+    private static final int READ_BYTES = 256 << 10;
+
+    private final Path program;
+    private final ServerGroup group;
+    private final List<Socket> readers = new ArrayList<>();
+    private final AtomicInteger endedCount = new AtomicInteger();
+    private @Nullable Process nodes;
+    private String address = "";
+    private String pool = "";
+    private int loopCount;
+
+    /** Starts nothing yet. */
+    RegionUnderLoad(Path program, Path directory) throws OperatingFault {
+        this.program = program;
+        group = new ServerGroup(directory);
+    }
+
+    /** Returns when a server leads. */
+    void start() throws Exception {
+        group.start(ServerProcess.command(program), program.endsWith("nomad"));
+        address = await("a leader", group::leader);
+    }
+
+    /** The nodes are those of the program's own {@code load}, which also follows the events of its few jobs. */
+    void addNodes(int count) throws Exception {
+        nodes = command("load --profile steady --clients --rate 10 --seconds 3000 --warm-up 0 --nodes " + count)
+                .start();
+        AgentCalls calls = new AgentCalls(address);
+        pool = await("the nodes", () -> {
+            JsonNode jobs =
+                    new JsonMapper().readTree(calls.get("/v1/jobs?per_page=1").text());
+            return jobs.path(0).path("NodePool").asText();
+        });
+    }
+
+    /** A command of the program for the leader, without output. */
+    ProcessBuilder command(String line) {
+        ProcessBuilder builder =
+                new ProcessBuilder(ServerProcess.command(program, (line + " --address " + address).split(" ", -1)));
+        builder.environment().keySet().removeIf(name -> name.startsWith("NOMAD_"));
+        return builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
+    }
+
+    private String await(String what, Callable<String> source) throws Exception {
+        String reason = "";
+        for (long startNs = System.nanoTime(); System.nanoTime() - startNs < TIMEOUT_NS; Thread.sleep(POLL_MS)) {
+            group.check();
+            try {
+                String found = source.call();
+                if (!found.isEmpty()) {
+                    return found;
+                }
+            } catch (OperatingFault | IOException notYet) {
+                reason = ": " + notYet.getMessage();
+            }
+        }
+        throw new IOException("waited in vain for " + what + reason);
+    }
+
+    /** Submits {@code jobCount} jobs in each request, for the simulated nodes if there are any. */
+    SubmissionLoop loop(SubmissionKind kind, int jobCount) {
+        StringBuilder jobs = new StringBuilder();
+        for (int i = 0; i < jobCount; i++) {
+            jobs.append(kind.body(SubmissionLoop.PLACEHOLDER + "-" + loopCount + "-" + i))
+                    .append('\n');
+        }
+        loopCount++;
+        String body = pool.isEmpty()
+                ? jobs.toString()
+                : jobs.toString()
+                        .replace("\"NodePool\":null", "\"NodePool\":\"" + pool + "\"")
+                        .replace("\"docker\"", "\"steppe-load\"");
+        return new SubmissionLoop(address, jobCount == 1 ? "/v1/jobs" : "/v1/jobs/bulk", body);
+    }
+
+    /** Whether the program takes several jobs in a request. */
+    boolean hasBulkRoute() throws IOException, InterruptedException {
+        return new AgentCalls(address).get("/v1/openapi.json").text().contains("/v1/jobs/bulk");
+    }
+
+    /** Accepting a job is only a part of its cost. */
+    void awaitEvaluations() throws Exception {
+        AgentCalls calls = new AgentCalls(address);
+        await(
+                "the evaluations",
+                () -> calls.get("/v1/evaluations?status=pending&per_page=1")
+                                .text()
+                                .startsWith("[]")
+                        ? "none"
+                        : "");
+    }
+
+    /** Requests {@code path} on so many connections, and discards the responses. */
+    void startReaders(int count, String path) throws IOException {
+        URI server = URI.create(address);
+        String request =
+                "GET " + path + " HTTP/1.1\r\nHost: " + server.getAuthority() + "\r\nConnection: close\r\n\r\n";
+        for (int i = 0; i < count; i++) {
+            Socket socket = new Socket(server.getHost(), server.getPort());
+            readers.add(socket);
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            new Thread(() -> discard(socket), "reader").start();
+        }
+    }
+
+    private void discard(Socket socket) {
+        try (InputStream in = new BufferedInputStream(socket.getInputStream(), READ_BYTES)) {
+            in.transferTo(OutputStream.nullOutputStream());
+            endedCount.incrementAndGet();
+        } catch (IOException closed) {
+            // By stopReaders.
+        }
+    }
+
+    /** Returns how many responses had ended. */
+    int stopReaders() throws IOException {
+        int count = endedCount.get();
+        for (Socket socket : readers) {
+            socket.close();
+        }
+        readers.clear();
+        endedCount.set(0);
+        return count;
+    }
+
+    /** Of all servers, with their compilers and collectors. */
+    long processorNs() {
+        return group.cpuNs();
+    }
+
+    ProcessorMeter leaderMeter() throws IOException {
+        return ServerProcess.meterOf(group.pidAt(address));
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (nodes != null) {
+            nodes.destroyForcibly().onExit().join();
+        }
+        group.close();
+        stopReaders();
+    }
+}
