@@ -140,8 +140,12 @@ public interface VerifyView {
     List<Volume> volumes();
 
     /** The volume, or null. */
-    @Nullable
-    Volume volume(String namespace, String id);
+    default @Nullable Volume volume(String namespace, String id) {
+        return volumes().stream()
+                .filter(each -> each.namespace().equals(namespace) && each.id().equals(id))
+                .findFirst()
+                .orElse(null);
+    }
 
     /** Number of nodes; ordinals are below it. */
     int nodeCount();
