@@ -39,7 +39,7 @@ public enum SubmissionKind {
         String job = JOB.replace("JOBID", id).replace("ITEM", id);
         return switch (this) {
             case META -> job;
-            case SERVICE -> SERVICE_JOB.replace("JOBID", id);
+            case SERVICE -> SERVICE_JOB.replace("JOBID", "front-" + id);
             case UNIQUE -> job.replace("\"info\"", "\"" + id + "\"");
             case SOURCE ->
                 "{\"Submission\":{\"Source\":\"" + FILE.replace("JOBID", id) + "\",\"Format\":\"hcl2\"},"

@@ -28,8 +28,8 @@ final class SubmissionLoopTest {
                                 .run(4, 10, Long.MAX_VALUE)
                                 .jobCount());
             }
-            // The three kinds of submissions use the same ten ids.
-            assertEquals(1 + 10 + 10, calls.get("/v1/jobs").text().split("\"JobSummary\"", -1).length - 1);
+            // The three kinds of batch submissions use the same ten ids.
+            assertEquals(1 + 3 * 10, calls.get("/v1/jobs").text().split("\"JobSummary\"", -1).length - 1);
         }
     }
 }
