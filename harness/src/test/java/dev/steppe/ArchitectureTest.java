@@ -37,7 +37,7 @@ final class ArchitectureTest extends ArchitectureContract {
             cli.operator | IO | agent.remote cli.agent cli.options
             cli.tools    | IO | agent.remote bench cli.agent cli.operator cli.options demo doctor load load.report \
                                 meter place place.world replay text.table
-            cli          | IO | cli.agent cli.operator cli.tools
+            cli          | IO | agent.remote cli.agent cli.operator cli.tools
             """);
     }
 }

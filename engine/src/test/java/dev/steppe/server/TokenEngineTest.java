@@ -251,15 +251,14 @@ final class TokenEngineTest {
                 (Consumer<Object>) change -> {},
                 Executor.class,
                 (Executor) Runnable::run));
+        Map<String, List<?>> lists = Map.of("register", List.of(ServerFixture.node("n2")), "submitAll", List.of(JOB));
         Set<String> names = new TreeSet<>();
         for (Class<?> type : List.of(Engine.class, Acls.class)) {
             Method[] methods = type.getMethods();
             Arrays.sort(methods, Comparator.comparing(Method::toString)); // Some change what others find.
             for (Method method : methods) {
                 if (!Modifier.isStatic(method.getModifiers()) && !HARMLESS.contains(method.getName())) {
-                    arguments.put(
-                            List.class,
-                            method.getName().equals("register") ? List.of(ServerFixture.node("n2")) : List.of());
+                    arguments.put(List.class, lists.getOrDefault(method.getName(), List.of()));
                     Object[] values = Arrays.stream(method.getParameterTypes())
                             .map(arguments::get)
                             .toArray();
@@ -286,6 +285,7 @@ final class TokenEngineTest {
             return fault instanceof SecurityException || fault.getCause() instanceof SecurityException;
         }
         return DENIED.equals(result)
+                || List.of(DENIED).equals(result)
                 || DryRun.refused("Permission denied").equals(result)
                 || (result instanceof Launch launch && DENIED.equals(launch.answer()))
                 || (result instanceof Acls.Issued issued && DENIED.equals(issued.response()));

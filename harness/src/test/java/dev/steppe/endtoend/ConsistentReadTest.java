@@ -119,7 +119,7 @@ final class ConsistentReadTest {
 
     /** Whether this thread serves a request, and is no timer of the API. */
     static boolean isWorker() {
-        return Thread.currentThread().getName().matches(".*api(\\W\\d+)?");
+        return Thread.currentThread().getName().matches(".*api(-read|-scan)?(\\W\\d+)?");
     }
 
     private static RegionAccess proxy(InvocationHandler handler) {
