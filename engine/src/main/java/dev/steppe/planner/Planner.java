@@ -391,11 +391,8 @@ public final class Planner {
                 Consumer<PlanDraft> before,
                 @Nullable SystemReconcileResult system) {
             boolean allAtOnce = job != null && job.spec().allAtOnce();
-            long bytesMax = config.bytesMax()
-                    - PlanSize.ofFrame(
-                            evaluation.job(),
-                            wanted.deployment(),
-                            wanted.followUps().size());
+            int followUpCount = wanted.followUps().size();
+            long bytesMax = config.bytesMax() - PlanSize.ofFrame(evaluation.job(), wanted.deployment(), followUpCount);
             PlanLimits limits = allAtOnce && !wanted.placements().isEmpty()
                     ? PlanLimits.NONE
                     : new PlanLimits(config.rowsMax(), bytesMax);

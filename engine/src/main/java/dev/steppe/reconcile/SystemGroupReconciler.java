@@ -47,6 +47,7 @@ final class SystemGroupReconciler extends GroupStep {
     private final long requestIndex;
     private final Set<Name> live = new HashSet<>(); // never iterated
     private final Map<Name, Allocation> ended = new HashMap<>(); // never iterated
+    private final Set<Name> unstarted = new HashSet<>(); // their earlier holders were replaced, and may be collected
     private final Set<AllocationId> reconnected = new LinkedHashSet<>();
     /** Allocations that hold their names as they are. */
     private final List<Allocation> kept = new ArrayList<>();
@@ -95,6 +96,7 @@ final class SystemGroupReconciler extends GroupStep {
             end(name, allocation);
         } else if (node.isReady() && input.isUnstartable(allocation.status(), allocation.origin())) {
             stop(allocation, StopReason.NOT_NEEDED);
+            unstarted.add(name);
         } else {
             live.add(name);
             classifyLive(allocation, node, systemNodes);
@@ -155,7 +157,7 @@ final class SystemGroupReconciler extends GroupStep {
             for (int ordinal = 0; ordinal < group.count(); ordinal++) {
                 Name name = new Name(node.node().id(), ordinal);
                 if (!live.contains(name)) {
-                    fill(node, ordinal, ended.get(name), difference, check);
+                    fill(node, ordinal, unstarted.contains(name) ? null : ended.get(name), difference, check);
                 }
             }
         }

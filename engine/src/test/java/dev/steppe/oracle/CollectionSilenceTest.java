@@ -79,6 +79,7 @@ final class CollectionSilenceTest {
     @Test
     void changesNoResponseWhereASuccessorCannotStart() throws OperatingFault {
         live(1_002_411);
+        live(1_006_833, true);
     }
 
     /** Found by the extended test: the follow-up of a lost allocation ended before its client had to stop it. */
