@@ -136,8 +136,10 @@ final class RegionUnderLoad implements AutoCloseable {
         try (InputStream in = new BufferedInputStream(socket.getInputStream(), READ_BYTES)) {
             in.transferTo(OutputStream.nullOutputStream());
             endedCount.incrementAndGet();
-        } catch (IOException closed) {
-            // By stopReaders.
+        } catch (IOException broken) {
+            if (!socket.isClosed()) { // The server has reset the connection.
+                endedCount.incrementAndGet();
+            }
         }
     }
 
