@@ -348,11 +348,7 @@ final class CapacityMatcher {
         }
         claims.revokeGrants(waiter);
         quotas.revokeGrants(waiter);
-        for (Demand demand : waiter.demands) {
-            if (demand.ungrantedCount > 0) {
-                index.remove(demand);
-            }
-        }
+        waiter.demands.stream().filter(demand -> demand.ungrantedCount > 0).forEach(index::remove);
         mounting.remove(waiter);
         everywhere.remove(waiter);
         updating.remove(waiter);
@@ -374,9 +370,8 @@ final class CapacityMatcher {
     }
 
     private static boolean dependsOnSiblings(Demand demand) {
-        return demand.needs != null
-                && (demand.needs.isOnePerNode()
-                        || demand.isAllAtOnce()
-                        || demand.lane.reclaim().replaced() != null);
+        return demand.isAllAtOnce()
+                || demand.waiter.replaces()
+                || (demand.needs != null && demand.needs.isOnePerNode());
     }
 }

@@ -1,6 +1,8 @@
 package dev.steppe.queue;
 
 import dev.steppe.feasible.GroupFeasibility;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Plan;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +52,8 @@ final class FuturePlan {
             DemandReader reader,
             @Nullable Shares shares) {}
 
-    /** One planned allocation. */
-    record Slot(int ordinal, String group, NodeAmounts amounts, Usage usage) {}
+    /** One planned allocation; {@code freed}: what the service allocation that it replaces has of a quota. */
+    record Slot(int ordinal, String group, NodeAmounts amounts, Usage usage, Usage freed) {}
 
     /** {@code ownNodes}: those that the waiter holds already, which it prefers. */
     FuturePlan(Horizon horizon, Sources sources, Set<Integer> ownNodes) {
@@ -68,15 +71,16 @@ final class FuturePlan {
             return onNodes(countMax);
         }
         int fittingCount = waiter.demands.stream()
-                .mapToInt(demand -> quota.fittingCount(demand.leastUsage(), demand.count))
+                .mapToInt(demand ->
+                        waiter.replaces() ? demand.count : quota.fittingCount(demand.leastUsage(), demand.count))
                 .sum();
         if (fittingCount < (waiter.isAllAtOnce() ? countMax : 1)) {
             return List.of();
         }
         List<Slot> admitted = new ArrayList<>();
         for (Slot slot : onNodes(Math.min(countMax, fittingCount))) {
-            if (quota.shortage(slot.usage()) == null) {
-                quota.take(slot.usage());
+            if (quota.shortageWithout(slot.freed(), slot.usage()) == null) {
+                quota.take(slot.usage().minus(slot.freed()));
                 admitted.add(slot);
             } else if (waiter.isAllAtOnce()) {
                 return List.of();
@@ -130,12 +134,23 @@ final class FuturePlan {
             ended.addAll(view.shuttingDownOn(ordinal));
             claimed.put(ordinal, reserved);
         });
+        ended.removeIf(this::endsByReplacement);
         return sources.reader().placesIn(new FutureView(ended, claimed), waiter, view);
+    }
+
+    /** The waiter's own service makes room only for the placements that stop it, and not for a canary. */
+    private boolean endsByReplacement(Allocation allocation) {
+        return !allocation.isTerminal() && isOwnService(allocation.slot().job());
+    }
+
+    private boolean isOwnService(JobKey job) {
+        return job.equals(waiter.job) && waiter.row.type() == JobType.SERVICE;
     }
 
     /** Nothing if the job has changed since its shortfall was recorded: another evaluation is on its way. */
     private Stream<Slot> slotOf(Plan.Place place) {
         NodeRow node = Objects.requireNonNull(view.node(place.nodeId()));
+        Allocation old = waiter.replaces() && place.previous() != null ? view.allocation(place.previous()) : null;
         return waiter.demands.stream()
                 .map(demand -> Objects.requireNonNull(demand.needs))
                 .filter(needs -> needs.version().version() == place.jobVersion()
@@ -144,7 +159,8 @@ final class FuturePlan {
                         node.ordinal(),
                         place.group(),
                         needs.amounts().on(node.ordinal(), view),
-                        needs.usage().on(node.node())));
+                        needs.usage().on(node.node()),
+                        old != null && endsByReplacement(old) ? Usage.of(old) : Usage.NONE));
     }
 
     /** What the jobs ahead leave of the waiter's quota once enough allocations have ended; null if it has none. */
@@ -156,9 +172,9 @@ final class FuturePlan {
         isBehindOthers |= !sources.quotas().reservedBefore(waiter).equals(Usage.NONE);
         Usage need = waiter.usage();
         String quota = budget.quota();
+        Predicate<JobKey> mayEnd = job -> !isOwnService(job) && quota.equals(view.quotaOf(job.namespace()));
         for (int ordinal = 0; ordinal < view.nodeCount() && budget.shortage(need) != null; ordinal++) {
-            Usage ending = outlook(ordinal).endingUsage(job -> quota.equals(view.quotaOf(job.namespace())));
-            budget = budget.after(ending.times(-1));
+            budget = budget.after(outlook(ordinal).endingUsage(mayEnd).times(-1));
         }
         return budget;
     }
@@ -218,10 +234,9 @@ final class FuturePlan {
                 || page.capacityDiskMb()[row] < amounts.diskMb()) {
             return -1;
         }
-        return Math.max(
-                Math.max(
-                        lack(amounts.cpuMhz(), page.freeCpuMhz(row)), lack(amounts.memoryMb(), page.freeMemoryMb(row))),
-                lack(amounts.diskMb(), page.freeDiskMb(row)));
+        long cpu = lack(amounts.cpuMhz(), page.freeCpuMhz(row));
+        long memory = lack(amounts.memoryMb(), page.freeMemoryMb(row));
+        return Math.max(Math.max(cpu, memory), lack(amounts.diskMb(), page.freeDiskMb(row)));
     }
 
     private static long lack(long amount, int free) {

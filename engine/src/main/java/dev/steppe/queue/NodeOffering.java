@@ -84,12 +84,6 @@ final class NodeOffering {
         return room;
     }
 
-    /** The largest allocation of a partition that the node and the quota have room for. */
-    Size sizeFor(String partition, ReclaimRule reclaim) {
-        Size size = room(reclaim).size();
-        return reclaim.isNone() ? quotas.cap(partition, size) : size;
-    }
-
     /** What the reservations of the node leave to a job at {@code position}. Jobs behind it get no more. */
     NodeAmounts spare(String partition, ReclaimRule reclaim, QueuePosition position, long runMs) {
         if (reservations.isEmpty() || runMs == 0) {
@@ -105,12 +99,12 @@ final class NodeOffering {
         return NodeClaim.spare(usable, reservations, precedence -> precedence.binds(partition, position), endMs);
     }
 
-    /** Whether the reservations of the node and of the quota leave this much to a job at {@code position}. */
+    /** Whether the reservations of the node, and the quota, leave this much to a job at {@code position}. */
     boolean isUnreserved(String partition, ReclaimRule reclaim, QueuePosition position, Size amounts) {
         return (reservations.isEmpty()
                         || spare(partition, reclaim, position, amounts.runMs())
                                 .covers(NodeAmounts.of(amounts.cpuMhz(), amounts.memoryMb(), amounts.diskMb())))
-                && (!reclaim.isNone() || quotas.isUnreserved(partition, position, amounts));
+                && (!reclaim.isNone() || quotas.isUnclaimed(partition, position, amounts));
     }
 
     /** Whether one more allocation of a demand whose requirements the node meets is worth a planner's attempt. */
@@ -123,12 +117,10 @@ final class NodeOffering {
         if (needs == null) {
             return true;
         }
-        return room(demand.lane.reclaim()).fits(needs)
-                && spare(
-                                demand.lane.partition(),
-                                demand.lane.reclaim(),
-                                demand.waiter.position,
-                                demand.shape.amounts().runMs())
+        WaiterIndex.LaneKey lane = demand.lane;
+        long runMs = demand.shape.amounts().runMs();
+        return room(lane.reclaim()).fits(needs)
+                && spare(lane.partition(), lane.reclaim(), demand.waiter.position, runMs)
                         .covers(needs.amounts().on(ordinal, view))
                 && quotas.admits(demand, needs, view.nodeAt(ordinal).node())
                 && (!needs.isOnePerNode() || acceptsSibling(demand, needs))
@@ -175,7 +167,7 @@ final class NodeOffering {
         }
         // Which volume an allocation mounts, and which sibling it replaces, only the reconciler knows.
         return needs.mountsVolumes()
-                || demand.lane.reclaim().replaced() != null
+                || demand.waiter.replaces()
                 || feasibility(needs).reason(ordinal) == null;
     }
 

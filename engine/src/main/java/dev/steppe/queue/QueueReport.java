@@ -147,39 +147,28 @@ public final class QueueReport {
                 ? entries.stream()
                         .filter(entry -> entry.position().isBefore(wanted.position()))
                         .count()
-                : inOrder(entries).stream()
-                        .takeWhile(entry -> !entry.key().equals(wanted.key()))
-                        .count();
+                : inOrder(entries).indexOf(wanted);
         return new Place(wanted.pool(), (int) aheadCount + 1, entries.size());
     }
 
     private List<WaitingGroup> groupsOf(Entry entry) {
         Evaluation row = entry.row();
-        JobVersion version = view.job(entry.key());
-        // The row does not count the allocations of a gang that found a node, and were dropped with the others.
-        List<Shortfall.Group> dropped = row == null
-                        || version == null
-                        || row.failures().isEmpty()
-                        || !entry.job().isGang()
-                ? List.of()
-                : Shortfall.recover(row, version, view, PluginChecks.installed())
-                        .groups();
-        List<WaitingGroup> groups = new ArrayList<>(1);
-        for (TaskGroup group : entry.job().groups()) {
-            int count = row == null
-                    ? group.count()
-                    : row.failures().stream()
-                            .filter(failure -> failure.group().equals(group.name()))
-                            .mapToInt(failure -> Math.max(1, failure.unplacedCount()))
-                            .sum();
-            for (Shortfall.Group wanted : dropped) {
-                count = wanted.group().name().equals(group.name()) ? Math.max(count, wanted.count()) : count;
-            }
-            if (count > 0) {
-                groups.add(new WaitingGroup(group, count));
-            }
+        Map<String, Integer> counts = new TreeMap<>();
+        if (row == null) {
+            entry.job().groups().forEach(group -> counts.put(group.name(), group.count()));
+        } else {
+            row.failures().forEach(each -> counts.merge(each.group(), Math.max(1, each.unplacedCount()), Integer::sum));
         }
-        return groups;
+        if (row != null && !counts.isEmpty() && entry.job().isGang()) {
+            // The row does not count the allocations that found a node, and were dropped with the others.
+            JobVersion version = Objects.requireNonNull(view.job(entry.key()));
+            Shortfall all = Shortfall.recover(row, version, view, PluginChecks.installed());
+            all.groups().forEach(each -> counts.merge(each.group().name(), each.count(), Math::max));
+        }
+        return entry.job().groups().stream()
+                .map(group -> new WaitingGroup(group, counts.getOrDefault(group.name(), 0)))
+                .filter(waiting -> waiting.count() > 0)
+                .toList();
     }
 
     private List<Entry> inOrder(List<Entry> entries) {

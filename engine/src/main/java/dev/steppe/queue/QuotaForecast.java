@@ -89,7 +89,7 @@ final class QuotaForecast {
     /** Only a planner knows how much of the quota an update gets back from the allocations that it replaces. */
     private boolean mayReplace(Job job, Evaluation blocked) {
         return (job.allAtOnce() || blocked.blockage().least().equals(Resources.NONE))
-                && view.countOfJob(job.key(), allocation -> !allocation.isTerminal()) > 0;
+                && view.cursorOfJob(job.key()).hasLive(row -> true);
     }
 
     private @Nullable QuotaBudget budgetOf(Job job) {

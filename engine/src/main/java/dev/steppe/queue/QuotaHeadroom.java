@@ -14,6 +14,7 @@ import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuotaHeadroom {
     private final Map<String, Account> accounts = new TreeMap<>();
-    private final Map<Waiter, QuotaClaim> grants = new LinkedHashMap<>();
     private final boolean hasShares;
     private StateView view;
     private boolean needsOffers;
@@ -40,6 +40,10 @@ final class QuotaHeadroom {
         /** What can be preempted in the current view, by the priority that preempts. */
         private final Map<Integer, Usage> evictable = new TreeMap<>();
 
+        /** The claims that count for a job, by namespace and position; valid until a claim or the view changes. */
+        private final Map<List<Object>, Usage> claimed = new HashMap<>(); // look-up only
+
+        private final Map<Waiter, QuotaClaim> grants = new TreeMap<>(Waiter.ORDER.reversed());
         private Usage granted = Usage.NONE;
         /** The view in which an allocation under the quota last ended. */
         private long freedIndex;
@@ -53,17 +57,28 @@ final class QuotaHeadroom {
             limit = Quota.limitOf(view, name);
         }
 
-        QuotaBudget budget(Usage claimed) {
-            return new QuotaBudget(name, limit, view.quotaUsage(name).plus(claimed));
+        QuotaBudget budget(Usage taken) {
+            return new QuotaBudget(name, limit, view.quotaUsage(name).plus(taken));
         }
 
-        /** Less the grants, and the reservations that hold against a job at {@code position}. */
+        /** Less the claims that hold against the job at {@code position}, and its own grants. */
         QuotaBudget budget(String namespace, QueuePosition position) {
-            QuotaBudget budget = budget(granted);
-            for (QuotaClaim claim : reserved.values()) {
-                budget = claim.precedence().binds(namespace, position) ? budget.after(claim.amounts()) : budget;
-            }
-            return budget;
+            return budget(claimed.computeIfAbsent(List.of(namespace, position), unused -> {
+                Usage sum = grants.values().stream()
+                        .takeWhile(grant -> position.isBefore(grant.precedence().position()))
+                        .filter(grant -> !grant.precedence().binds(namespace, position))
+                        .map(grant -> grant.amounts().times(-1))
+                        .reduce(granted, Usage::plus);
+                for (QuotaClaim claim : reserved.values()) {
+                    sum = claim.precedence().binds(namespace, position) ? sum.plus(claim.amounts()) : sum;
+                }
+                return sum;
+            }));
+        }
+
+        void onClaim() {
+            claimed.clear();
+            snapshot = null;
         }
 
         void onGrowth() {
@@ -86,6 +101,7 @@ final class QuotaHeadroom {
     void onView(StateView after) {
         view = after;
         accounts.values().forEach(account -> account.evictable.clear());
+        accounts.values().forEach(account -> account.claimed.clear());
     }
 
     /** The allocation has changed since {@code before}. */
@@ -107,26 +123,10 @@ final class QuotaHeadroom {
         return hasGrown;
     }
 
-    /** The part of a node's room that a new allocation of the namespace may take. */
-    Size cap(String namespace, Size room) {
+    /** Whether the quota and the claims on it leave this much to a job of the namespace at {@code position}. */
+    boolean isUnclaimed(String namespace, QueuePosition position, Size amounts) {
         Account account = accountOf(namespace);
         if (account == null) {
-            return room;
-        }
-        QuotaBudget budget = account.budget(account.granted);
-        Size capped = new Size(
-                (int) Math.min(room.cpuMhz(), budget.cpuMhzLeft()),
-                (int) Math.min(room.memoryMb(), budget.memoryMbLeft()),
-                room.diskMb(),
-                room.runMs());
-        account.hasRefused |= !capped.equals(room);
-        return capped;
-    }
-
-    /** Whether the reservations of the quota leave this much to a job of the namespace at {@code position}. */
-    boolean isUnreserved(String namespace, QueuePosition position, Size amounts) {
-        Account account = accounts.isEmpty() ? null : accountOf(namespace);
-        if (account == null || account.reserved.isEmpty()) {
             return true;
         }
         QuotaBudget budget = account.budget(namespace, position);
@@ -142,7 +142,7 @@ final class QuotaHeadroom {
             return true;
         }
         QuotaBudget budget = account.budget(demand.waiter.job.namespace(), demand.waiter.position);
-        if (demand.lane.reclaim().replaced() != null) {
+        if (demand.waiter.replaces()) {
             // Which of its allocations the planner would stop, only the reconciler knows.
             budget.release(liveUsage(demand.waiter));
         }
@@ -157,8 +157,9 @@ final class QuotaHeadroom {
     }
 
     private static boolean fits(Demand demand, Usage need, QuotaBudget budget) {
-        return budget.shortage(need) == null
-                && (!demand.waiter.grants.isEmpty() || budget.shortage(gangUsage(demand.waiter)) == null);
+        Waiter waiter = demand.waiter;
+        boolean needsAll = waiter.isAllAtOnce() && !waiter.replaces() && waiter.grants.isEmpty();
+        return budget.shortage(need) == null && (!needsAll || budget.shortage(waiter.usage()) == null);
     }
 
     /** Like {@link ClaimTable#isNewTo}, for the quota of the waiter. */
@@ -180,11 +181,10 @@ final class QuotaHeadroom {
 
     /** With shares grants hold against each other, so waiters that have failed must try again one at a time. */
     boolean isContended(Waiter waiter) {
-        String quota = hasShares && waiter.failedUnder != null ? view.quotaOf(waiter.job.namespace()) : null;
-        return quota != null
-                && grants.values().stream()
-                        .anyMatch(grant -> grant.quota().equals(quota)
-                                && grant.precedence().binds(waiter.job, waiter.position));
+        Account account = hasShares && waiter.failedUnder != null ? accountOf(waiter.job.namespace()) : null;
+        return account != null
+                && account.grants.values().stream()
+                        .anyMatch(grant -> grant.precedence().binds(waiter.job, waiter.position));
     }
 
     /** Whether the quota lacks room for some allocations of the waiter, and its last planner saw another usage. */
@@ -202,25 +202,23 @@ final class QuotaHeadroom {
         if (account != null && demand.needs != null) {
             Usage amounts = demand.needs.usage().on(node).times(count);
             account.granted = account.granted.plus(amounts);
-            QuotaClaim before = grants.get(waiter);
+            QuotaClaim before = account.grants.get(waiter);
             // The queue has granted by shares, so no namespace may take from another.
             Precedence precedence =
                     new Precedence(waiter.job, waiter.position, true, hasShares ? Collections.emptySortedSet() : null);
-            grants.put(
-                    waiter,
-                    new QuotaClaim(
-                            account.name, precedence, before == null ? amounts : amounts.plus(before.amounts())));
-            snapshot = null;
+            Usage sum = before == null ? amounts : amounts.plus(before.amounts());
+            account.grants.put(waiter, new QuotaClaim(account.name, precedence, sum));
+            account.onClaim();
         }
     }
 
     void revokeGrants(Waiter waiter) {
-        QuotaClaim claim = grants.remove(waiter);
-        if (claim != null) {
-            Account account = Objects.requireNonNull(accounts.get(claim.quota()));
+        Account account = accountOf(waiter.job.namespace());
+        QuotaClaim claim = account == null ? null : account.grants.remove(waiter);
+        if (account != null && claim != null) {
             account.granted = account.granted.minus(claim.amounts());
             account.onGrowth();
-            snapshot = null;
+            account.onClaim();
         }
     }
 
@@ -234,7 +232,7 @@ final class QuotaHeadroom {
         QuotaClaim before = claim == null ? account.reserved.remove(waiter) : account.reserved.put(waiter, claim);
         if (!Objects.equals(before, claim)) {
             account.onGrowth();
-            snapshot = null;
+            account.onClaim();
         }
     }
 
@@ -264,17 +262,12 @@ final class QuotaHeadroom {
     /** All claims; never written again. */
     List<QuotaClaim> snapshot() {
         if (snapshot == null) {
-            List<QuotaClaim> all = new ArrayList<>(grants.values());
+            List<QuotaClaim> all = new ArrayList<>();
+            accounts.values().forEach(account -> all.addAll(account.grants.values()));
             accounts.values().forEach(account -> all.addAll(account.reserved.values()));
             snapshot = all;
         }
         return snapshot;
-    }
-
-    /** What an all-at-once job needs in all; nothing for any other job. */
-    private static Usage gangUsage(Waiter waiter) {
-        Demand first = waiter.demands.get(0);
-        return first.isAllAtOnce() && first.lane.reclaim().replaced() == null ? waiter.usage() : Usage.NONE;
     }
 
     private Usage liveUsage(Waiter waiter) {

@@ -117,11 +117,8 @@ final class Shares {
         AllocationCursor old = change.before();
         boolean wasLive = old != null && !old.isTerminal();
         if (wasLive == now.isTerminal()) {
-            add(
-                    now.job().namespace(),
-                    ordinal,
-                    0,
-                    Usage.of(now.resources(), now.held()).times(wasLive ? -1 : 1));
+            Usage usage = Usage.of(now.resources(), now.held());
+            add(now.job().namespace(), ordinal, 0, usage.times(wasLive ? -1 : 1));
         }
     }
 
@@ -130,12 +127,12 @@ final class Shares {
      * all-at-once job is not counted before it is placed: it must win all its nodes, or none.
      */
     void grant(Demand demand, int ordinal, int count) {
-        if (demand.needs != null && !demand.isAllAtOnce()) {
+        if (!demand.isAllAtOnce()) {
             add(
                     demand.waiter.job.namespace(),
                     ordinal,
                     GRANTED,
-                    demand.needs.usage().least().times(count));
+                    demand.leastUsage().times(count));
         }
     }
 

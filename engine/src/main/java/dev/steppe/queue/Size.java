@@ -23,16 +23,11 @@ record Size(int cpuMhz, int memoryMb, int diskMb, long runMs) {
 
     /** The smaller value in each dimension. */
     Size min(Size other) {
-        if (covers(other)) {
-            return other;
-        }
-        return other.covers(this)
-                ? this
-                : new Size(
-                        Math.min(cpuMhz, other.cpuMhz),
-                        Math.min(memoryMb, other.memoryMb),
-                        Math.min(diskMb, other.diskMb),
-                        Math.min(runMs, other.runMs));
+        return new Size(
+                Math.min(cpuMhz, other.cpuMhz),
+                Math.min(memoryMb, other.memoryMb),
+                Math.min(diskMb, other.diskMb),
+                Math.min(runMs, other.runMs));
     }
 
     /** The position on a Z-order curve over logarithmic scales: similar sizes share their leading bits. */

@@ -55,6 +55,11 @@ final class Waiter {
         return demands.get(0).isAllAtOnce();
     }
 
+    /** Whether one of its allocations may use what a running allocation of the job frees. */
+    boolean replaces() {
+        return demands.get(0).lane.reclaim().replaced() != null;
+    }
+
     /** How many allocations it waits with. */
     int allocationCount() {
         return demands.stream().mapToInt(demand -> demand.count).sum();

@@ -84,7 +84,7 @@ final class WaiterIndex {
     Demand first(String partition, NodeOffering offering) {
         Search search = new Search(partition, offering);
         Objects.requireNonNull(partitions.get(partition))
-                .search(offering.sizeFor(partition, ReclaimRule.NONE), offering.nodeClass(), search);
+                .search(offering.room(ReclaimRule.NONE).size(), offering.nodeClass(), search);
         return search.best;
     }
 
@@ -172,17 +172,14 @@ final class WaiterIndex {
                     return feasibility.nextClass(offering.nodeClass()) == offering.nodeClass();
                 }
                 SizeTree.Entry<Shape> all = Objects.requireNonNull(lane.tree.root());
+                long runMs = all.least().runMs();
                 if (!offering.room(reclaim).hasParts(sample)
-                        || !offering.spare(
-                                        partition,
-                                        reclaim,
-                                        all.first(),
-                                        all.least().runMs())
+                        || !offering.spare(partition, reclaim, all.first(), runMs)
                                 .coversPartsOf(sample.amounts())) {
                     return true;
                 }
             }
-            lane.tree.search(offering.sizeFor(partition, reclaim), offering.nodeClass(), new ShapeSearch(reclaim));
+            lane.tree.search(offering.room(reclaim).size(), offering.nodeClass(), new ShapeSearch(reclaim));
             return true;
         }
 

@@ -8,7 +8,6 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
-import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan.StopReason;
 import java.util.HashMap;
@@ -166,9 +165,7 @@ final class AllocationClassifier {
 
     /** Whether it has no replacement that goes on: each was stopped, as after a reconnection. */
     boolean hasOutlastedReplacements(Allocation allocation) {
-        AllocationId next = allocation.history().next();
-        int position = next == null ? -1 : input.allocations().positionOf(next);
-        Allocation successor = position < 0 ? null : input.allocations().record(position);
+        Allocation successor = input.allocations().find(allocation.history().next());
         return successor == null || (successor.isServerTerminal() && hasOutlastedReplacements(successor));
     }
 

@@ -124,12 +124,17 @@ public final class AllocationColumns {
         return record;
     }
 
+    /** Null if {@code id} is null, or is not among these allocations. */
+    @Nullable
+    Allocation find(@Nullable AllocationId id) {
+        int position = id == null ? -1 : positionOf(id);
+        return position < 0 ? null : record(position);
+    }
+
     /** The records of these allocations, ordered by id. The caller owns the list. */
     List<Allocation> records(BitSet positions) {
         List<Allocation> all = new ArrayList<>(positions.cardinality());
-        for (int position = positions.nextSetBit(0); position >= 0; position = positions.nextSetBit(position + 1)) {
-            all.add(record(position));
-        }
+        positions.stream().forEach(position -> all.add(record(position)));
         return all;
     }
 
@@ -137,23 +142,17 @@ public final class AllocationColumns {
     static BitSet where(BitSet positions, IntPredicate filter) {
         BitSet accepted = new BitSet(positions.length());
         for (int position = positions.nextSetBit(0); position >= 0; position = positions.nextSetBit(position + 1)) {
-            if (filter.test(position)) {
-                accepted.set(position);
-            }
+            accepted.set(position, filter.test(position));
         }
         return accepted;
     }
 
     /** These positions in the order of {@link GroupAllocations#BY_ORDINAL}. */
     int[] byOrdinal(BitSet positions) {
-        long[] keys = new long[positions.cardinality()];
-        for (int i = 0, position = -1; i < keys.length; i++) {
-            position = positions.nextSetBit(position + 1);
-            keys[i] = (long) ordinals[position] << Integer.SIZE | position;
-        }
-        Arrays.sort(keys);
-        int[] sorted = new int[keys.length];
-        Arrays.setAll(sorted, i -> (int) keys[i]);
-        return sorted;
+        return positions.stream()
+                .mapToLong(position -> (long) ordinals[position] << Integer.SIZE | position)
+                .sorted()
+                .mapToInt(key -> (int) key)
+                .toArray();
     }
 }

@@ -21,12 +21,13 @@ final class AllocationSlots {
         held.or(kept);
     }
 
-    /** Adds a holder. */
-    void take(int ordinal) {
+    /** Adds a holder, and returns {@code ordinal}. */
+    int take(int ordinal) {
         if (held.get(ordinal)) {
             furtherHolders.incrementAndGet(ordinal);
         }
         held.set(ordinal);
+        return ordinal;
     }
 
     /** Takes the free ordinals that directly follow {@code ordinal} and are below {@code end}; returns their number. */
@@ -76,12 +77,8 @@ final class AllocationSlots {
 
     /** Takes the lowest free ordinal below the count; if there is none, the lowest ordinal with the fewest holders. */
     int next() {
-        int ordinal = nextFree();
-        if (ordinal < 0) {
-            ordinal = fewest();
-        }
-        take(ordinal);
-        return ordinal;
+        int free = nextFree();
+        return take(free < 0 ? fewest() : free);
     }
 
     /**
@@ -91,17 +88,11 @@ final class AllocationSlots {
     int nextBeyond(int otherCount) {
         for (int ordinal = count; ordinal < otherCount; ordinal++) {
             if (!held.get(ordinal) && !canaries.get(ordinal)) {
-                take(ordinal);
-                return ordinal;
+                return take(ordinal);
             }
         }
-        for (int ordinal = 0; nextFree() < 0 && ordinal < otherCount; ordinal++) {
-            if (!held.get(ordinal)) {
-                take(ordinal); // A canary has this name, and may share it.
-                return ordinal;
-            }
-        }
-        return next();
+        int shared = held.nextClearBit(0); // A canary has this name, and may share it.
+        return nextFree() < 0 && shared < otherCount ? take(shared) : next();
     }
 
     /**
@@ -114,8 +105,7 @@ final class AllocationSlots {
             return ordinal;
         }
         release(ordinal);
-        take(free);
-        return free;
+        return take(free);
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.steppe.reconcile;
 
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import java.util.ArrayList;
@@ -48,6 +49,11 @@ record DeploymentContext(
         return current != null && current.status().isActive() ? current : null;
     }
 
+    /** Whether allocations of this origin belong to the active deployment. */
+    boolean isMember(Allocation.Origin origin) {
+        return current != null && current.status().isActive() && origin.deploymentId() == current.id();
+    }
+
     /** Whether the current version is paused by an operator or by its multiregion rollout. */
     public boolean isPaused() {
         return current != null
@@ -73,15 +79,8 @@ record DeploymentContext(
                 : !state.canaries().promoted();
     }
 
-    /**
-     * The state of a group in the deployment of the current version; null if the deployment does not include the group.
-     */
+    /** The state of a group in the deployment of the current version; null if that does not include it. */
     Deployment.@Nullable GroupState groupState(String group) {
-        for (Deployment.GroupState state : current == null ? List.<Deployment.GroupState>of() : current.groups()) {
-            if (state.group().equals(group)) {
-                return state;
-            }
-        }
-        return null;
+        return current == null ? null : current.group(group);
     }
 }

@@ -8,6 +8,7 @@ import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.MarkKind;
 import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.reconcile.AllocationClassifier.Category;
 import dev.steppe.reconcile.RescheduleSplit.Due;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -16,7 +17,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +69,7 @@ final class GroupAllocations extends GroupStep {
         lostWaits = new LostWaits(this, classifier);
         isBatch = job.spec().type().runsToCompletion();
         difference = new SpecDifference(this);
-        split = new RescheduleSplit(classifier, isBatch, input.nowMs(), context.active());
+        split = new RescheduleSplit(this, classifier);
         rescheduledNow = split.rescheduledNow;
         rescheduledLater = split.rescheduledLater;
         Deployment.GroupState state = context.groupState(group.name());
@@ -126,7 +126,7 @@ final class GroupAllocations extends GroupStep {
 
     private boolean isUnstartable(int position) {
         return input.isUnstartable(allocations.status(position), allocations.origin(position))
-                && classifier.of(allocations.record(position)) == AllocationClassifier.Category.UNTAINTED;
+                && classifier.of(allocations.record(position)) == Category.UNTAINTED;
     }
 
     /**
@@ -152,11 +152,11 @@ final class GroupAllocations extends GroupStep {
 
     private void sortCanary(int position, BitSet relevant) {
         Allocation canary = allocations.record(position);
-        AllocationClassifier.Category category = classifier.of(canary);
-        boolean isLost = category == AllocationClassifier.Category.LOST;
-        if (category == AllocationClassifier.Category.UNTAINTED) {
+        Category category = classifier.of(canary);
+        boolean isLost = category == Category.LOST;
+        if (category == Category.UNTAINTED) {
             canaries.put(canary.id(), canary);
-        } else if (isLost || category == AllocationClassifier.Category.MIGRATING) {
+        } else if (isLost || category == Category.MIGRATING) {
             draft.stop(canary, isLost ? StopReason.LOST : StopReason.MIGRATING, 0);
             relevant.clear(position);
         }
@@ -194,10 +194,8 @@ final class GroupAllocations extends GroupStep {
     }
 
     private void reconnect() {
-        Map<AllocationId, Allocation> everything = new LinkedHashMap<>();
-        allocations.records(members).forEach(allocation -> everything.put(allocation.id(), allocation));
-        Reconnection response = new Reconnection(everything, job, classifier).add(reconnecting.values());
-        response.stopped.forEach((id, reason) -> stop(Objects.requireNonNull(everything.get(id)), reason));
+        Reconnection response = new Reconnection(this, classifier).add(reconnecting.values());
+        response.stopped.forEach((id, reason) -> stop(allocations.record(allocations.positionOf(id)), reason));
         Deployment.GroupState state = context.groupState(group.name());
         response.reconnected.forEach((id, allocation) -> {
             untainted.set(allocations.positionOf(id));
@@ -249,9 +247,7 @@ final class GroupAllocations extends GroupStep {
     /** The untainted allocations and those of {@code others}. The caller owns the set. */
     BitSet untaintedAnd(List<Map<AllocationId, Allocation>> others) {
         BitSet union = (BitSet) untainted.clone();
-        for (Map<AllocationId, Allocation> other : others) {
-            other.forEach((id, allocation) -> union.set(allocations.positionOf(id)));
-        }
+        others.forEach(other -> other.keySet().forEach(id -> union.set(allocations.positionOf(id))));
         return union;
     }
 
@@ -410,11 +406,7 @@ final class GroupAllocations extends GroupStep {
         }
         int knownCount = AllocationColumns.where(untainted, this::isWorking).cardinality();
         int roomCount = openCount() - migrating.size() - knownCount;
-        List<Allocation> unknown = awaited();
-        unknown.sort(BY_ORDINAL);
-        for (int i = Math.max(0, roomCount); i < unknown.size(); i++) {
-            leaving.add(unknown.get(i).id());
-        }
+        awaited().stream().sorted(BY_ORDINAL).skip(Math.max(0, roomCount)).forEach(row -> leaving.add(row.id()));
     }
 
     /**

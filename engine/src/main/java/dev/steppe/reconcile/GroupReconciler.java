@@ -11,6 +11,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.reconcile.ReconcileResult.Placement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -36,6 +37,7 @@ final class GroupReconciler extends GroupStep {
     private final BitSet destructive = new BitSet();
     private final BitSet inPlace = new BitSet();
     private final List<Item> items = new ArrayList<>();
+    private final List<Placement> places = new ArrayList<>();
     private int extraCount; // items that only the serving version's higher count requires
 
     private enum Cause {
@@ -71,9 +73,7 @@ final class GroupReconciler extends GroupStep {
         members.classify();
         compareVersions();
         int comparedCount = members.untainted.cardinality();
-        if (update.isCanarying()) {
-            removeCanaries(members.untainted);
-        }
+        removeTriedCanaries(members.untainted);
         int missingCanaries = missingCanaries();
         int[] canaryNames = canaryNames(missingCanaries);
         boolean isReady = update.isRolling();
@@ -87,15 +87,10 @@ final class GroupReconciler extends GroupStep {
         }
         members.lostWaits.renew();
         beginDeployment();
-        List<ReconcileResult.Placement> places = new ArrayList<>();
-        for (Item item : items) {
-            if (isReady || isRepair(item)) {
-                place(item, places);
-            }
-        }
+        items.stream().filter(item -> isReady || isRepair(item)).forEach(this::place);
         updateDestructively(isReady && !destructive.isEmpty() ? Math.max(0, limit() - placeableCount()) : 0);
-        migrate(places);
-        placeCanaries(canaryNames, places); // last, so that the serving version gets scarce capacity first
+        migrate();
+        placeCanaries(canaryNames); // last, so that the serving version gets scarce capacity first
         draft.places.addAll(places);
         inPlace.stream()
                 .forEach(position -> draft.updates.add(
@@ -109,7 +104,7 @@ final class GroupReconciler extends GroupStep {
     private boolean mayRename() {
         boolean isWatched = context.active() != null
                 || (job.spec().multiregion() == null && group.update().health() != HealthSource.MANUAL);
-        return isWatched && !job.spec().type().runsToCompletion();
+        return isWatched && !runsToCompletion();
     }
 
     /** Missing allocations that wait for their quota must not stall the update, which may be what makes room. */
@@ -122,8 +117,10 @@ final class GroupReconciler extends GroupStep {
         return items.stream().filter(kind).mapToInt(Item::count).sum();
     }
 
-    private void removeCanaries(BitSet positions) {
-        positions.andNot(AllocationColumns.where(positions, members::isCanary));
+    private void removeTriedCanaries(BitSet positions) {
+        if (update.isCanarying()) {
+            positions.andNot(AllocationColumns.where(positions, members::isCanary));
+        }
     }
 
     /**
@@ -170,16 +167,15 @@ final class GroupReconciler extends GroupStep {
      * allocation that has failed since, and is neither rescheduled nor updated in place.
      */
     private void makeUpForGoal() {
-        Deployment active = context.active();
         Deployment.GroupState state = update.state;
-        if (active == null || state == null || state.isComplete() || !isQuiet()) {
+        if (context.active() == null || state == null || state.isComplete() || !isQuiet()) {
             return;
         }
         int lackingCount = state.desiredTotal();
         List<Allocation> failed = new ArrayList<>();
         BitSet untainted = members.untainted;
         for (int position = untainted.nextSetBit(0); position >= 0; position = untainted.nextSetBit(position + 1)) {
-            if (allocations.origin(position).deploymentId() == active.id()) {
+            if (context.isMember(allocations.origin(position))) {
                 lackingCount--;
             } else if (allocations.status(position).client() == ClientStatus.FAILED) {
                 failed.add(allocations.record(position));
@@ -226,9 +222,7 @@ final class GroupReconciler extends GroupStep {
     /** Collects what to place: replacements for failed and lost allocations, then allocations for free names. */
     private void collectItems() {
         BitSet held = members.untaintedAnd(List.of(members.migrating, members.rescheduledNow));
-        if (update.isCanarying()) {
-            removeCanaries(held);
-        }
+        removeTriedCanaries(held);
         held.andNot(AllocationColumns.where(held, members::isDoubled));
         int keptCount = held.cardinality() + members.endedNames.cardinality();
         int heldCount = keptCount;
@@ -243,12 +237,8 @@ final class GroupReconciler extends GroupStep {
                 members.slots.release(allocation.slot().ordinal());
             }
         }
-        for (Allocation allocation : sorted(members.rescheduledNow)) {
-            items.add(new Item(nameOf(allocation), allocation, Cause.RESCHEDULED));
-        }
-        for (Allocation allocation : lost) {
-            items.add(new Item(nameOf(allocation), allocation, Cause.LOST));
-        }
+        sorted(members.rescheduledNow).forEach(row -> items.add(new Item(nameOf(row), row, Cause.RESCHEDULED)));
+        lost.forEach(row -> items.add(new Item(nameOf(row), row, Cause.LOST)));
         extraCount = Math.max(0, heldCount - Math.max(keptCount, group.count()));
         addMissing(heldCount);
     }
@@ -315,8 +305,7 @@ final class GroupReconciler extends GroupStep {
                 .limit(Math.max(0, countMax))
                 .toList();
         for (Allocation previous : lost) {
-            int ordinal = previous.slot().ordinal();
-            members.slots.take(ordinal);
+            int ordinal = members.slots.take(previous.slot().ordinal());
             items.add(new Item(ordinal, predecessors.remove(ordinal), Cause.LOST));
         }
         return lost.size();
@@ -388,7 +377,7 @@ final class GroupReconciler extends GroupStep {
         return ordinals;
     }
 
-    private void placeCanaries(int[] ordinals, List<ReconcileResult.Placement> places) {
+    private void placeCanaries(int[] ordinals) {
         for (int ordinal : ordinals) {
             places.add(wanted(new Item(ordinal, null, Cause.CANARY), null));
         }
@@ -408,7 +397,7 @@ final class GroupReconciler extends GroupStep {
         return !context.isFailed() || current == null || previous.origin().deploymentId() != current.id();
     }
 
-    private void place(Item item, List<ReconcileResult.Placement> places) {
+    private void place(Item item) {
         Allocation previous = item.previous();
         Plan.Stop stop = null;
         if (previous != null && item.cause() == Cause.RESCHEDULED && isStoppedOnReplacement(previous)) {
@@ -440,8 +429,8 @@ final class GroupReconciler extends GroupStep {
             int ordinal = members.slots.forReplacement(allocations.ordinal(position));
             boolean isCurrent = allocations.origin(position).isOf(job);
             Plan.Stop stop = new Plan.Stop(id, false, isCurrent ? StopReason.NOT_NEEDED : StopReason.UPDATED);
-            draft.destructive.add(new ReconcileResult.Placement(
-                    group.name(), ordinal, job, update.isCounted(), id, stop, false, false, "", 1));
+            draft.destructive.add(
+                    new Placement(group.name(), ordinal, job, update.isCounted(), id, stop, false, false, "", 1));
         }
         count(Change.DESTRUCTIVE_UPDATE, count);
         count(Change.IGNORE, -count);
@@ -459,12 +448,12 @@ final class GroupReconciler extends GroupStep {
     }
 
     /** Stops migrating allocations, and replaces them unless they are rescheduled, or a drain only stops them. */
-    private void migrate(List<ReconcileResult.Placement> places) {
+    private void migrate() {
         for (Allocation allocation : sorted(members.migrating)) {
             draft.stop(allocation, StopReason.MIGRATING, members.followUps.getOrDefault(allocation.id(), 0));
             boolean isRescheduled = members.rescheduledNow.containsKey(allocation.id())
                     || members.rescheduledLater.containsKey(allocation.id());
-            boolean isDrained = job.spec().type().runsToCompletion()
+            boolean isDrained = runsToCompletion()
                     && allocation.origin().isOf(job)
                     && allocation.history().next() == null // as in AllocationCursor.isLeftStopped
                     && allocation.history().transition().migrateDisablePlacement()
@@ -476,7 +465,7 @@ final class GroupReconciler extends GroupStep {
         count(Change.MIGRATE, members.migrating.size());
     }
 
-    private ReconcileResult.Placement wanted(Item item, Plan.@Nullable Stop stop) {
+    private Placement wanted(Item item, Plan.@Nullable Stop stop) {
         Allocation previous = item.previous();
         boolean isCanary = item.cause() == Cause.CANARY
                 || (update.isCanarying()
@@ -485,7 +474,7 @@ final class GroupReconciler extends GroupStep {
                         && members.isCanary(previous));
         boolean isBeside = update.isCanarying() && !isCanary && !context.isHalted();
         JobVersion version = isBeside ? members.serving().versionFor(previous) : update.version();
-        return new ReconcileResult.Placement(
+        return new Placement(
                 group.name(),
                 item.ordinal(),
                 version,

@@ -27,6 +27,10 @@ abstract class GroupStep {
         this(whole.input, whole.group, whole.context, whole.draft);
     }
 
+    final boolean runsToCompletion() {
+        return job.spec().type().runsToCompletion();
+    }
+
     final void count(Change change, int amount) {
         draft.count(group.name(), change, amount);
     }

@@ -26,13 +26,10 @@ final class LostWaits extends GroupStep {
 
     /** Begins the waits for allocations that this evaluation finds lost; returns the positions of their follow-ups. */
     Map<AllocationId, Integer> begin(Collection<Allocation> lost) {
-        List<Due> dues = new ArrayList<>();
-        for (Allocation allocation : lost) {
-            long endedByMs = endedByMs(allocation);
-            if (endedByMs > input.nowMs()) {
-                dues.add(new Due(allocation, endedByMs));
-            }
-        }
+        List<Due> dues = lost.stream()
+                .map(allocation -> new Due(allocation, endedByMs(allocation)))
+                .filter(due -> due.atMs() > input.nowMs())
+                .toList();
         begun = draft.scheduleFollowUps(dues, Trigger.ALLOC_FAILURE);
         return begun;
     }

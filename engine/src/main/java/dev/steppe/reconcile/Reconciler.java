@@ -92,11 +92,9 @@ public final class Reconciler {
         boolean isOfItsOwn = job != null
                 && job.spec().type().runsToCompletion()
                 && job.spec().multiregion() == null;
-        return isOfItsOwn && !input.deployments().isEmpty()
-                ? input.deployments().stream()
-                        .filter(deployment -> deployment.status().isActive())
-                        .toList()
-                : input.deployments();
+        return input.deployments().stream()
+                .filter(deployment -> !isOfItsOwn || deployment.status().isActive())
+                .toList();
     }
 
     /** Stops all allocations of a stopped or purged job. */

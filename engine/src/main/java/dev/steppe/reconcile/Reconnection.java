@@ -1,6 +1,5 @@
 package dev.steppe.reconcile;
 
-import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Decides for allocations whose node has reconnected whether they or their replacements go on; see
  * {@code engine/docs/jobs/disconnects.md}, Reconnection.
  */
-final class Reconnection {
+final class Reconnection extends GroupStep {
     static final Comparator<Allocation.Origin> BY_VERSION = Comparator.comparingLong(Allocation.Origin::jobCreateIndex)
             .thenComparingLong(Allocation.Origin::jobVersion);
 
@@ -26,14 +25,10 @@ final class Reconnection {
     /** The allocations to stop, with the reasons. */
     final Map<AllocationId, StopReason> stopped = new LinkedHashMap<>();
 
-    private final Map<AllocationId, Allocation> group;
-    private final JobVersion job;
     private final AllocationClassifier classifier;
 
-    /** @param group all allocations of the group, including terminal ones */
-    Reconnection(Map<AllocationId, Allocation> group, JobVersion job, AllocationClassifier classifier) {
-        this.group = group;
-        this.job = job;
+    Reconnection(GroupStep whole, AllocationClassifier classifier) {
+        super(whole);
         this.classifier = classifier;
     }
 
@@ -65,7 +60,7 @@ final class Reconnection {
     private void compareWithSuccessors(Allocation original) {
         boolean isBeaten = false;
         Allocation successor = original.status().client() == ClientStatus.UNKNOWN ? null : successorOf(original);
-        for (int links = 0; successor != null && links < group.size(); links++) {
+        for (int links = 0; successor != null && links < allocations.count(); links++) {
             if (!successor.isServerTerminal()) {
                 if (isSuccessorBetter(original, successor)) {
                     isBeaten = true;
@@ -84,13 +79,12 @@ final class Reconnection {
 
     /** Apply accepts RECONNECTED only while the allocation that was replaced directly is not stopped. */
     private StopReason reasonToStop(Allocation successor) {
-        Allocation previous = successor.previous() == null ? null : group.get(successor.previous());
+        Allocation previous = allocations.find(successor.previous());
         return previous != null && !previous.isServerTerminal() ? StopReason.RECONNECTED : StopReason.NOT_NEEDED;
     }
 
     private @Nullable Allocation successorOf(Allocation allocation) {
-        AllocationId next = allocation.history().next();
-        return next == null ? null : group.get(next);
+        return allocations.find(allocation.history().next());
     }
 
     private boolean isSuccessorBetter(Allocation original, Allocation successor) {

@@ -5,18 +5,16 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
-import dev.steppe.model.rollout.Deployment;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Splits the allocations of a group into those to reschedule now, those to reschedule later, and those that stay; see
  * {@code engine/docs/jobs/rescheduling.md}. An allocation that waits for its delay or has no attempt left stays and
  * keeps its name. An allocation in none of the three sets no longer counts.
  */
-final class RescheduleSplit {
+final class RescheduleSplit extends GroupStep {
     /** A time that is at most this far ahead counts as reached. */
     private static final long NEAR_MS = 1_000;
 
@@ -24,28 +22,19 @@ final class RescheduleSplit {
     final Map<AllocationId, Due> rescheduledLater = new LinkedHashMap<>();
 
     private final AllocationClassifier classifier;
-    private final boolean isBatch;
-    private final long nowMs;
-    private final @Nullable Deployment active;
 
     /** An allocation with the time of its follow-up. */
     record Due(Allocation allocation, long atMs) {}
 
-    /**
-     * @param active the active deployment of the current version, which decides itself when its allocations are
-     *     rescheduled
-     */
-    RescheduleSplit(AllocationClassifier classifier, boolean isBatch, long nowMs, @Nullable Deployment active) {
+    RescheduleSplit(GroupStep whole, AllocationClassifier classifier) {
+        super(whole);
         this.classifier = classifier;
-        this.isBatch = isBatch;
-        this.nowMs = nowMs;
-        this.active = active;
     }
 
     /** Returns whether the allocation stays; {@code disconnecting}: its node has just disconnected. */
     boolean add(Allocation allocation, boolean disconnecting) {
         ClientStatus client = allocation.status().client();
-        boolean isDone = isBatch && client == ClientStatus.COMPLETE;
+        boolean isDone = runsToCompletion() && client == ClientStatus.COMPLETE;
         boolean isReplaced = isDone
                 ? !classifier.hasOutlastedReplacements(allocation)
                 : allocation.history().next() != null;
@@ -56,7 +45,7 @@ final class RescheduleSplit {
         // A follow-up may come early. If it finds no node, no other one follows.
         boolean hasHadItsTurn = classifier.isFollowUpOf(allocation)
                 || allocation.history().tracker().last() == History.Last.FOUND_NO_NODE;
-        if (dueMs != Rescheduling.NEVER && (hasHadItsTurn || dueMs - nowMs <= NEAR_MS)) {
+        if (dueMs != Rescheduling.NEVER && (hasHadItsTurn || dueMs - input.nowMs() <= NEAR_MS)) {
             rescheduledNow.put(allocation.id(), allocation);
             return false;
         }
@@ -68,12 +57,11 @@ final class RescheduleSplit {
 
     private long dueMs(Allocation allocation, boolean disconnecting) {
         History.Transition transition = allocation.history().transition();
-        boolean isDeployed = active != null && allocation.origin().deploymentId() == active.id();
-        if (isDeployed && !transition.reschedule()) {
-            return Rescheduling.NEVER;
+        if (context.isMember(allocation.origin()) && !transition.reschedule()) {
+            return Rescheduling.NEVER; // The deployment decides when its allocations are rescheduled.
         }
         if (transition.forceReschedule() && allocation.status().client().isTerminal()) {
-            return nowMs;
+            return input.nowMs();
         }
         GroupPolicies policies = classifier.policiesOf(allocation);
         List<History.Attempt> attempts = allocation.history().tracker().attempts();
@@ -83,14 +71,14 @@ final class RescheduleSplit {
         }
         if (disconnecting || (isUnknown && allocation.history().tracker().last() == History.Last.FOUND_NO_NODE)) {
             boolean isReplaced = policies.disconnect().replace()
-                    && Rescheduling.hasAttemptLeft(policies.reschedule(), attempts, nowMs);
-            return isReplaced ? nowMs : Rescheduling.NEVER;
+                    && Rescheduling.hasAttemptLeft(policies.reschedule(), attempts, input.nowMs());
+            return isReplaced ? input.nowMs() : Rescheduling.NEVER;
         }
         if (isUnknown && classifier.isFollowUpOf(allocation)) {
             return policies.disconnect().replace()
                     ? Rescheduling.dueMs(policies.reschedule(), attempts, DisconnectTimeouts.sinceMs(allocation))
                     : Rescheduling.NEVER;
         }
-        return Rescheduling.dueMs(policies.reschedule(), allocation, isBatch);
+        return Rescheduling.dueMs(policies.reschedule(), allocation, runsToCompletion());
     }
 }

@@ -68,10 +68,9 @@ public final class Rescheduling {
         if (policy.attempts() <= 0 || attempts.isEmpty()) {
             return policy.attempts() > 0;
         }
-        int recentCount = 0;
-        for (Attempt attempt : attempts) {
-            recentCount += failedAtMs - attempt.atMs() < policy.intervalMs() ? 1 : 0;
-        }
+        long recentCount = attempts.stream()
+                .filter(attempt -> failedAtMs - attempt.atMs() < policy.intervalMs())
+                .count();
         return recentCount < policy.attempts() && nextDelayMs(policy, attempts, failedAtMs) < policy.intervalMs();
     }
 

@@ -8,7 +8,7 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import java.util.BitSet;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +36,7 @@ final class ServingVersion extends GroupStep {
             count = origins.stream()
                     .filter(origin -> !origin.canary() && !origin.isOf(job))
                     .sorted(Reconnection.BY_VERSION.reversed())
-                    .flatMap(origin -> Stream.ofNullable(input.versionOf(origin)))
-                    .flatMap(version -> version.spec().group(group.name()).stream())
+                    .flatMap(origin -> groupIn(input.versionOf(origin)).stream())
                     .findFirst()
                     .orElse(group)
                     .count();
@@ -51,11 +50,12 @@ final class ServingVersion extends GroupStep {
      */
     int countMax(JobVersion version) {
         boolean keepsCount = input.rules().test(ApplyRule.SERVING_VERSION_KEEPS_ITS_COUNT);
-        return keepsCount ? Math.max(group.count(), countIn(version)) : group.count();
+        return Math.max(
+                group.count(), keepsCount ? groupIn(version).orElse(group).count() : 0);
     }
 
-    private int countIn(JobVersion version) {
-        return version.spec().group(group.name()).map(TaskGroup::count).orElse(0);
+    private Optional<TaskGroup> groupIn(@Nullable JobVersion version) {
+        return version == null ? Optional.empty() : version.spec().group(group.name());
     }
 
     /**
@@ -64,13 +64,10 @@ final class ServingVersion extends GroupStep {
      * {@code engine/docs/jobs/deployments.md}, Canaries.
      */
     JobVersion versionFor(@Nullable Allocation previous) {
-        boolean isSameIncarnation = previous != null
-                && previous.origin().jobCreateIndex() == job.indexes().createIndex();
-        long leastVersion = previous != null
-                        && isSameIncarnation
-                        && !isGivenUp(previous.origin().jobVersion())
-                ? previous.origin().jobVersion()
-                : 0;
+        Allocation.Origin origin = previous == null ? null : previous.origin();
+        boolean isOwn =
+                origin != null && origin.jobCreateIndex() == job.indexes().createIndex();
+        long leastVersion = origin != null && isOwn && !isGivenUp(origin.jobVersion()) ? origin.jobVersion() : 0;
         if (released == Long.MIN_VALUE) {
             released = Math.max(lastDeployed(), lastWithoutDeployments());
         }
@@ -90,9 +87,7 @@ final class ServingVersion extends GroupStep {
             boolean mayServe = (current == null || deployment.id() != current.id())
                     && deployment.version().jobCreateIndex() == job.indexes().createIndex()
                     && deployment.version().jobVersion() <= job.version();
-            if (mayServe
-                    && !isGivenUp(deployment.version().jobVersion())
-                    && deployment.groups().stream().anyMatch(state -> isReleased(deployment, state))) {
+            if (mayServe && !isGivenUp(deployment.version().jobVersion()) && isReleased(deployment)) {
                 found = Math.max(found, deployment.version().jobVersion());
             }
         }
@@ -128,29 +123,22 @@ final class ServingVersion extends GroupStep {
     }
 
     /** A deployment that was staged learns of its canaries with its first plan, and may have ended before. */
-    private boolean isReleased(Deployment deployment, Deployment.GroupState state) {
-        boolean isUnplanned = deployment.membership() != null
-                && deployment.status() != DeploymentStatus.SUCCESSFUL
-                && state.placedCount() == 0;
-        return state.group().equals(group.name()) && !state.canaries().isWaiting() && !isUnplanned;
+    private boolean isReleased(Deployment deployment) {
+        Deployment.GroupState state = deployment.group(group.name());
+        boolean mayBeUnplanned = deployment.membership() != null && deployment.status() != DeploymentStatus.SUCCESSFUL;
+        return state != null && !state.canaries().isWaiting() && !(mayBeUnplanned && state.placedCount() == 0);
     }
 
     /** The newest version that has allocations and whose group was updated without a deployment. */
     private long lastWithoutDeployments() {
-        long found = -1;
-        for (Allocation.Origin origin : origins) {
-            boolean mayServe = !origin.canary()
-                    && origin.jobCreateIndex() == job.indexes().createIndex()
-                    && origin.jobVersion() < job.version()
-                    && origin.jobVersion() > found;
-            JobVersion version = mayServe ? input.versionOf(origin) : null;
-            boolean isPlain = version != null
-                    && version.spec()
-                            .group(group.name())
-                            .filter(own -> own.update().isNone())
-                            .isPresent();
-            found = isPlain ? origin.jobVersion() : found;
-        }
-        return found;
+        long createIndex = job.indexes().createIndex();
+        return origins.stream()
+                .filter(origin -> !origin.canary() && origin.jobCreateIndex() == createIndex)
+                .filter(origin -> groupIn(input.versionOf(origin))
+                        .filter(own -> own.update().isNone())
+                        .isPresent())
+                .mapToLong(Allocation.Origin::jobVersion)
+                .filter(version -> version < job.version())
+                .reduce(-1, Math::max);
     }
 }

@@ -6,11 +6,12 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -137,41 +138,23 @@ public final class SpecDifference extends GroupStep {
 
     /** Whether the change of {@code task} alone is destructive; true also if it is in only one of the jobs. */
     public static boolean isDestructive(Job from, Job to, String group, String task) {
-        TaskGroup before = from.group(group).orElse(null);
-        TaskGroup after = to.group(group).orElse(null);
-        Task old = before == null ? null : taskOf(before, task);
-        Task now = after == null ? null : taskOf(after, task);
-        return before == null
-                || after == null
-                || old == null
-                || now == null
-                || differs(old, now)
-                || !meta(from, before, old).equals(meta(to, after, now));
+        Optional<List<Object>> before = fixedAtStart(from, group, task);
+        return before.isEmpty() || !before.equals(fixedAtStart(to, group, task));
     }
 
-    private static boolean differs(Task old, Task task) {
-        return !old.driver().equals(task.driver())
-                || old.cpuMhz() != task.cpuMhz()
-                || old.memoryMb() != task.memoryMb()
-                || !old.env().equals(task.env())
-                || !old.needs().equals(task.needs())
-                || differs(old.life(), task.life())
-                || !old.opaque().equals(task.opaque());
+    private static Optional<List<Object>> fixedAtStart(Job job, String groupName, String taskName) {
+        return job.group(groupName)
+                .flatMap(group -> group.tasks().stream()
+                        .filter(task -> task.name().equals(taskName))
+                        .findFirst()
+                        .map(task -> fixedAtStart(task, OrderedCopy.overlay(job.meta(), group.meta()))));
     }
 
-    /** The kill timeout may change while a task runs. */
-    private static boolean differs(TaskLife old, TaskLife life) {
-        return old.phase() != life.phase() || old.sidecar() != life.sidecar() || old.leader() != life.leader();
-    }
-
-    private static SortedMap<String, String> meta(Job job, TaskGroup group, Task task) {
-        return OrderedCopy.overlay(OrderedCopy.overlay(job.meta(), group.meta()), task.meta());
-    }
-
-    private static @Nullable Task taskOf(TaskGroup group, String name) {
-        return group.tasks().stream()
-                .filter(task -> task.name().equals(name))
-                .findFirst()
-                .orElse(null);
+    /** The values that cannot change while a task runs; its kill timeout can. */
+    private static List<Object> fixedAtStart(Task task, SortedMap<String, String> inheritedMeta) {
+        return List.of(
+                List.of(task.driver(), task.opaque(), task.env(), OrderedCopy.overlay(inheritedMeta, task.meta())),
+                List.of(task.cpuMhz(), task.memoryMb(), task.needs()),
+                List.of(task.life().phase(), task.life().sidecar(), task.life().leader()));
     }
 }

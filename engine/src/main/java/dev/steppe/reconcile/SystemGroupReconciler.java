@@ -84,7 +84,7 @@ final class SystemGroupReconciler extends GroupStep {
         NodeRow node = input.nodes().node(allocation.nodeId());
         if (allocation.isTerminal()) {
             end(name, allocation);
-            if (isMember(allocation) && GroupUpdate.isFailureFinal(allocation, job)) {
+            if (context.isMember(allocation.origin()) && GroupUpdate.isFailureFinal(allocation, job)) {
                 update.note(allocation.origin(), Health.UNHEALTHY); // Whatever has become of its node.
             }
         } else if (node == null || node.status() == NodeStatus.DOWN) {
@@ -138,7 +138,7 @@ final class SystemGroupReconciler extends GroupStep {
 
     private void stop(Allocation allocation, StopReason reason) {
         draft.stop(allocation, reason, 0);
-        stopsMember |= isMember(allocation);
+        stopsMember |= context.isMember(allocation.origin());
         count(reason == StopReason.MIGRATING ? Change.MIGRATE : Change.STOP, 1);
     }
 
@@ -167,11 +167,10 @@ final class SystemGroupReconciler extends GroupStep {
     /** Decides about a name without a live holder; {@code last} is null if it never had one. */
     private void fill(
             NodeRow node, int ordinal, @Nullable Allocation last, SpecDifference difference, NodeCheck check) {
-        boolean runsOnce = job.spec().type().runsToCompletion();
-        if (last == null ? !context.isHalted() : !runsOnce && isReplaced(last, node)) {
+        if (last == null ? !context.isHalted() : !runsToCompletion() && isReplaced(last, node)) {
             target(node, ordinal, last, check, missing);
         } else if (last != null) {
-            if (runsOnce ? difference.of(last) == SpecDifference.Verdict.DESTRUCTIVE : !isCurrent(last)) {
+            if (runsToCompletion() ? difference.of(last) == SpecDifference.Verdict.DESTRUCTIVE : !isCurrent(last)) {
                 target(node, ordinal, last, check, destructive);
             } else if (!draft.isStopped(last.id())) {
                 kept.add(last);
@@ -187,8 +186,9 @@ final class SystemGroupReconciler extends GroupStep {
         Drains.Ended drain = node.drains().last();
         boolean mayBeDrained =
                 drain != null && drain.endTimeMs() > last.history().createTimeMs();
-        boolean isWanted =
-                last.history().transition().migrate() ? mayBeDrained || isMember(last) : last.isServerTerminal();
+        boolean isWanted = last.history().transition().migrate()
+                ? mayBeDrained || context.isMember(last.origin())
+                : last.isServerTerminal();
         Deployment current = context.current();
         long haltIndex = current != null && context.isHalted() ? current.modifyIndex() : 0;
         return isWanted
@@ -226,8 +226,11 @@ final class SystemGroupReconciler extends GroupStep {
     boolean add(boolean isCreated) {
         boolean begins = isCreated && update.mayBegin();
         int missingCanaries = begins || update.isCounted() ? missingCanaries() : 0;
-        int desiredTotal =
-                changeCount() + (int) kept.stream().filter(this::isMember).count();
+        int desiredTotal = changeCount()
+                + (int) kept.stream()
+                        .map(Allocation::origin)
+                        .filter(context::isMember)
+                        .count();
         if (begins) {
             update.begin(desiredTotal);
         }
@@ -310,12 +313,6 @@ final class SystemGroupReconciler extends GroupStep {
 
     private boolean isCanary(@Nullable Allocation allocation) {
         return allocation != null && allocation.origin().canary() && isCurrent(allocation);
-    }
-
-    /** Whether it belongs to the active deployment. */
-    private boolean isMember(Allocation allocation) {
-        Deployment active = context.active();
-        return active != null && allocation.origin().deploymentId() == active.id();
     }
 
     private boolean isCurrent(Allocation allocation) {

@@ -8,11 +8,11 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.reconcile.ReconcileResult.Placement;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -63,11 +63,7 @@ public final class SystemReconciler {
         check.free(List.copyOf(draft.stops));
         groups.values().forEach(group -> group.evaluate(nodes, check));
         boolean isCreated = mayDeploy && groups.values().stream().anyMatch(SystemGroupReconciler::needsDeployment);
-        boolean isComplete = true;
-        for (SystemGroupReconciler group : groups.values()) {
-            isComplete &= group.add(isCreated);
-        }
-        return result(groups, context, draft, isComplete);
+        return result(groups.values(), context, draft, isCreated);
     }
 
     private static TaskGroup removedGroup(String name) {
@@ -75,19 +71,20 @@ public final class SystemReconciler {
     }
 
     private static SystemReconcileResult result(
-            Map<String, SystemGroupReconciler> groups,
-            DeploymentContext context,
-            ReconcileDraft draft,
-            boolean isComplete) {
+            Collection<SystemGroupReconciler> groups, DeploymentContext context, ReconcileDraft draft, boolean begins) {
+        boolean isComplete = true;
         SortedMap<String, Integer> queued = new TreeMap<>();
         List<Placement> waiting = new ArrayList<>();
-        groups.forEach((name, group) -> {
-            queued.put(name, group.waiting.size());
-            waiting.addAll(group.waiting);
-        });
+        for (SystemGroupReconciler step : groups) {
+            isComplete &= step.add(begins);
+            queued.put(step.group.name(), step.waiting.size());
+            waiting.addAll(step.waiting);
+        }
         draft.places.addAll(waiting);
-        List<String> ruledOut = queued.keySet().stream()
-                .filter(name -> Objects.requireNonNull(groups.get(name)).isRuledOut())
+        List<String> ruledOut = groups.stream()
+                .filter(SystemGroupReconciler::isRuledOut)
+                .map(step -> step.group.name())
+                .sorted()
                 .toList();
         String blockedNodeId = waiting.isEmpty() ? "" : waiting.get(0).onlyNodeId();
         return new SystemReconcileResult(draft.result(context, isComplete), queued, ruledOut, blockedNodeId);

@@ -165,7 +165,7 @@ final class DeploymentCheck {
         }
         boolean isEverywhere = job.spec().type().isOnEveryNode();
         for (GroupGoal goal : adjust) {
-            Deployment.GroupState state = PlanContext.stateIn(deployment, goal.group());
+            Deployment.GroupState state = deployment.group(goal.group());
             if (state == null) {
                 return "deployment " + deployment.id() + " does not count group " + goal.group();
             }

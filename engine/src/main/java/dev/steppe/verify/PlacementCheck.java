@@ -217,7 +217,7 @@ final class PlacementCheck {
         }
         for (Deployment deployment :
                 context.view().deploymentsOfJob(context.plan().job())) {
-            Deployment.GroupState then = PlanContext.stateIn(deployment, group.name());
+            Deployment.GroupState then = deployment.group(group.name());
             if (PlannedJob.isOf(version, deployment)
                     && then != null
                     && !then.canaries().isWaiting()) {

@@ -221,24 +221,14 @@ final class PlanContext {
     /** The state of the group in the latest deployment of the current version, or null. */
     Deployment.@Nullable GroupState groupState(String group) {
         Deployment last = planned.latest();
-        return last == null ? null : stateIn(last, group);
-    }
-
-    /** The state of a group in a deployment, or null. */
-    static Deployment.@Nullable GroupState stateIn(Deployment deployment, String group) {
-        for (Deployment.GroupState state : deployment.groups()) {
-            if (state.group().equals(group)) {
-                return state;
-            }
-        }
-        return null;
+        return last == null ? null : last.group(group);
     }
 
     /** Whether the active deployment, or the one that this plan creates, includes {@code group}. */
     boolean isDeployed(String group) {
         Deployment now = planned.active();
         if (now != null) {
-            return stateIn(now, group) != null;
+            return now.group(group) != null;
         }
         return goalOf(group, plan.deployment().create()) != null;
     }

@@ -100,6 +100,22 @@ final class QueueOrderTest {
     }
 
     @Test
+    void wakesAJobForQuotaThatIsGrantedToOneBehindIt() {
+        world.write(Quota.TABLE.put("q", Quota.of(QuotaLimit.of(0, 100)), Command.ANY_INDEX));
+        world.write(Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX));
+        world.register(node("small", 1));
+        world.run(batch("first", 1, 1), batch("ahead", 1, 2), batch("behind", 1, 1));
+        world.end(world.live("first").get(0));
+        world.step(QueueWorld.LEADER);
+
+        world.register(node("large", 2));
+        world.step(QueueWorld.LEADER);
+        world.settle();
+
+        assertEquals(Set.of("ahead"), world.running());
+    }
+
+    @Test
     void triesOneOfManyEqualAllAtOnceJobs() {
         world.register(node("n", 2));
         world.run(batch("first", 1, 2));

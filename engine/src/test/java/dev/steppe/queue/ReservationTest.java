@@ -27,6 +27,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job that smaller ones would starve holds nodes, and those use them only if they end in time. */
 final class ReservationTest {
@@ -94,6 +96,30 @@ final class ReservationTest {
         world.pass(ReservationTracker.REVIEW_MS);
         world.settle();
         assertEquals(Set.of("web", "lower"), world.running());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void holdsNothingForACanaryThatNeedsTheRoomOfItsOwnService(boolean isQuotaShort) {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(node("n", isQuotaShort ? 20 : 4));
+        if (isQuotaShort) {
+            world.write(Quota.TABLE.put("q", Quota.of(QuotaLimit.of(0, 400)), Command.ANY_INDEX));
+            world.write(Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX));
+        }
+        for (int apiCores : List.of(1, 50)) {
+            Task web = Task.of("web" + apiCores, "exec", Resources.cores(2).memoryMib(200));
+            Task api = Task.of("api", "exec", Resources.cores(apiCores).memoryMib(100));
+            TaskGroup tried =
+                    TaskGroup.of("web", 1, web).withUpdate(JobFixture.rolling(1).withCanary(1, false));
+            world.run(Job.of("shop", tried, TaskGroup.of("api", 1, api)).withPriority(90));
+        }
+        assertEquals(2, world.blocked().get(0).failures().size(), "the canary and the replacement wait");
+
+        world.run(batch("lower", 1, 1));
+
+        assertEquals(Set.of("shop", "lower"), world.running());
+        assertEquals(Map.of(), world.reservations());
     }
 
     @Test

@@ -328,4 +328,14 @@ public record Deployment(
                     id, job, version, status, reason, description, groups, membership, createIndex, modifyIndex);
         }
     }
+
+    /** The state of a group; null if the deployment does not include it. */
+    public @Nullable GroupState group(String name) {
+        for (GroupState state : groups) {
+            if (state.group().equals(name)) {
+                return state;
+            }
+        }
+        return null;
+    }
 }
