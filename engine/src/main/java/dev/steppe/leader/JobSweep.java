@@ -30,7 +30,13 @@ final class JobSweep {
     /** Beyond this cost, a pass gives way to evaluations: a slice that follows a lease has a longer pause. */
     private static final long PROMPT_ROWS = 40_000;
 
-    private static final int BUSY_PAUSE_FACTOR = 4;
+    /** With more jobs no pass is prompt, and it gives way from its start. */
+    private static final int PROMPT_JOBS = 1_000;
+
+    private static final int BUSY_PAUSE_FACTOR = 10;
+
+    /** For how long after a lease the region counts as busy. */
+    private static final long BUSY_MS = 1_000;
 
     /** From the start of a pass to that of the next, if the state has changed. */
     private static final long PASS_MS = 2_000;
@@ -44,6 +50,7 @@ final class JobSweep {
     private final Map<JobKey, Suspect> suspects = new HashMap<>(); // the order of its entries has no effect
     private int nextOrdinal = StateContent.NONE;
     private long notBeforeMs;
+    private long busyUntilMs;
     private long passMs;
     private long passIndex;
     private long passRowCount;
@@ -124,8 +131,13 @@ final class JobSweep {
     List<Finding> judge(Report report, Predicate<JobKey> isPlanning, long nowMs) {
         open = null;
         nextOrdinal = report.nextOrdinal();
-        long pauseMs = Math.max(1, (report.rowCount() + ROWS_PER_MS - 1) / ROWS_PER_MS);
-        notBeforeMs = nowMs + pauseMs * (hasLeased && passRowCount > PROMPT_ROWS ? BUSY_PAUSE_FACTOR : 1);
+        busyUntilMs = hasLeased ? nowMs + BUSY_MS : busyUntilMs;
+        int jobCount = report.slice().view().uncommitted().jobCount();
+        boolean givesWay = nowMs < busyUntilMs && (passRowCount > PROMPT_ROWS || jobCount > PROMPT_JOBS);
+        // A slice that real work has cut short counts as whole, or the planner would be woken for one after the other.
+        long cost =
+                givesWay ? BUSY_PAUSE_FACTOR * Math.max(JobExaminer.SLICE_ROWS, report.rowCount()) : report.rowCount();
+        notBeforeMs = nowMs + Math.max(1, (cost + ROWS_PER_MS - 1) / ROWS_PER_MS);
         passRowCount += report.rowCount();
         hasLeased = false;
         List<Finding> repairs = new ArrayList<>();

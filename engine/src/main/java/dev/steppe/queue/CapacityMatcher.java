@@ -198,12 +198,16 @@ final class CapacityMatcher {
         while (!turns.isEmpty()) {
             offer(turns.poll().offering());
         }
-        for (Waiter waiter : updating) {
-            // A missing allocation holds up replacements only while the quota has room for it.
-            if (!waiter.isWoken && quotas.isNewlyShortFor(waiter)) {
-                toWake.add(waiter);
-            }
+        if (!updating.isEmpty() || !toWake.isEmpty()) { // An idle duty cycle allocates nothing.
+            wakeWithoutGrants();
         }
+    }
+
+    private void wakeWithoutGrants() {
+        // A missing allocation holds up replacements only while the quota has room for it.
+        updating.stream()
+                .filter(waiter -> !waiter.isWoken && quotas.isNewlyShortFor(waiter))
+                .forEach(toWake::add);
         for (Waiter waiter : List.copyOf(toWake)) {
             if (!waiter.isWoken && toWake.remove(waiter)) {
                 wake.accept(waiter.evalId);

@@ -215,7 +215,7 @@ final class JobSweepTest {
             } while (slice == null);
             pausesMs.add(nowMs - judgedMs);
         }
-        assertEquals(List.of(1_500L, 1_500L, 6_000L, 1_500L), pausesMs);
+        assertEquals(List.of(1_500L, 1_500L, 15_000L, 1_500L), pausesMs);
     }
 
     @Test
