@@ -105,6 +105,17 @@ final class ClaimFilter {
         return NodeClaim.spare(free, claim.reservations(), binds, endMs).covers(need) ? null : RESERVED;
     }
 
+    /** What the jobs ahead leave of {@code free} to allocations without a time limit. */
+    NodeAmounts unclaimed(int ordinal, NodeAmounts free) {
+        FutureView future = claims.future();
+        NodeClaim claim = claims.on(ordinal);
+        if (claim == null) {
+            return future == null ? free : free.minus(future.claimedOn(ordinal));
+        }
+        NodeAmounts left = free.minus(granted(claim, false));
+        return left.min(NodeClaim.spare(left, claim.reservations(), binds, Long.MAX_VALUE));
+    }
+
     /** An allocation was placed on the node. */
     void placed(int ordinal) {
         NodeClaim claim = claims.on(ordinal);

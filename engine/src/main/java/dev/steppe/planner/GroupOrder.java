@@ -1,9 +1,11 @@
 package dev.steppe.planner;
 
+import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.rank.PreemptionLoss;
 import dev.steppe.reconcile.ReconcileResult.Placement;
+import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,12 +13,14 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The order in which the groups of a gang are placed, so that an undemanding group does not take the only nodes of
  * another: the group with the fewest feasible nodes first, then the largest. A group that still finds no node goes
- * first in another try. Used for one attempt.
+ * first in another try. The last try has the nodes of a {@link GangPacking}. Used for one attempt.
  */
 final class GroupOrder {
     /** Each try of a gang that does not fit costs as much as its placement. */
@@ -25,6 +29,12 @@ final class GroupOrder {
     private final List<Placement> placements;
     private final List<String> groups = new ArrayList<>();
     private final Set<String> wereFirst = new HashSet<>(); // never iterated
+    private final Map<String, GroupContext> terms = new HashMap<>(); // never iterated
+
+    /** The placements of the try with a packing, each with its node; empty in all other tries. */
+    private List<Placement> packed = List.of();
+
+    private boolean hasPacked;
 
     private record Demand(int nodeCount, long amount) {}
 
@@ -35,7 +45,8 @@ final class GroupOrder {
         groups.addAll(samples.keySet());
         if (groups.size() > 1) {
             Map<String, Demand> demands = new HashMap<>(); // never iterated
-            samples.forEach((group, sample) -> demands.put(group, demandOf(source.terms(sample.version(), group))));
+            samples.forEach((group, sample) -> terms.put(group, source.terms(sample.version(), group)));
+            groups.forEach(group -> demands.put(group, demandOf(termsOf(group))));
             groups.sort(Comparator.comparing(
                     demands::get,
                     Comparator.comparingInt(Demand::nodeCount).thenComparingLong(each -> -each.amount())));
@@ -57,16 +68,92 @@ final class GroupOrder {
         }
         Map<String, Integer> ranks = new HashMap<>(); // never iterated
         groups.forEach(group -> ranks.put(group, ranks.size()));
-        return placements.stream()
-                .sorted(Comparator.comparing((Placement placement) -> placement.stop() == null)
-                        .thenComparing(placement -> ranks.get(placement.group())))
-                .toList();
+        return (packed.isEmpty() ? placements : packed)
+                .stream()
+                        .sorted(Comparator.comparing((Placement placement) -> placement.stop() == null)
+                                .thenComparing(placement -> ranks.get(placement.group())))
+                        .toList();
     }
 
-    /** Moves the first of the {@code failed} groups to the front; false if another try is not worthwhile. */
-    boolean promote(Set<String> failed) {
-        String first = groups.stream().filter(failed::contains).findFirst().orElse(null);
-        if (first == null || groups.size() < 2 || wereFirst.size() == TRIES_MAX || !wereFirst.add(first)) {
+    /** Prepares the try that follows {@code draft}; false if none is needed or worthwhile. */
+    boolean tryAgain(PlanDraft draft, StateView view, @Nullable ClaimFilter claims) {
+        Set<String> failed = draft.failedTerms().keySet();
+        if (groups.size() < 2 || failed.isEmpty() || (hasPacked && packed.isEmpty())) {
+            return false;
+        }
+        if (hasPacked) {
+            packed = List.of(); // The reasons of a failure must be those of all nodes.
+            return true;
+        }
+        if (promote(groups.stream().filter(failed::contains).findFirst().orElseThrow())) {
+            return true;
+        }
+        hasPacked = true;
+        if (groups.stream().noneMatch(draft::lacksQuota)) {
+            packed = pack(new GangPacking(view.nodeCount(), draft.roomWithoutPlaces(this::termsOf, claims)), view);
+        }
+        return !packed.isEmpty();
+    }
+
+    private List<Placement> pack(GangPacking packing, StateView view) {
+        // The work grows with the counts of all groups but the last.
+        List<String> order =
+                groups.stream().sorted(Comparator.comparingInt(this::countOf)).toList();
+        List<int[]> division = packing.divide(
+                order.stream().map(group -> forPacking(group, view)).toList());
+        List<Placement> pinned = new ArrayList<>();
+        for (int i = 0; i < division.size(); i++) {
+            int next = 0;
+            for (Placement wanted : placementsOf(order.get(i))) {
+                for (int number = 0; number < wanted.count(); number++) {
+                    pinned.add(pinned(
+                            wanted,
+                            number,
+                            view.nodeAt(division.get(i)[next++]).node().id()));
+                }
+            }
+        }
+        return pinned;
+    }
+
+    private static Placement pinned(Placement all, int number, String nodeId) {
+        return new Placement(
+                all.group(),
+                all.ordinal() + number,
+                all.version(),
+                all.inDeployment(),
+                all.previous(),
+                all.stop(),
+                all.canary(),
+                all.rescheduled(),
+                nodeId,
+                1);
+    }
+
+    private GangPacking.Group forPacking(String group, StateView view) {
+        GroupContext own = termsOf(group);
+        NodeAmounts need = NodeAmounts.of(own.group());
+        boolean isApart = PlacementConstraints.isAboutSiblings(own.version().spec(), own.group());
+        int[] nodes = own.feasibility().refusals().admitted();
+        return new GangPacking.Group(
+                countOf(group), isApart ? 1 : Integer.MAX_VALUE, nodes, node -> need.on(node, view));
+    }
+
+    private GroupContext termsOf(String group) {
+        return Objects.requireNonNull(terms.get(group));
+    }
+
+    private List<Placement> placementsOf(String group) {
+        return placements.stream().filter(each -> each.group().equals(group)).toList();
+    }
+
+    private int countOf(String group) {
+        return placementsOf(group).stream().mapToInt(Placement::count).sum();
+    }
+
+    /** Moves a group to the front, unless it was there or the tries are used up. */
+    private boolean promote(String first) {
+        if (wereFirst.size() == TRIES_MAX || !wereFirst.add(first)) {
             return false;
         }
         groups.remove(first);

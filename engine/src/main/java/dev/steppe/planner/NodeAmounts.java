@@ -123,6 +123,15 @@ public record NodeAmounts(
                 && (staticPorts.isEmpty() || Collections.disjoint(staticPorts, need.staticPorts));
     }
 
+    /** How many allocations that each have this {@code need} it covers, up to {@code countMax}. */
+    int fittingCount(NodeAmounts need, int countMax) {
+        int count = 0;
+        for (NodeAmounts left = this; count < countMax && left.covers(need); left = left.minus(need)) {
+            count++;
+        }
+        return count;
+    }
+
     public NodeAmounts plus(NodeAmounts other) {
         return plus(other, 1);
     }

@@ -1,6 +1,7 @@
 package dev.steppe.planner;
 
 import dev.steppe.base.Invariant;
+import dev.steppe.capacity.GroupResources;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
@@ -9,6 +10,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.PlanSize;
@@ -20,15 +22,20 @@ import dev.steppe.rank.PlacementChoice;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Wish;
 import dev.steppe.reconcile.ReconcileResult.Placement;
+import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.PlanPlacements;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -267,6 +274,26 @@ final class PlanDraft {
         }
         search.forgetRefusals();
         return choose(request, now.withoutQuota());
+    }
+
+    /** By ordinal, what a node would have free for the job without the placements of this draft. */
+    IntFunction<NodeAmounts> roomWithoutPlaces(
+            Function<String, GroupContext> termsOfGroup, @Nullable ClaimFilter claims) {
+        StateView view = proposal.view();
+        PlanPlacements own = placements();
+        Map<Integer, NodeAmounts> taken = new HashMap<>(); // never iterated
+        for (Plan.Place place : own == null ? List.<Plan.Place>of() : own.places()) {
+            NodeRow node = Objects.requireNonNull(view.node(place.nodeId()));
+            GroupResources resources =
+                    GroupResources.of(termsOfGroup.apply(place.group()).group());
+            taken.merge(node.ordinal(), NodeAmounts.of(resources.on(node.node()), place.held()), NodeAmounts::plus);
+        }
+        return ordinal -> {
+            NodeAmounts free = NodeAmounts.of(search.free(ordinal), Held.NONE)
+                    .plus(NodeAmounts.partsOf(view.nodeAt(ordinal).node(), proposal.heldOn(ordinal)))
+                    .plus(taken.getOrDefault(ordinal, NodeAmounts.NONE));
+            return claims == null ? free : claims.unclaimed(ordinal, free);
+        };
     }
 
     /** Whether an allocation of the group exceeded the quota. */

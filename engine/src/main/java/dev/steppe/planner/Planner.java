@@ -410,7 +410,7 @@ public final class Planner {
             if (!draft.isSure()) {
                 return PlanAttempt.unsure(view.index());
             }
-            if (groupOrder != null && groupOrder.promote(draft.failedTerms().keySet())) {
+            if (groupOrder != null && groupOrder.tryAgain(draft, view, claims)) {
                 return planAgain(job, wanted);
             }
             if (explains) {

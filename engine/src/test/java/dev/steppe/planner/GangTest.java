@@ -31,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An all-at-once job is one unit when it is placed and when it loses a member. */
 final class GangTest {
@@ -87,6 +88,21 @@ final class GangTest {
         fleet.submit(
                 gang(Job.batch("gang", group("any", 2, 8), group("bound", 1, 8).withConstraints(List.of(first)))));
         assertEquals(3, fleet.live("gang").size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4, 40})
+    void packsGroupsThatFitOnlyWithoutGaps(int nodeCount) {
+        fleet.nodes(nodeCount, 8, 0);
+        // Scores put one large allocation on each node, which leaves room for two small ones.
+        TaskGroup large = group("large", nodeCount, 3);
+        int smallCount = nodeCount / 2 * 5;
+
+        fleet.submit(gang(Job.batch("over", large, group("small", smallCount + 1, 2))));
+        fleet.submit(gang(Job.batch("tight", large, group("small", smallCount, 2))));
+
+        assertEquals(0, fleet.live("over").size());
+        assertEquals(nodeCount + smallCount, fleet.live("tight").size());
     }
 
     @Test

@@ -99,6 +99,15 @@ final class JobRecordsTest {
     }
 
     @Test
+    void showsNoDeploymentOfAPurgedJobAsThatOfItsSuccessor() throws Exception {
+        deployed("again", "# old");
+        client.done("DELETE", "/v1/job/again?purge=true", "");
+        client.write("/v1/jobs", ApiJobs.service("again", 0, 1));
+        assertTrue(client.read("/v1/job/again/deployment").isNull());
+        assertEquals(1, client.read("/v1/job/again/deployments?all=true").size());
+    }
+
+    @Test
     void listsWhoScaledAGroup() throws Exception {
         deployed("scaled", "# any");
         long seen = client.get("/v1/job/scaled/scale").index();

@@ -309,20 +309,25 @@ final class JobReads {
 
     private static Found deployments(Call call, RegionState state) {
         DeploymentWriter writer = new DeploymentWriter(state.rows());
-        JobVersion current = state.view().job(call.job());
-        boolean isAll = call.query().flag("all") || current == null;
+        List<Deployment> rows = deploymentsOf(call.job(), state, call.query().flag("all"));
+        return rows(call, state, Table.DEPLOYMENTS, rows, Deployment::modifyIndex, writer::deployment);
+    }
+
+    /** {@code includesPurged}: also those of earlier jobs with the same id. */
+    private static List<Deployment> deploymentsOf(JobKey job, RegionState state, boolean includesPurged) {
+        JobVersion current = state.view().job(job);
+        boolean isAll = includesPurged || current == null;
         long incarnation = current == null ? 0 : current.indexes().createIndex();
         // A deployment that was staged before the job existed here has no create index.
-        List<Deployment> rows = state.view().deploymentsOfJob(call.job()).stream()
+        return state.view().deploymentsOfJob(job).stream()
                 .filter(row -> isAll
                         || row.version().jobCreateIndex() == incarnation
                         || row.version().jobCreateIndex() == 0)
                 .toList();
-        return rows(call, state, Table.DEPLOYMENTS, rows, Deployment::modifyIndex, writer::deployment);
     }
 
     private static Found deployment(Call call, RegionState state) {
-        Deployment latest = latest(state.view().deploymentsOfJob(call.job()));
+        Deployment latest = latest(deploymentsOf(call.job(), state, false));
         return latest == null
                 ? Found.of(state, NullNode::getInstance, Table.DEPLOYMENTS)
                 : Found.ofJob(
