@@ -111,7 +111,13 @@ final class GangReconciler {
     private boolean awaitsRestart(Allocation row, boolean isDown) {
         boolean isOutdated = row.origin().jobVersion() != job.version()
                 && row.createIndex() < job.indexes().jobModifyIndex();
-        return row.history().next() == null && (wasStoppedForRestart(row) || (isDown && isOutdated && hasFailed(row)));
+        // An eviction may have stopped a member before its drain did, and the reconciler leaves drained work undone.
+        boolean isDrained = row.isServerTerminal()
+                && row.origin().isOf(job)
+                && row.history().transition().migrateDisablePlacement()
+                && !row.status().description().equals(StopReason.LOST.text());
+        return row.history().next() == null
+                && (wasStoppedForRestart(row) || isDrained || (isDown && isOutdated && hasFailed(row)));
     }
 
     private static boolean wasStoppedForRestart(Allocation row) {
@@ -183,22 +189,13 @@ final class GangReconciler {
         }
 
         private boolean isLeftFailed(Allocation row) {
-            if (!(hasFailed(row) || hasFailedInDrain(row)) || stops.containsKey(row.id()) || !isUnreplaced(row)) {
+            if (!hasFailed(row) || stops.containsKey(row.id()) || !isUnreplaced(row)) {
                 return false;
             }
             // The reconciler stops a surplus, but only ignores what has ended beyond the count of a batch job.
             int count =
                     job.spec().group(row.slot().group()).map(TaskGroup::count).orElse(0);
             return row.slot().ordinal() < count || !job.spec().type().runsToCompletion();
-        }
-
-        /** A drain has left it stopped, so it is not rescheduled. */
-        private boolean hasFailedInDrain(Allocation row) {
-            return row.status().client() == ClientStatus.FAILED
-                    && row.isServerTerminal()
-                    && row.origin().isOf(job)
-                    && row.history().transition().migrateDisablePlacement()
-                    && !wasStoppedForRestart(row);
         }
 
         /** Whether a follow-up will replace a member: after its reschedule delay, or once its client has stopped it. */

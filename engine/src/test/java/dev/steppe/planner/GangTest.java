@@ -198,6 +198,20 @@ final class GangTest {
     }
 
     @Test
+    void returnsWithAMemberThatWasEvictedBeforeItsDrainStoppedIt() {
+        List<Allocation> members = start(training(JobType.BATCH, MemberLoss.RESTART), 3);
+        fleet.beforePlanning(() -> {
+            fleet.write(new Command.DrainNodes(List.of(members.get(0).nodeId()), DrainSpec.atOnce()));
+            fleet.submit(batch("urgent", 90, 1, 8));
+        });
+        assertEquals(List.of("gang", "gang", "gang"), fleet.evicted());
+
+        fleet.nodes(2, 8, 0);
+
+        assertRunsAnew(members);
+    }
+
+    @Test
     void restartWaitsUntilALostMemberHasStopped() {
         Disconnect stops = new Disconnect(0, 60_000, true, Disconnect.Keep.BEST_SCORE);
         Job job = each(

@@ -167,7 +167,7 @@ final class JobDemand {
         boolean isDrained = history.transition().migrateDisablePlacement()
                 && !history.transition().reschedule()
                 && history.next() == null
-                && !row.status().description().equals(Plan.StopReason.MEMBER_LOST.text());
+                && !(row.isServerTerminal() && MemberLoss.of(job.spec()) == MemberLoss.RESTART);
         return (row.slot().ordinal() < group.count() || firstOfRun == BatchRun.UNRECORDED)
                 && (isDone || (row.origin().isOf(job) && (isDrained || hasFailedForGood)));
     }
