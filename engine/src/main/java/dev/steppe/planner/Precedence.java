@@ -1,6 +1,7 @@
 package dev.steppe.planner;
 
 import dev.steppe.model.job.JobKey;
+import java.util.Comparator;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,10 @@ public record Precedence(
         QueuePosition position,
         boolean byAge,
         @Nullable SortedSet<String> yieldsTo) {
+    /** By position, then by job. */
+    public static final Comparator<Precedence> ORDER =
+            Comparator.comparing(Precedence::position).thenComparing(Precedence::job);
+
     /** Whether the claim holds against a job of {@code namespace} at {@code other}, and so against all behind that. */
     public boolean binds(String namespace, QueuePosition other) {
         return isAheadOf(namespace, other, byAge);

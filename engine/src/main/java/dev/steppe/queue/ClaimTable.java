@@ -5,6 +5,7 @@ import dev.steppe.planner.Claims;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.NodeClaim.Reservation;
+import dev.steppe.planner.Precedence;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -47,9 +48,8 @@ final class ClaimTable {
             if (needs == null) {
                 return NodeAmounts.ALL;
             }
-            return count == 0
-                    ? NodeAmounts.NONE
-                    : needs.amounts().on(ordinal, view).times(count);
+            NodeAmounts each = needs.amounts().on(ordinal, view);
+            return count == 0 ? NodeAmounts.NONE : each.times(count);
         }
     }
 
@@ -183,9 +183,7 @@ final class ClaimTable {
                         reservationsOn(ordinal).stream()
                                 .filter(other -> !other.precedence().job().equals(job)),
                         Stream.ofNullable(reservation))
-                .sorted(Comparator.comparing(
-                                (Reservation each) -> each.precedence().position())
-                        .thenComparing(each -> each.precedence().job()))
+                .sorted(Comparator.comparing(Reservation::precedence, Precedence.ORDER))
                 .toList();
         if (!after.equals(reservationsOn(ordinal))) {
             reservations.compute(ordinal, (unused, before) -> after.isEmpty() ? null : after);

@@ -11,8 +11,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -105,10 +103,8 @@ final class Hold {
             return -1; // Its further allocations take the slots over.
         }
         int key = slots.containsKey(ordinal) ? ordinal : slots.lastKey();
-        List<Slot> there = Objects.requireNonNull(slots.get(key));
-        Optional<Slot> used =
-                there.stream().filter(slot -> slot.group().equals(group)).findFirst();
-        used.ifPresent(slot -> drop(key, slot));
+        List<Slot> there = slotsOn(key);
+        there.stream().filter(slot -> slot.group().equals(group)).findFirst().ifPresent(slot -> drop(key, slot));
         if (there.isEmpty() && key != NO_NODE) {
             sources.claims().reserve(key, waiter.job, null);
         }
@@ -134,7 +130,7 @@ final class Hold {
         NodeOutlook outlook = new NodeOutlook(ordinal, horizon);
         NodeAmounts ahead = sources.claims().reservedBefore(waiter, ordinal);
         while (slots.containsKey(ordinal) && outlook.startMs(ahead.plus(allOn(ordinal))) == NodeOutlook.NEVER) {
-            drop(ordinal, Objects.requireNonNull(slots.get(ordinal)).get(0));
+            drop(ordinal, slotsOn(ordinal).get(0));
         }
         if (!slots.containsKey(ordinal)) {
             sources.claims().reserve(ordinal, waiter.job, null);
@@ -150,27 +146,24 @@ final class Hold {
     }
 
     private void drop(int key, Slot dropped) {
-        List<Slot> there = Objects.requireNonNull(slots.get(key));
-        there.remove(dropped);
-        if (there.isEmpty()) {
-            slots.remove(key);
-        }
+        slotsOn(key).remove(dropped);
+        slots.remove(key, List.of());
         count--;
         usage = usage.minus(dropped.usage());
         sources.quotas().reserve(waiter, precedence, usage);
     }
 
+    private List<Slot> slotsOn(int key) {
+        return slots.getOrDefault(key, List.of());
+    }
+
     private NodeAmounts allOn(int ordinal) {
-        return Objects.requireNonNull(slots.get(ordinal)).stream()
-                .map(Slot::amounts)
-                .reduce(NodeAmounts.NONE, NodeAmounts::plus);
+        return slotsOn(ordinal).stream().map(Slot::amounts).reduce(NodeAmounts.NONE, NodeAmounts::plus);
     }
 
     /** What the waiter needs of the node to start there. */
     private NodeAmounts firstOn(int ordinal) {
-        return waiter.isAllAtOnce()
-                ? allOn(ordinal)
-                : Objects.requireNonNull(slots.get(ordinal)).get(0).amounts();
+        return waiter.isAllAtOnce() ? allOn(ordinal) : slotsOn(ordinal).get(0).amounts();
     }
 
     private static Usage usageOf(Stream<Slot> some) {

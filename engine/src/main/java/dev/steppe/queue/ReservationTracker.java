@@ -50,6 +50,9 @@ final class ReservationTracker {
     static final int HOLDERS_FOR_SHARE = 64;
 
     static final long REVIEW_MS = 5_000;
+
+    /** Only a review finds out that a reserved part of a quota can no longer come free. */
+    static final long QUOTA_REVIEW_MS = 2_000;
     /** Services are waited for only this many times as long as {@code After}, unless one is stopped meanwhile. */
     static final int SERVICE_WAIT_FACTOR = 10;
 
@@ -243,7 +246,7 @@ final class ReservationTracker {
     private void review(long nowMs) {
         boolean hasChanged = view.index() != reviewedIndex;
         reviewedIndex = view.index();
-        reviewMs = lines.isEmpty() ? Long.MAX_VALUE : nowMs + REVIEW_MS;
+        reviewMs = lines.isEmpty() ? Long.MAX_VALUE : nowMs + (view.hasQuotas() ? QUOTA_REVIEW_MS : REVIEW_MS);
         for (Line line : lines.values()) {
             line.holders.forEach(this::reconsider);
             line.unplaceable.stream()
@@ -317,7 +320,7 @@ final class ReservationTracker {
 
     private void plan(Member member, long nowMs) {
         member.hasPlanned = true;
-        reviewMs = Math.min(reviewMs, nowMs + REVIEW_MS);
+        reviewMs = Math.min(reviewMs, nowMs + (view.hasQuotas() ? QUOTA_REVIEW_MS : REVIEW_MS));
         boolean gainsShare = isBelowShare(member, Usage.NONE);
         int count = turnCount(member, gainsShare);
         // A waiter that gets nothing does not leave its nodes for a better share: it would start over again and again.

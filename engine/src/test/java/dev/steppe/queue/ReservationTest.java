@@ -123,6 +123,23 @@ final class ReservationTest {
     }
 
     @Test
+    void givesUpAQuotaThatAServiceAheadHasTakenForGood() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.write(Quota.TABLE.put("q", Quota.of(QuotaLimit.of(0, 300)), Command.ANY_INDEX));
+        world.write(Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX));
+        world.register(node("n", 20));
+        Job gang = batch("gang", 3, 1).toBuilder().allAtOnce(true).build();
+        world.run(batch("first", 1, 1), gang.withPriority(70), batch("lower", 1, 1));
+        assertEquals(Set.of("first"), world.running());
+
+        world.run(batch("web", 1, 1).withType(JobType.SERVICE).withPriority(90));
+        world.pass(ReservationTracker.QUOTA_REVIEW_MS);
+        world.settle();
+
+        assertEquals(Set.of("first", "web", "lower"), world.running());
+    }
+
+    @Test
     void holdsANodeAgainstLowerPrioritiesOnly() {
         world.reserve(ReservationConfig.BY_PRIORITY);
         world.register(node("n", 3));
