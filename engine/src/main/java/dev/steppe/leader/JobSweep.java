@@ -30,10 +30,10 @@ final class JobSweep {
     /** Beyond this cost, a pass gives way to evaluations: a slice that follows a lease has a longer pause. */
     private static final long PROMPT_ROWS = 40_000;
 
-    /** With more jobs no pass is prompt, and it gives way from its start. */
-    private static final int PROMPT_JOBS = 1_000;
+    /** With more jobs or nodes no pass is prompt: in a busy region it begins later, and gives way from its start. */
+    private static final int PROMPT_COUNT = 1_000;
 
-    private static final int BUSY_PAUSE_FACTOR = 10;
+    static final int BUSY_PAUSE_FACTOR = 10;
 
     /** For how long after a lease the region counts as busy. */
     private static final long BUSY_MS = 1_000;
@@ -104,7 +104,8 @@ final class JobSweep {
         }
         if (nextOrdinal == StateContent.NONE) {
             boolean isQuiet = state.index() == passIndex && claims == passClaims && nowMs < firstDueMs;
-            if (nowMs - passMs < (isQuiet ? QUIET_PASS_MS : PASS_MS) || !state.hasJobs()) {
+            long periodMs = hasLeased && isLarge(state) ? BUSY_PAUSE_FACTOR * PASS_MS : PASS_MS;
+            if (nowMs - passMs < (isQuiet ? QUIET_PASS_MS : periodMs) || !state.hasJobs()) {
                 return null;
             }
             nextOrdinal = 0;
@@ -132,8 +133,9 @@ final class JobSweep {
         open = null;
         nextOrdinal = report.nextOrdinal();
         busyUntilMs = hasLeased ? nowMs + BUSY_MS : busyUntilMs;
-        int jobCount = report.slice().view().uncommitted().jobCount();
-        boolean givesWay = nowMs < busyUntilMs && (passRowCount > PROMPT_ROWS || jobCount > PROMPT_JOBS);
+        boolean isLong =
+                passRowCount > PROMPT_ROWS || isLarge(report.slice().view().uncommitted());
+        boolean givesWay = nowMs < busyUntilMs && isLong;
         // A slice that real work has cut short counts as whole, or the planner would be woken for one after the other.
         long cost =
                 givesWay ? BUSY_PAUSE_FACTOR * Math.max(JobExaminer.SLICE_ROWS, report.rowCount()) : report.rowCount();
@@ -158,6 +160,10 @@ final class JobSweep {
             endPass();
         }
         return repairs;
+    }
+
+    private static boolean isLarge(StateView state) {
+        return Math.max(state.jobCount(), state.nodeCount()) > PROMPT_COUNT;
     }
 
     private void endPass() {

@@ -186,10 +186,12 @@ final class JobSweepTest {
     void paysForALargeJobWithAPause() {
         register(IntStream.range(0, 2_000).mapToObj(i -> "node-" + i).toArray(String[]::new));
         IntStream.range(0, 3).forEach(i -> run(job("system-" + i, 1, 10).withType(JobType.SYSTEM)));
-        region.advance(2_000);
+        region.advance(19_000);
+        assertEquals(0, sweptRowCount(), "the region is large, and has been busy");
+        region.advance(1_000);
         long firstCount = sweptRowCount();
         assertTrue(firstCount >= 4_000, "allocations and nodes: " + firstCount);
-        region.advance(firstCount / JobSweep.ROWS_PER_MS - 1);
+        region.advance(JobSweep.BUSY_PAUSE_FACTOR * firstCount / JobSweep.ROWS_PER_MS - 1);
         assertEquals(firstCount, sweptRowCount());
         region.advance(2);
         assertTrue(sweptRowCount() > firstCount);
@@ -216,6 +218,27 @@ final class JobSweepTest {
             pausesMs.add(nowMs - judgedMs);
         }
         assertEquals(List.of(1_500L, 1_500L, 15_000L, 1_500L), pausesMs);
+    }
+
+    @Test
+    void keepsGivingWayAfterSlicesThatWereCutShort() {
+        register(IntStream.range(0, 2_000).mapToObj(i -> "node-" + i).toArray(String[]::new));
+        run(job("web", 1, 500));
+        AppendedView view = AppendedView.ofCommitted(region.view());
+        JobSweep sweep = new JobSweep();
+        sweep.reset(0);
+        int sliceCount = 0;
+        for (long nowMs = 20_000; nowMs < 30_000; nowMs++) {
+            if (nowMs % 800 == 0) {
+                sweep.onLease(WEB);
+            }
+            JobExaminer.Slice slice = sweep.next(view, Claims.NONE, nowMs);
+            if (slice != null) {
+                sweep.judge(new JobExaminer.Report(slice, List.of(), 0, 16), job -> false, nowMs);
+                sliceCount++;
+            }
+        }
+        assertEquals(20, sliceCount);
     }
 
     @Test
