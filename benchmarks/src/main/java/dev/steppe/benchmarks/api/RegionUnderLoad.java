@@ -50,9 +50,14 @@ final class RegionUnderLoad implements AutoCloseable {
         address = await("a leader", group::leader);
     }
 
-    /** The nodes are those of the program's own {@code load}, which also follows the events of its few jobs. */
-    void addNodes(int count) throws Exception {
-        nodes = command("load --profile steady --clients --rate 10 --seconds 3000 --warm-up 0 --nodes " + count)
+    /**
+     * The nodes are those of {@code load} of {@code simulator}, which also follows the events of its few jobs. Programs
+     * differ in what their nodes report, so a comparison needs the same simulator for all.
+     */
+    void addNodes(Path simulator, int count) throws Exception {
+        nodes = command(
+                        simulator,
+                        "load --profile steady --clients --rate 10 --seconds 3000 --warm-up 0 --nodes " + count)
                 .start();
         AgentCalls calls = new AgentCalls(address);
         pool = await("the nodes", () -> {
@@ -64,8 +69,12 @@ final class RegionUnderLoad implements AutoCloseable {
 
     /** A command of the program for the leader, without output. */
     ProcessBuilder command(String line) {
+        return command(program, line);
+    }
+
+    private ProcessBuilder command(Path client, String line) {
         ProcessBuilder builder =
-                new ProcessBuilder(ServerProcess.command(program, (line + " --address " + address).split(" ", -1)));
+                new ProcessBuilder(ServerProcess.command(client, (line + " --address " + address).split(" ", -1)));
         builder.environment().keySet().removeIf(name -> name.startsWith("NOMAD_"));
         return builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
     }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.management.remote.JMXConnectorFactory;
@@ -217,7 +218,10 @@ final class ServerProcess implements AutoCloseable {
             VirtualMachine machine = VirtualMachine.attach(Long.toString(pid));
             try {
                 JMXServiceURL address = new JMXServiceURL(machine.startLocalManagementAgent());
-                return ProcessorMeter.of(JMXConnectorFactory.connect(address).getMBeanServerConnection());
+                // The periodic check of the connection would warn of the end of the process.
+                Map<String, ?> unchecked = Map.of("jmx.remote.x.client.connection.check.period", 0L);
+                return ProcessorMeter.of(
+                        JMXConnectorFactory.connect(address, unchecked).getMBeanServerConnection());
             } finally {
                 machine.detach();
             }

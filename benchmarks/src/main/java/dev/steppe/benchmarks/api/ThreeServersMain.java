@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
             "Submits distinct jobs through HTTP to three servers that it starts for each program in turn. Each figure"
                     + " is the median of the rounds, and is also given as a multiple of that of the first program.",
             "latency: one connection to new servers without nodes.",
-            "load: 64 connections to Steppe with simulated nodes: cold, warm, beside subscribers and filters, in bulk,"
-                    + " and services."
+            "load: 64 connections to Steppe, with the simulated nodes of the first program: cold, warm, beside"
+                    + " subscribers and filters, services, and in bulk."
         },
         footer = "A batch job of one allocation with every field, and a service of three (batch.json and service.json"
                 + " in this jar). Each job has its own environment.")
@@ -128,7 +128,7 @@ public final class ThreeServersMain extends BenchmarkProgram {
             if (measure == Measure.LATENCY) {
                 note("ms p50", window(region.loop(SubmissionKind.UNIQUE, 1), 1).latencyMs(0.5));
             } else {
-                region.addNodes(nodeCount);
+                region.addNodes(programs.get(0), nodeCount);
                 batchJobs(region);
                 otherRequests(region);
             }
@@ -172,10 +172,6 @@ public final class ThreeServersMain extends BenchmarkProgram {
     }
 
     private void otherRequests(RegionUnderLoad region) throws Exception {
-        if (region.hasBulkRoute()) {
-            SubmissionLoop bulk = region.loop(SubmissionKind.UNIQUE, BULK_JOBS);
-            note("jobs/s in bulk", BULK_JOBS * window(bulk, BULK_CONNECTIONS).jobsPerSecond());
-        }
         SubmissionLoop services = region.loop(SubmissionKind.SERVICE, 1);
         warmUp(region, services, warmUpCount / 10);
         cost(region, services, "service");
@@ -185,6 +181,11 @@ public final class ThreeServersMain extends BenchmarkProgram {
             throw new IOException("job status failed");
         }
         note("s for job status", (System.nanoTime() - startNs) / 1e9);
+        if (region.hasBulkRoute()) { // Last, as its jobs would make the state larger than that of other programs.
+            SubmissionLoop bulk = region.loop(SubmissionKind.UNIQUE, BULK_JOBS);
+            window(bulk, BULK_CONNECTIONS);
+            note("jobs/s in bulk", BULK_JOBS * window(bulk, BULK_CONNECTIONS).jobsPerSecond());
+        }
     }
 
     private static void warmUp(RegionUnderLoad region, SubmissionLoop loop, int jobCount) throws Exception {
