@@ -3,9 +3,9 @@ package dev.steppe.feasible;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import org.agrona.collections.Int2IntCounterMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,24 +27,21 @@ interface DistinctRule {
 
     /** At most one allocation per node ({@code engine/docs/reference/feasibility.md#distinct-hosts-and-properties}). */
     final class Hosts implements DistinctRule {
-        private int[] counts = new int[0];
+        private final Int2IntCounterMap counts = new Int2IntCounterMap(0); // by ordinal; never iterated
 
         @Override
         public void count(NodeRow node, int by) {
-            if (node.ordinal() >= counts.length) {
-                counts = Arrays.copyOf(counts, Math.max(64, (node.ordinal() + 1) * 2));
-            }
-            counts[node.ordinal()] += by;
+            counts.addAndGet(node.ordinal(), by);
         }
 
         @Override
         public void clear() {
-            Arrays.fill(counts, 0);
+            counts.clear();
         }
 
         @Override
         public boolean admits(NodeRow node) {
-            return node.ordinal() >= counts.length || counts[node.ordinal()] == 0;
+            return counts.get(node.ordinal()) == 0;
         }
 
         @Override

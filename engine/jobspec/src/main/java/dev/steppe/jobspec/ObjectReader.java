@@ -30,7 +30,7 @@ public final class ObjectReader {
     private Map<String, ObjectReader> parts = Map.of();
     private List<ObjectReader> items = List.of();
 
-    /** The {@link #markOf marks} of all names. Most fields that are requested are absent, and need no search. */
+    /** The {@link #markOf marks} of the fields with values. Most requested fields have none, and need no search. */
     private final long marks;
 
     /** @param path of the object; ends with a dot unless it is the document itself */
@@ -39,8 +39,8 @@ public final class ObjectReader {
         this.path = path;
         this.problems = problems;
         long all = 0;
-        for (String name : object.fields().keySet()) {
-            all |= markOf(name);
+        for (Map.Entry<String, Json> field : object.fields().entrySet()) {
+            all |= field.getValue() instanceof Json.Null ? 0 : markOf(field.getKey());
         }
         marks = all;
     }

@@ -8,6 +8,7 @@ import dev.steppe.model.keyvalue.KeyValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
@@ -89,5 +90,26 @@ final class KeyValueRowsTest {
         assertEquals(up.hash(), down.hash());
         assertTrue(up.hash() != down.without("key 7", 1_000).hash());
         assertEquals(0, KeyValueRows.EMPTY.hash());
+    }
+
+    @Test
+    void growsToThreeLevelsAndShrinksToNothing() {
+        Random random = new Random(1);
+        for (int index = 1; index <= 20_000; index++) {
+            change(key(random) + index, index, false);
+        }
+        KeyValueRows full = rows;
+        List<KeyValue> all = List.copyOf(expected.values());
+        List<KeyValue> shuffled = new ArrayList<>(all);
+        Collections.shuffle(shuffled, random);
+        for (KeyValue row : shuffled) {
+            assertEquals(row, rows.get(row.key()));
+            change(row.key(), 20_001, true);
+            if (expected.size() % 499 == 0) {
+                look(random);
+            }
+        }
+        assertEquals(List.of(), rows.list("", "", Integer.MAX_VALUE));
+        assertEquals(all, full.list("", "", Integer.MAX_VALUE), "an earlier version is unchanged");
     }
 }
