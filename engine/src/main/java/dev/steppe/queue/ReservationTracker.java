@@ -145,6 +145,13 @@ final class ReservationTracker {
         if (member == null) {
             return;
         }
+        if (member.hold.count() > 0 || member.hold.isSpent()) { // Those that it left nothing are next.
+            lines.values()
+                    .forEach(other -> other.holders.stream()
+                            .filter(holder -> !holder.equals(member) && holder.hold.count() == 0)
+                            .findFirst()
+                            .ifPresent(this::reconsider));
+        }
         release(member);
         Line line = member.line;
         notYetDue.remove(member);

@@ -140,6 +140,20 @@ final class ReservationTest {
     }
 
     @Test
+    void reservesAsSoonAsTheJobAheadHasStarted() {
+        world.reserve(AT_ONCE);
+        world.register(node("n", 4));
+        world.run(batch("first", 1, 4), batch("ahead", 1, 2), batch("large", 1, 4));
+        assertEquals(Map.of("n", "ahead"), world.reservations());
+
+        world.finish("first");
+        world.run(batch("small", 1, 1));
+
+        assertEquals(Set.of("ahead"), world.running());
+        assertEquals(Map.of("n", "large"), world.reservations());
+    }
+
+    @Test
     void holdsANodeAgainstLowerPrioritiesOnly() {
         world.reserve(ReservationConfig.BY_PRIORITY);
         world.register(node("n", 3));
