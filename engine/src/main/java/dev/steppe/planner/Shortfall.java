@@ -1,8 +1,10 @@
 package dev.steppe.planner;
 
 import dev.steppe.feasible.PluginChecks;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Plan;
@@ -12,9 +14,11 @@ import dev.steppe.reconcile.Reconciler;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.PlanPlacements;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +51,23 @@ public record Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota
             wanted = result.placements();
         }
         return of(job, wanted, null, blocked.failures(), view);
+    }
+
+    /** The nodes on which a system or sysbatch job does not lack the group; none for other jobs. For look-ups. */
+    public static Set<String> servedNodes(JobVersion job, TaskGroup group, StateView view) {
+        JobType type = job.spec().type();
+        if (!type.isOnEveryNode()) {
+            return Set.of();
+        }
+        Set<String> nodeIds = new HashSet<>();
+        for (AllocationCursor row = view.cursorOfJob(job.key()); row.next(); ) {
+            boolean hasRun = type.runsToCompletion() && row.status().client() == ClientStatus.COMPLETE;
+            boolean counts = !row.isTerminal() || (hasRun && !row.isServerTerminal());
+            if (counts && row.group().equals(group.name()) && row.origin().isOf(job)) {
+                nodeIds.add(row.nodeId());
+            }
+        }
+        return nodeIds;
     }
 
     /** The difference between {@code wanted} and {@code placed}, which is null if nothing was placed. */

@@ -2,7 +2,6 @@ package dev.steppe.queue;
 
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobType;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Plan;
@@ -10,6 +9,7 @@ import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.planner.FutureView;
 import dev.steppe.planner.NodeAmounts;
+import dev.steppe.planner.Shortfall;
 import dev.steppe.queue.NodeOutlook.Horizon;
 import dev.steppe.state.StateView;
 import dev.steppe.state.table.NodeColumns;
@@ -138,13 +138,13 @@ final class FuturePlan {
         return sources.reader().placesIn(new FutureView(ended, claimed), waiter, view);
     }
 
-    /** The waiter's own service makes room only for the placements that stop it, and not for a canary. */
+    /** The waiter's own service or system job makes room only for the placements that stop it, not for a canary. */
     private boolean endsByReplacement(Allocation allocation) {
         return !allocation.isTerminal() && isOwnService(allocation.slot().job());
     }
 
     private boolean isOwnService(JobKey job) {
-        return job.equals(waiter.job) && waiter.row.type() == JobType.SERVICE;
+        return job.equals(waiter.job) && !waiter.row.type().runsToCompletion();
     }
 
     /** Nothing if the job has changed since its shortfall was recorded: another evaluation is on its way. */
@@ -217,8 +217,10 @@ final class FuturePlan {
             }
         }
         Arrays.sort(keys, 0, keyCount);
+        Set<String> served = Shortfall.servedNodes(needs.version(), needs.group(), view);
         return Arrays.stream(keys, 0, keyCount)
                 .mapToObj(key -> (int) key)
+                .filter(ordinal -> !served.contains(view.nodeAt(ordinal).node().id()))
                 .filter(ordinal -> feasibility.reason(ordinal) == null)
                 .limit(limit)
                 .toList();

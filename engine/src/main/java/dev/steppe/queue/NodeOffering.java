@@ -163,18 +163,14 @@ final class NodeOffering {
             return false;
         }
         if (demand.isOnEveryNode()) {
-            return lacksAllocation(needs);
+            return !view.liveCursorOn(ordinal)
+                    .hasLive(live -> live.job().equals(needs.version().key())
+                            && live.group().equals(needs.group().name())
+                            && live.origin().isOf(needs.version()));
         }
         // Which volume an allocation mounts, and which sibling it replaces, only the reconciler knows.
         return needs.mountsVolumes()
                 || demand.waiter.replaces()
                 || feasibility(needs).reason(ordinal) == null;
-    }
-
-    private boolean lacksAllocation(Demand.Needs needs) {
-        return !view.liveCursorOn(ordinal)
-                .hasLive(live -> live.job().equals(needs.version().key())
-                        && live.group().equals(needs.group().name())
-                        && live.origin().isOf(needs.version()));
     }
 }

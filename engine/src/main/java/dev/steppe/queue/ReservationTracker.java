@@ -136,7 +136,7 @@ final class ReservationTracker {
             return;
         }
         remove(waiter);
-        Job job = first.needs == null || first.isOnEveryNode() ? null : first.needs.job();
+        Job job = first.needs == null ? null : first.needs.job();
         add(waiter, first.lane, job == null ? OFF : settings.reservationIn(job.nodePool()));
     }
 

@@ -5,6 +5,7 @@ import static dev.steppe.queue.QueueWorld.limited;
 import static dev.steppe.queue.QueueWorld.node;
 import static dev.steppe.queue.QueueWorld.withGpus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.QueueSettings;
@@ -151,6 +152,23 @@ final class ReservationTest {
 
         assertEquals(Set.of("ahead"), world.running());
         assertEquals(Map.of("n", "large"), world.reservations());
+    }
+
+    @Test
+    void reservesForASysbatchJobTheNodeOnWhichItHasNotRun() {
+        world.reserve(AT_ONCE);
+        world.register(node("full", 4));
+        world.run(batch("first", 1, 2), batch("second", 1, 2));
+        IntStream.range(0, 70).forEach(number -> world.register(node("n" + number, 4)));
+        world.run(batch("everywhere", 1, 4).withType(JobType.SYSBATCH), batch("small", 1, 2));
+        assertEquals("everywhere", world.reservations().get("full"));
+
+        world.finish("first");
+        assertEquals(Set.of("second", "everywhere"), world.running());
+
+        world.finish("second");
+        assertEquals(Set.of("everywhere"), world.running());
+        assertFalse(world.reservations().containsValue("everywhere"));
     }
 
     @Test
