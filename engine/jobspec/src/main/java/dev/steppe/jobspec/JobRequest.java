@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +28,9 @@ public record JobRequest(
         @Nullable Origin origin) {
     /** Longest body: a job, and the file that it was made of. */
     public static final int BODY_MAX_BYTES = 4 << 20;
+
+    private static final List<String> SET_BY_SERVERS =
+            List.of("CreateIndex", "ModifyIndex", "JobModifyIndex", "SubmitTime");
 
     private static final String NO_JOB = "Job must be specified";
 
@@ -74,12 +76,24 @@ public record JobRequest(
         if (!(outer.field("Job") instanceof Json.Obj job)) {
             throw new Malformed(NO_JOB);
         }
-        Map<String, Json> fields = new TreeMap<>(job.fields());
+        Map<String, Json> fields = withoutNulls(job);
         String region = textOf(fields.remove(job.written("Region")));
         if (!namespace.isEmpty()) {
             fields.put(job.written("Namespace"), new Json.Text(namespace, job.place()));
         }
         return new JobPart(JobDocumentReader.read(new Json.Obj(fields, job.place())), region, originOf(job, region));
+    }
+
+    /** Sorted. A null stays if a message may need its position, or if it may hide another spelling of its name. */
+    private static Map<String, Json> withoutNulls(Json.Obj job) {
+        Map<String, Json> fields = new TreeMap<>();
+        long marks = FieldMap.valueMarksOf(job.fields());
+        job.fields().forEach((name, value) -> {
+            if ((marks & FieldMap.markOf(name)) != 0 || !value.place().equals(job.place())) {
+                fields.put(name, value);
+            }
+        });
+        return fields;
     }
 
     /** The request of {@code job}, with the fields of {@code outer} beside it. */
@@ -96,8 +110,10 @@ public record JobRequest(
     }
 
     private static @Nullable Origin originOf(Json.Obj job, String region) {
-        boolean wasRead = Stream.of("CreateIndex", "ModifyIndex", "JobModifyIndex", "SubmitTime")
-                .anyMatch(name -> numberOf(job.field(name)) > 0);
+        boolean wasRead = false;
+        for (String name : SET_BY_SERVERS) {
+            wasRead |= numberOf(job.field(name)) > 0;
+        }
         long version = numberOf(job.field("Version"));
         return wasRead ? new Origin(region, version < 0 ? Long.MAX_VALUE : version) : null;
     }

@@ -28,11 +28,14 @@ public sealed interface Json {
          * nothing else.
          */
         String written(String name) {
-            if (!fields.containsKey(name)) {
-                for (String other : fields.keySet()) {
-                    if (other.equalsIgnoreCase(name)) {
-                        return other;
-                    }
+            if (fields.containsKey(name)) {
+                return name;
+            } else if (fields instanceof FieldMap parsed) {
+                return parsed.spellingOf(name);
+            }
+            for (String other : fields.keySet()) {
+                if (other.equalsIgnoreCase(name)) {
+                    return other;
                 }
             }
             return name;

@@ -77,7 +77,23 @@ public final class JsonText {
 
     /** The same with half the garbage, for callers that report no positions: every value is at the start. */
     static Json parseWithoutPlaces(byte[] document, int maxBytes) throws Refused {
+        if (document.length <= maxBytes && isAscii(document)) {
+            try (JsonParser parser = FACTORY.createParser(document)) {
+                return new JsonText(parser, false).document();
+            } catch (IOException | Refused wordedByTheParserOfText) {
+                return read(document, maxBytes, false);
+            }
+        }
         return read(document, maxBytes, false);
+    }
+
+    /** The parser of bytes accepts some malformed UTF-8, and takes zeros for a sign of UTF-16. */
+    private static boolean isAscii(byte[] document) {
+        int signs = 0;
+        for (byte letter : document) {
+            signs |= letter - 1;
+        }
+        return signs >= 0;
     }
 
     private static Json read(byte[] document, int maxBytes, boolean hasPlaces) throws Refused {
@@ -86,15 +102,7 @@ public final class JsonText {
         }
         String text = decoded(document);
         try (JsonParser parser = FACTORY.createParser(text)) {
-            if (parser.nextToken() == null) {
-                throw new Refused(Place.START, "is empty; it must be a JSON object");
-            }
-            JsonText reader = new JsonText(parser, hasPlaces);
-            Json value = reader.value(1);
-            if (parser.nextToken() != null) {
-                throw new Refused(reader.place(), "goes on after its end; remove what follows the last brace");
-            }
-            return value;
+            return new JsonText(parser, hasPlaces).document();
         } catch (JsonProcessingException e) {
             JsonLocation at = e.getLocation();
             Place place = at == null ? Place.START : new Place(at.getLineNr(), at.getColumnNr());
@@ -154,6 +162,17 @@ public final class JsonText {
         }
     }
 
+    private Json document() throws IOException, Refused {
+        if (parser.nextToken() == null) {
+            throw new Refused(Place.START, "is empty; it must be a JSON object");
+        }
+        Json value = value(1);
+        if (parser.nextToken() != null) {
+            throw new Refused(place(), "goes on after its end; remove what follows the last brace");
+        }
+        return value;
+    }
+
     private Json value(int depth) throws IOException, Refused {
         Place place = place();
         JsonToken token = parser.currentToken();
@@ -173,12 +192,13 @@ public final class JsonText {
     }
 
     private Json object(int depth, Place place) throws IOException, Refused {
-        Map<String, Json> fields = new LinkedHashMap<>();
+        Map<String, Json> fields = new FieldMap();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             Place nameAt = place();
             String name = wellFormed(parser.currentName(), nameAt);
             parser.nextToken();
-            if (fields.put(name, value(depth + 1)) != null) {
+            fields = fields.size() == FieldMap.FIELDS_MAX ? new LinkedHashMap<>(fields) : fields;
+            if (fields.putIfAbsent(name, value(depth + 1)) != null) {
                 throw new Refused(nameAt, "has the member \"" + printable(name) + "\" twice; remove one");
             }
         }

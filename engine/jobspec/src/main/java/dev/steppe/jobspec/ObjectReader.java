@@ -22,34 +22,39 @@ public final class ObjectReader {
     /** A number with more integer digits cannot fit a long. */
     static final int LONG_DIGITS = 19;
 
+    private static final Map<String, Json> NO_FIELDS = new FieldMap();
+
     private final Json.Obj object;
-    private final String path;
     private final Problems problems;
+
+    /** Paths are built only for messages. */
+    private final @Nullable ObjectReader parent;
+
+    /** The field of the parent that has this object; without a parent, the whole path. */
+    private final String step;
+
+    /** In a list; else -1. */
+    private final int position;
     // Most objects are absent or have no parts, so each of these is immutable until its first element.
     private List<String> taken = List.of(); // few: the names that the code knows
     private Map<String, ObjectReader> parts = Map.of();
     private List<ObjectReader> items = List.of();
 
-    /** The {@link #markOf marks} of the fields with values. Most requested fields have none, and need no search. */
+    /** The {@link FieldMap#markOf marks} of the fields with values: most requested fields need no search. */
     private final long marks;
 
     /** @param path of the object; ends with a dot unless it is the document itself */
     public ObjectReader(Json.Obj object, String path, Problems problems) {
-        this.object = object;
-        this.path = path;
-        this.problems = problems;
-        long all = 0;
-        for (Map.Entry<String, Json> field : object.fields().entrySet()) {
-            all |= field.getValue() instanceof Json.Null ? 0 : markOf(field.getKey());
-        }
-        marks = all;
+        this(object, null, path, -1, problems);
     }
 
-    /** One bit, which is equal for names that differ only in letter case. */
-    private static long markOf(String name) {
-        int initial = name.isEmpty() ? 0 : name.codePointAt(0);
-        int folded = initial < 0x80 ? initial | 0x20 : Character.toLowerCase(Character.toUpperCase(initial));
-        return 1L << (folded + 7 * name.length());
+    private ObjectReader(Json.Obj object, @Nullable ObjectReader parent, String step, int position, Problems problems) {
+        this.object = object;
+        this.parent = parent;
+        this.step = step;
+        this.position = position;
+        this.problems = problems;
+        marks = FieldMap.valueMarksOf(object.fields());
     }
 
     /** Collects the problems found. */
@@ -64,7 +69,7 @@ public final class ObjectReader {
 
     /** Whether {@code name} is present and not null. */
     public boolean has(String name) {
-        Json value = (marks & markOf(name)) == 0 ? null : object.field(name);
+        Json value = (marks & FieldMap.markOf(name)) == 0 ? null : object.field(name);
         return value != null && !(value instanceof Json.Null);
     }
 
@@ -206,7 +211,7 @@ public final class ObjectReader {
             if (item instanceof Json.Text text) {
                 texts.add(text.value());
             } else {
-                wrongKind(path + name + "[" + i + "]", item, "a text");
+                wrongKind(pathOf(name) + "[" + i + "]", item, "a text");
             }
         }
         return texts;
@@ -221,7 +226,7 @@ public final class ObjectReader {
             if (item instanceof Json.Num number && number.digits().matches("[0-9]{1,9}")) {
                 numbers.add(Integer.parseInt(number.digits(), 0, number.digits().length(), 10));
             } else {
-                wrongKind(path + name + "[" + i + "]", item, "a number");
+                wrongKind(pathOf(name) + "[" + i + "]", item, "a number");
             }
         }
         return numbers;
@@ -240,7 +245,7 @@ public final class ObjectReader {
             } else if (problems.isForgiving() && (item instanceof Json.Num || item instanceof Json.Bool)) {
                 texts.put(key, item instanceof Json.Num number ? number.digits() : item.kind());
             } else {
-                wrongKind(path + name + "." + JsonText.printable(key), item, "a text");
+                wrongKind(pathOf(name) + "." + JsonText.printable(key), item, "a text");
             }
         });
         return texts;
@@ -256,7 +261,7 @@ public final class ObjectReader {
         if (part == null) {
             return null;
         }
-        ObjectReader fields = new ObjectReader(part, path + name + ".", problems);
+        ObjectReader fields = new ObjectReader(part, this, name, -1, problems);
         parts = parts.isEmpty() ? new TreeMap<>() : parts;
         parts.put(name, fields);
         return fields;
@@ -266,7 +271,7 @@ public final class ObjectReader {
     public ObjectReader part(String name) {
         ObjectReader part = object(name);
         return part == null
-                ? new ObjectReader(new Json.Obj(Collections.emptyMap(), object.place()), path + name + ".", problems)
+                ? new ObjectReader(new Json.Obj(NO_FIELDS, object.place()), this, name, -1, problems)
                 : part;
     }
 
@@ -278,11 +283,10 @@ public final class ObjectReader {
         }
         List<ObjectReader> objects = new ArrayList<>();
         for (int i = 0; i < list.items().size(); i++) {
-            String at = path + name + "[" + i + "]";
             if (list.items().get(i) instanceof Json.Obj obj) {
-                objects.add(new ObjectReader(obj, at + ".", problems));
+                objects.add(new ObjectReader(obj, this, name, i, problems));
             } else {
-                wrongKind(at, list.items().get(i), "an object");
+                wrongKind(pathOf(name) + "[" + i + "]", list.items().get(i), "an object");
             }
         }
         items = items.isEmpty() ? new ArrayList<>() : items;
@@ -296,7 +300,7 @@ public final class ObjectReader {
         Json.Obj map = as(name, Json.Obj.class, "an object of objects");
         if (map != null) {
             map.fields().forEach((key, item) -> {
-                String at = path + name + "." + JsonText.printable(key);
+                String at = pathOf(name) + "." + JsonText.printable(key);
                 if (item instanceof Json.Obj obj) {
                     objects.put(key, new ObjectReader(obj, at + ".", problems));
                 } else if (!(item instanceof Json.Null)) {
@@ -317,7 +321,7 @@ public final class ObjectReader {
     /** Records a problem with the field {@code name}. */
     public void problem(String name, String violation) {
         Json value = object.field(name);
-        problems.add(path + name, value == null ? object.place() : value.place(), violation);
+        problems.add(pathOf(name), value == null ? object.place() : value.place(), violation);
     }
 
     /**
@@ -367,12 +371,15 @@ public final class ObjectReader {
 
     /** The path of the field {@code name} in the document. */
     String pathOf(String name) {
-        return path + name;
+        if (parent == null) {
+            return step + name;
+        }
+        return parent.pathOf(step) + (position < 0 ? "." : "[" + position + "].") + name;
     }
 
     /** The raw value of {@code name}, marked as read; null if absent. */
     public @Nullable Json take(String name) {
-        if ((marks & markOf(name)) == 0) {
+        if ((marks & FieldMap.markOf(name)) == 0) {
             return null;
         }
         Json value = object.fields().get(name);
@@ -420,7 +427,7 @@ public final class ObjectReader {
         NumberText quoted =
                 value instanceof Json.Text text ? NumberText.of(text.value().strip()) : null;
         if (quoted == null || quoted.grouped() != null) {
-            wrongKind(path + name, value, wanted);
+            wrongKind(pathOf(name), value, wanted);
             return null;
         }
         return new Json.Num(quoted.value().toString(), value.place());
@@ -440,7 +447,7 @@ public final class ObjectReader {
         if (value == null || kind.isInstance(value)) {
             return kind.cast(value);
         }
-        wrongKind(path + name, value, wanted);
+        wrongKind(pathOf(name), value, wanted);
         return null;
     }
 
