@@ -27,7 +27,7 @@ final class SharedSpecs {
     private static final int MAP_ENTRY_BYTES = 72;
 
     /** The last entry with a change that refers to a job, oldest first. */
-    private final Map<JobKey, Long> lastIndexes = new LinkedHashMap<>();
+    private final Map<JobKey, Long> lastIndexes = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
 
     /** The bytes to charge to the entry of {@code view}, which has these changes. */
     long charge(StateView before, StateView view, List<Change> changes) {
@@ -39,7 +39,6 @@ final class SharedSpecs {
             if (change instanceof Change.OfNode node) {
                 bytes += droppedNode(node.row().node().id(), before, view);
             } else if (job != null && job != previous && !(change instanceof Removal)) {
-                lastIndexes.remove(job);
                 lastIndexes.put(job, index);
                 bytes += MAP_ENTRY_BYTES;
                 previous = job;

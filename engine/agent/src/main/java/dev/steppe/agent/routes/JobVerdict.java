@@ -15,11 +15,9 @@ import dev.steppe.jobspec.JobReading;
 import dev.steppe.jobspec.JobRequest;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +39,8 @@ record JobVerdict(List<String> errors, List<String> warnings) {
         return of(
                 accepted,
                 stored == null ? null : stored.spec(),
-                () -> hasOtherNodes(state.view()),
-                () -> hasConsul(state.view()));
+                () -> FleetTraits.of(state.view()).hasOtherNodes(),
+                () -> FleetTraits.of(state.view()).hasConsul());
     }
 
     /**
@@ -106,17 +104,5 @@ record JobVerdict(List<String> errors, List<String> warnings) {
 
     private static boolean needsConsul(JobFinding finding) {
         return finding.severity() == Severity.NEEDS_CONSUL;
-    }
-
-    private static boolean hasConsul(StateView region) {
-        return IntStream.range(0, region.nodeCount())
-                .anyMatch(ordinal -> region.nodeAt(ordinal).node().attributes().containsKey("consul.version"));
-    }
-
-    /** Steppe's client lists its drivers. A simulated node lists none, and takes every task. */
-    private static boolean hasOtherNodes(StateView region) {
-        return IntStream.range(0, region.nodeCount())
-                .anyMatch(ordinal ->
-                        region.nodeAt(ordinal).node().equipment().drivers().isEmpty());
     }
 }

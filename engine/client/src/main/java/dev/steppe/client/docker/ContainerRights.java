@@ -116,6 +116,9 @@ record ContainerRights(EngineSettings settings, Path task) {
 
     /** Those of the job, and the engine's defaults that {@code allow_caps} leaves out. */
     List<String> droppedCapabilities(List<String> wanted) {
+        if (!settings.has("allow_caps")) {
+            return wanted;
+        }
         List<String> dropped = new ArrayList<>(wanted);
         DEFAULT_CAPABILITIES.stream().filter(name -> !isAllowed(name)).forEach(dropped::add);
         return dropped;

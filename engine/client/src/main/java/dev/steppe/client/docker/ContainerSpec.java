@@ -139,7 +139,11 @@ final class ContainerSpec {
     }
 
     static void put(Map<String, Object> object, String field, Object value) {
-        if (!List.of("", 0L, List.of(), Map.of()).contains(value)) {
+        boolean isEmpty = "".equals(value)
+                || (value instanceof Long number && number == 0)
+                || (value instanceof List<?> list && list.isEmpty())
+                || (value instanceof Map<?, ?> map && map.isEmpty());
+        if (!isEmpty) {
             object.put(field, value);
         }
     }

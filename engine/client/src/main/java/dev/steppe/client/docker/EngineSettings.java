@@ -57,7 +57,7 @@ record EngineSettings(DriverContext context) {
 
     private static long number(String digits) {
         try {
-            return Long.parseLong(digits);
+            return digits.isEmpty() ? -1 : Long.parseLong(digits);
         } catch (NumberFormatException e) {
             return -1;
         }
@@ -70,6 +70,9 @@ record EngineSettings(DriverContext context) {
 
     /** The elements of a list; empty if it is not set. */
     List<String> list(String option) {
+        if (!has(option)) {
+            return List.of();
+        }
         return Arrays.stream(value(option).split(",", -1))
                 .map(String::strip)
                 .filter(element -> !element.isEmpty())

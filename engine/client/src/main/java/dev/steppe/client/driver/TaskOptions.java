@@ -2,9 +2,11 @@ package dev.steppe.client.driver;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -18,7 +20,7 @@ public final class TaskOptions {
     private static final int DIGITS_MAX = 18;
 
     private final Map<String, Object> values;
-    private final TreeSet<String> known = new TreeSet<>();
+    private final Set<String> known = new HashSet<>();
 
     private TaskOptions(Map<String, Object> values) {
         this.values = values;
@@ -111,7 +113,8 @@ public final class TaskOptions {
 
     /** A whole number from 0; 0 if absent. */
     public long number(String name) throws DriverFault {
-        return whole(name, text(name, "0"));
+        String digits = text(name, "");
+        return digits.isEmpty() ? 0 : whole(name, digits);
     }
 
     /** The number that {@code digits} stands for, in the option {@code name}. */
@@ -130,7 +133,7 @@ public final class TaskOptions {
         for (Map.Entry<String, Object> entry : values.entrySet()) {
             if (!known.contains(entry.getKey()) && !isBlank(entry.getValue())) {
                 throw DriverFault.lasting("the driver " + driver + " has no option \"" + entry.getKey()
-                        + "\"; it knows " + String.join(", ", known));
+                        + "\"; it knows " + String.join(", ", new TreeSet<>(known)));
             }
         }
     }
