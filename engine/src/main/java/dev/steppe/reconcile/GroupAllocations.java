@@ -131,7 +131,7 @@ final class GroupAllocations extends GroupStep {
 
     /**
      * Stops the canaries of a deployment that was given up before its promotion, and notes those of the current one.
-     * Lost and migrating canaries are stopped, and replaced by new canaries.
+     * Lost and migrating canaries are stopped, and replaced by new canaries, unless they were promoted.
      */
     private void sortCanaries(Deployment deployment, boolean isGivenUp, BitSet relevant) {
         for (Deployment.GroupState state : deployment.groups()) {
@@ -156,7 +156,7 @@ final class GroupAllocations extends GroupStep {
         boolean isLost = category == Category.LOST;
         if (category == Category.UNTAINTED) {
             canaries.put(canary.id(), canary);
-        } else if (isLost || category == Category.MIGRATING) {
+        } else if (canary.origin().canary() && (isLost || category == Category.MIGRATING)) {
             draft.stop(canary, isLost ? StopReason.LOST : StopReason.MIGRATING, 0);
             relevant.clear(position);
         }

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * deployment v1 running total=10 healthy=4 canaries=2 promoted api staged
  * alloc 0..3,7 v0 failed down       by default of the current version, and running on a node of its own
  *     desired: stop evict; client; node: down gone disconnected draining initializing
- *     migrate stay-stopped reschedule force; in the version's deployment: deployed healthy unhealthy canary
+ *     migrate stay-stopped reschedule force; in the version's deployment: deployed healthy unhealthy canary promoted
  *     ended=10s tries=2 no-node look=this|other next=8 silent=5m heard score=40 since=5m succeeded life=1 api
  * evaluation due=4m                 it has waited for a time that is this much later than the view's
  * follow-up due=1m complete gone of-disconnect    the evaluation of look=other; by default pending for a minute
@@ -300,7 +300,7 @@ final class CaseWorld {
                             id,
                             new Allocation.Slot(JobKey.of("j"), group, ordinal),
                             nodeId,
-                            new Allocation.Origin(life, version, deploymentId, isCanary),
+                            new Allocation.Origin(life, version, deploymentId, isCanary && !line.has("promoted")),
                             Resources.NONE,
                             previousOf(id),
                             score,
