@@ -239,7 +239,10 @@ final class CapacityMatcher {
             }
             // With shares, each allocation may change whose turn it is.
             do {
-                grant(offering, demand);
+                claims.grant(offering.ordinal(), demand);
+                offering.take(demand);
+                demand.ungrantedCount--;
+                count(demand, offering.ordinal(), 1);
             } while (demand.ungrantedCount > 0 && shares == null && offering.accepts(demand));
             if (demand.ungrantedCount == 0) {
                 index.remove(demand);
@@ -263,13 +266,6 @@ final class CapacityMatcher {
                 && (claims.hasOffers()
                         || (!turns.isEmpty() && turns.peek().position().isBefore(position)))
                 && !index.isFirst(position, partition -> quota.equals(view.quotaOf(partition)));
-    }
-
-    private void grant(NodeOffering offering, Demand demand) {
-        claims.grant(offering.ordinal(), demand);
-        offering.take(demand);
-        demand.ungrantedCount--;
-        count(demand, offering.ordinal(), 1);
     }
 
     /** Counts a granted allocation towards the share and the quota of its namespace; -1 takes it back. */

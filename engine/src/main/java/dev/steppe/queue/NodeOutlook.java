@@ -29,7 +29,7 @@ final class NodeOutlook {
 
     private static final Comparator<Ending> BY_TIME = Comparator.comparingLong(Ending::endMs);
 
-    private final long nowMs;
+    private final Horizon horizon;
     private final NodeAmounts free;
     private final List<Ending> endings = new ArrayList<>(); // by time
 
@@ -59,12 +59,14 @@ final class NodeOutlook {
      * When allocations end, as seen by {@code waiter} at {@code nowMs}.
      *
      * @param gainsShare whether only other namespaces count: capacity of the waiter's own would not raise its share
+     * @param isRival whether a namespace may take back what it frees, as that lowers its share
      * @param contents a cache, by ordinal
      */
     record Horizon(
             Waiter waiter,
             Reach reach,
             boolean gainsShare,
+            Predicate<String> isRival,
             StateView view,
             long nowMs,
             Map<Integer, Contents> contents) {
@@ -119,7 +121,7 @@ final class NodeOutlook {
     }
 
     NodeOutlook(int ordinal, Horizon horizon) {
-        nowMs = horizon.nowMs();
+        this.horizon = horizon;
         Contents contents = horizon.contents().computeIfAbsent(ordinal, horizon::read);
         free = contents.free();
         contents.endings().forEach(ending -> endings.add(ending.at(horizon.endMs(ending))));
@@ -136,11 +138,11 @@ final class NodeOutlook {
 
     /** When {@code need} is free at the latest; {@link #NEVER} if it cannot come free. */
     long startMs(NodeAmounts need) {
-        long startMs = nowMs;
+        long startMs = horizon.nowMs;
         NodeAmounts room = free;
         for (Ending ending : endings) {
             if (!room.covers(need) || ending.hasPortOf(need)) {
-                startMs = Math.max(nowMs, ending.endMs);
+                startMs = Math.max(horizon.nowMs, ending.endMs);
                 room = room.plus(ending.amounts);
             }
         }
@@ -153,24 +155,29 @@ final class NodeOutlook {
      */
     NodeAmounts awaited(NodeAmounts need) {
         long startMs = startMs(need);
-        long knownMs = startMs < SOME_TIME ? startMs : nowMs;
+        long knownMs = startMs < SOME_TIME ? startMs : horizon.nowMs;
         List<Ending> possible =
                 endings.stream().filter(ending -> ending.endMs < NEVER).toList();
         NodeAmounts most = possible.stream().map(Ending::amounts).reduce(free, NodeAmounts::plus);
         NodeAmounts sure = NodeAmounts.NONE;
-        List<NodeAmounts> others = new ArrayList<>();
+        List<Ending> others = new ArrayList<>();
         for (Ending ending : possible) {
-            if (ending.endMs <= knownMs
-                    || ending.hasPortOf(need)
-                    || !most.minus(ending.amounts).covers(need)) {
-                sure = sure.plus(ending.amounts);
+            boolean isNeeded =
+                    ending.hasPortOf(need) || !most.minus(ending.amounts).covers(need);
+            if (ending.endMs <= knownMs || isNeeded) {
+                sure = sure.plus(gainOf(ending));
             } else {
-                others.add(ending.amounts);
+                others.add(ending);
             }
         }
         NodeAmounts room = free.plus(sure);
-        others.removeIf(other -> room.covers(need) || !(room.coversPartsOf(need) || other.hasParts()));
-        return sure.plus(others.stream().reduce(NodeAmounts::min).orElse(NodeAmounts.NONE));
+        others.removeIf(other -> room.covers(need) || !(room.coversPartsOf(need) || other.amounts.hasParts()));
+        return sure.plus(
+                others.stream().map(this::gainOf).reduce(NodeAmounts::min).orElse(NodeAmounts.NONE));
+    }
+
+    private NodeAmounts gainOf(Ending ending) {
+        return horizon.isRival.test(ending.job.namespace()) ? NodeAmounts.NONE : ending.amounts;
     }
 
     /** The live allocations that end first, as far as it takes to free {@code need}. */

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -362,7 +363,9 @@ final class ReservationTracker {
     }
 
     private Horizon horizonOf(Member member, boolean gainsShare, long nowMs) {
-        return new Horizon(member.waiter, member.reach, gainsShare, view, nowMs, contents);
+        Predicate<String> isRival =
+                name -> sources.shares() != null && rivalsOf(member).anyMatch(name::equals);
+        return new Horizon(member.waiter, member.reach, gainsShare, isRival, view, nowMs, contents);
     }
 
     /** Shares are compared without grants, which come and go while nothing is placed. */

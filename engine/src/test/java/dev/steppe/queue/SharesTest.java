@@ -141,4 +141,18 @@ final class SharesTest {
                 .filter(live -> live.slot().job().namespace().equals(namespace))
                 .count();
     }
+
+    @Test
+    void reservesWithoutCountingOnWhatARivalMayTakeBack() {
+        weigh(1, 1);
+        world.reserve(new ReservationConfig(0, true));
+        world.register(node("n", 6));
+        world.run(in("b", QueueWorld.limited(batch("rival", 9, 3.5), 60_000)));
+        world.run(in("a", batch("first", 1, 1)));
+        world.run(in("a", batch("large", 1, 2)));
+
+        world.run(in("a", batch("small", 1, 1)));
+
+        assertEquals(1, liveIn("a"));
+    }
 }
