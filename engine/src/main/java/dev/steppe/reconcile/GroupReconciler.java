@@ -210,7 +210,7 @@ final class GroupReconciler extends GroupStep {
 
     private int limit() {
         for (Allocation allocation : members.migrating.values()) {
-            if (allocation.status().health() == Health.UNKNOWN) { // Its replacement takes over its turn.
+            if (allocation.status().health() != Health.HEALTHY) { // Its replacement takes over its turn.
                 update.note(allocation.origin(), Health.UNKNOWN);
             }
         }

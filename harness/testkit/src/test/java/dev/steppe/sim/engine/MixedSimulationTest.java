@@ -60,14 +60,15 @@ class MixedSimulationTest {
      * ahead; a failed deployment left lost allocations missing while lower names were free (two seeds); a canary
      * reserved the quota of its own service; a tight gang fitted only by chance; a reserved quota could no longer come
      * free; a waiter reserved too late after the job ahead had started; a sysbatch job reserved nothing; a promoted
-     * canary was lost after its deployment had failed; a reservation counted on what another namespace took back.
+     * canary was lost after its deployment had failed; a reservation counted on what another namespace took back; the
+     * drain of an unhealthy allocation let its version spread.
      */
     @Test
     @Tag("campaign")
     void keepsRulesInSeedsOfPastFailures() {
         assertClean(LongStream.of(
                 1713, 1820, 2051, 2149, 2371, 2604, 3799, 600361, 700123, 800437, 801743, 802128, 1000049, 1021192,
-                1030425, 1061835, 1100798, 1118004, 1120366));
+                1030425, 1061835, 1100798, 1118004, 1120366, 1141180));
     }
 
     /** CI derives the property from the commit, so that each commit meets other histories. */
