@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the verdict on a job needs to know of a region's nodes.
  *
- * @param nodeHash that of the views for which it holds
+ * @param nodeHash the hash of the nodes from which the traits were read
  * @param hasOtherNodes Steppe's client lists its drivers; a simulated node lists none, and takes every task
  */
 record FleetTraits(long nodeHash, boolean hasConsul, boolean hasOtherNodes) {
