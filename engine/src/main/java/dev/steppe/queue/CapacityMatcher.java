@@ -23,7 +23,6 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,9 +70,6 @@ final class CapacityMatcher {
             read(waiter);
             waiter.demands.forEach(index::add);
         }
-        IntStream.range(0, view.nodeCount())
-                .filter(node -> !view.nodeAt(node).isReady())
-                .forEach(this::onClosed);
         claims.offerAll(view);
     }
 
@@ -90,9 +86,6 @@ final class CapacityMatcher {
             after.journal().forEachNode(ordinal -> {
                 if (FreedNodes.isNewOrChanged(before, after, ordinal)) {
                     claims.freed(ordinal, after.index());
-                } else if (!after.nodeAt(ordinal).isReady()
-                        && after.nodeAt(ordinal).modifyIndex() > before.index()) {
-                    onClosed(ordinal);
                 }
             });
         }
@@ -137,12 +130,13 @@ final class CapacityMatcher {
         affected.forEach(this::reread);
     }
 
-    /** An update passes over the allocations of a closed node, and may get further with the others. */
-    private void onClosed(int ordinal) {
+    /** An update needs no grant to pass over a closed node, or to take what it frees on a reserved one. */
+    private void wakeUpdatesOn(int ordinal) {
         for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
             Waiter waiter = waiters.get(live.job());
             JobVersion job = waiter == null ? null : view.job(live.job());
-            if (waiter != null && job != null && !live.origin().isOf(job)) {
+            boolean isOld = job != null && !live.origin().isOf(job);
+            if (waiter != null && isOld && claims.freedIndex(ordinal) > waiter.failedIndex) {
                 toWake.add(waiter);
             }
         }
@@ -191,7 +185,11 @@ final class CapacityMatcher {
             claims.offerAll(view);
         }
         for (int ordinal = claims.nextOffered(); ordinal >= 0; ordinal = claims.nextOffered()) {
-            if (view.nodeAt(ordinal).isReady()) {
+            boolean isReady = view.nodeAt(ordinal).isReady();
+            if (!isReady || !claims.reservationsOn(ordinal).isEmpty()) {
+                wakeUpdatesOn(ordinal);
+            }
+            if (isReady) {
                 offer(new NodeOffering(view, ordinal, claims, reader, quotas, nowMs));
             }
         }

@@ -58,13 +58,17 @@ final class ClaimTable {
         this.firstIndex = firstIndex;
     }
 
-    /** The node gained capacity in the view at {@code viewIndex}. */
+    /** The node gained capacity, or was closed, in the view at {@code viewIndex}. */
     void freed(int ordinal, long viewIndex) {
         if (ordinal >= freedIndexes.length) {
             freedIndexes = Arrays.copyOf(freedIndexes, 2 * ordinal + 1);
         }
         freedIndexes[ordinal] = viewIndex;
         offered.set(ordinal);
+    }
+
+    long freedIndex(int ordinal) {
+        return Math.max(firstIndex, ordinal < freedIndexes.length ? freedIndexes[ordinal] : 0);
     }
 
     void offer(int ordinal) {
@@ -93,8 +97,7 @@ final class ClaimTable {
      */
     boolean isNewTo(Waiter waiter, int ordinal, boolean mayRetry) {
         Claims failedUnder = waiter.failedUnder;
-        long freedIndex = Math.max(firstIndex, ordinal < freedIndexes.length ? freedIndexes[ordinal] : 0);
-        if (failedUnder == null || freedIndex > failedUnder.viewIndex()) {
+        if (failedUnder == null || freedIndex(ordinal) > failedUnder.viewIndex()) {
             return true;
         }
         NodeClaim then = failedUnder.on(ordinal);

@@ -38,13 +38,12 @@ final class FreedNodes {
         return now.isTerminal() || old.origin().jobVersion() != now.origin().jobVersion();
     }
 
-    /** Whether the node is ready, and was added, was not ready or has changed. */
+    /** Whether the node was added, was opened or closed, or has changed. */
     static boolean isNewOrChanged(StateView before, StateView after, int ordinal) {
         NodeRow now = after.nodeAt(ordinal);
-        if (ordinal >= before.nodeCount()) {
-            return now.isReady();
+        if (ordinal >= before.nodeCount() || !now.isReady()) {
+            return now.isReady() || now.modifyIndex() > before.index();
         }
-        NodeRow old = before.nodeAt(ordinal);
-        return now.isReady() && (!old.isReady() || old.specIndex() != now.specIndex());
+        return !before.nodeAt(ordinal).isReady() || before.nodeAt(ordinal).specIndex() != now.specIndex();
     }
 }

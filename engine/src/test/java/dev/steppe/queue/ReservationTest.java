@@ -378,6 +378,22 @@ final class ReservationTest {
     }
 
     @Test
+    void wakesAnUpdateWhenItsReservedNodeOpensAgain() {
+        world.reserve(AT_ONCE);
+        world.register(node("n", 4));
+        world.run(batch("web", 1, 1).withType(JobType.SERVICE), batch("small", 3, 1));
+        world.run(batch("first", 1, 2), batch("second", 1, 2));
+        QueueActions.setEligible("n", false).apply(world);
+        world.run(batch("web", 1, 0.5).withType(JobType.SERVICE));
+        assertEquals(0, world.live("web").get(0).origin().jobVersion());
+
+        QueueActions.setEligible("n", true).apply(world);
+        world.settle();
+
+        assertEquals(1, world.live("web").get(0).origin().jobVersion());
+    }
+
+    @Test
     void leavesTheCoresThatAJobWaitingForGpusDoesNotNeed() {
         world.reserve(ReservationConfig.BY_PRIORITY);
         world.register(withGpus(node("n", 64), "acme", 2));
