@@ -89,8 +89,7 @@ final class PreemptionSelector {
         int first = NodeSearch.NONE;
         for (int i = 0; i < losses.length; i++) {
             if (losses[i] < least && isOption(i, filter, nodes)) {
-                losses[i] = losses[i] == UNKNOWN ? search.lossAtLeast(request, needs, i, proposal) : losses[i];
-                first = losses[i] < least ? i : first;
+                first = boundOn(i, least, request) < least ? i : first;
                 least = Math.min(least, losses[i]);
             }
         }
@@ -114,7 +113,7 @@ final class PreemptionSelector {
     private long leastLoss(long known, Wish request, NodeFilter filter, NodeSearch nodes) {
         PriorityQueue<Integer> open = new PriorityQueue<>(Comparator.comparingLong(ordinal -> losses[ordinal]));
         for (int i = 0; i < losses.length; i++) {
-            if (losses[i] < known && isOption(i, filter, nodes)) {
+            if (losses[i] < known && isOption(i, filter, nodes) && boundOn(i, known, request) < known) {
                 open.add(i);
             }
         }
@@ -127,6 +126,17 @@ final class PreemptionSelector {
 
     private static boolean isOption(int ordinal, NodeFilter filter, NodeSearch nodes) {
         return nodes.isEligible(ordinal) && filter.admits(ordinal, nodes.nodeClass(ordinal));
+    }
+
+    /** A lower bound: from priorities alone, with a count of 0, if that is enough to exceed {@code limit}. */
+    private long boundOn(int ordinal, long limit, Wish request) {
+        if (losses[ordinal] == UNKNOWN) {
+            losses[ordinal] = PreemptionLoss.of(search.priorityAtLeast(ordinal, proposal), 0, 0);
+        }
+        if (losses[ordinal] < limit && PreemptionLoss.count(losses[ordinal]) == 0) {
+            losses[ordinal] = search.lossAtLeast(request, needs, ordinal, proposal);
+        }
+        return losses[ordinal];
     }
 
     /** The exact loss. */

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * group.
  */
 public interface VictimSearch {
+    /** No victim on the node has a lower priority, whatever the request. Cheaper still than {@link #lossAtLeast}. */
+    int priorityAtLeast(int nodeOrdinal, ProposedState proposal);
+
     /**
      * A lower bound of the {@link PreemptionLoss} of {@link #victims}, much cheaper to compute;
      * {@link PreemptionLoss#NONE_HELP} only if there are no victims.

@@ -69,6 +69,14 @@ public final class PreemptionSearch implements VictimSearch {
     }
 
     @Override
+    public int priorityAtLeast(int nodeOrdinal, ProposedState proposal) {
+        RankedAllocations known = nodeOrdinal < ranked.length ? ranked[nodeOrdinal] : null;
+        return known != null && !proposal.isChangedOn(nodeOrdinal) && known.areThoseOf(proposal.view(), nodeOrdinal)
+                ? known.lowestPriority()
+                : 0;
+    }
+
+    @Override
     public long lossAtLeast(Wish request, GroupRequest needs, int nodeOrdinal, ProposedState proposal) {
         if (proposal.isChangedOn(nodeOrdinal)) {
             Victims victims = victims(request, needs, nodeOrdinal, proposal);

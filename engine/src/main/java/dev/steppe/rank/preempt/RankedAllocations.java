@@ -29,6 +29,7 @@ final class RankedAllocations {
     private final Allocation.Origin[] origins; // in the order of the view
     private final boolean isLongRunning;
     private final int count;
+    private final int lowestPriority; // also in the numbers, which most nodes then need not load
     /** By column, then by allocation. One array, since a search reads those of all nodes. */
     private final int[] numbers;
 
@@ -64,6 +65,7 @@ final class RankedAllocations {
             row.moveTo((int) order[i]);
             write(i, (int) (order[i] >> Integer.SIZE), row.resources(), row.held());
         }
+        lowestPriority = count == 0 ? 0 : at(PRIORITY, 0);
         boolean hasParts = !node.equipment().devices().isEmpty()
                 || !node.equipment().cores().ids().isEmpty();
         Occupancy taken =
@@ -85,10 +87,14 @@ final class RankedAllocations {
         return numbers[column * count + rank];
     }
 
-    /** Whether it is still valid; an allocation whose version was deleted may have another priority now. */
     @SuppressWarnings("ReferenceEquality") // A node that was registered again is another object.
     boolean isValidFor(StateView view, int nodeOrdinal, Node now) {
-        boolean isValid = isLongRunning && node == now && live == view.liveMarkOn(nodeOrdinal);
+        return node == now && areThoseOf(view, nodeOrdinal);
+    }
+
+    /** Whether the node still has these allocations; one whose version was deleted may have another priority now. */
+    boolean areThoseOf(StateView view, int nodeOrdinal) {
+        boolean isValid = isLongRunning && live == view.liveMarkOn(nodeOrdinal);
         if (isValid && originChangeCount != view.originChangeCount()) {
             isValid = hasOrigins(view.liveCursorOn(nodeOrdinal));
             originChangeCount = isValid ? view.originChangeCount() : originChangeCount;
@@ -115,9 +121,14 @@ final class RankedAllocations {
         return freeDevices;
     }
 
+    /** 0 if there are no allocations. */
+    int lowestPriority() {
+        return lowestPriority;
+    }
+
     /** Whether some allocation has at most this priority. */
     boolean hasAnyUpTo(int priorityMax) {
-        return count > 0 && at(PRIORITY, 0) <= priorityMax;
+        return count > 0 && lowestPriority <= priorityMax;
     }
 
     /** See {@link GroupNeed#slotsShort}. */

@@ -67,6 +67,18 @@ final class PreemptionPropertyTest {
     }
 
     @Test
+    void causesTheLeastLossWithWhatAnEarlierPlanHasLearnedOfTheNodes() {
+        int evictingCount = 0;
+        for (int seed = 0; seed < FLEETS; seed++) {
+            Fleet fleet = new Fleet(seed, Algorithm.BINPACK);
+            fleet.placeSome();
+            fleet.discardPlan();
+            evictingCount += fleet.placeSome();
+        }
+        assertTrue(evictingCount > FLEETS, "too few preemptions: " + evictingCount);
+    }
+
+    @Test
     void doesNotPreemptImportantAllocationsForAMegabyte() {
         Fleet fleet = new Fleet(Algorithm.BINPACK);
         fleet.node("a", new Resources(1_000, 1_000, 1_000), 0, 0, 0);
@@ -202,6 +214,11 @@ final class PreemptionPropertyTest {
                     1,
                     held,
                     History.NONE);
+        }
+
+        void discardPlan() {
+            proposal = new ProposedState(store.view());
+            search.show(proposal);
         }
 
         private ProposedState proposal() {
