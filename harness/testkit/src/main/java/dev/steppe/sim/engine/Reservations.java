@@ -7,6 +7,7 @@ import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
@@ -102,10 +103,12 @@ final class Reservations {
     /** The share of {@code second} counts only what was placed up to {@code lastIndex}. */
     private boolean isCertainlyBefore(JobVersion first, JobVersion second, long lastIndex) {
         if (goByShare(first, second)) {
-            QuotaUsage most = usage(first, ordinal -> true, Long.MAX_VALUE);
+            // Only nodes that are up count for a share; at an earlier entry, any node may have been up.
+            IntPredicate isUp = ordinal -> view.nodeAt(ordinal).status() == NodeStatus.READY;
+            QuotaUsage most = usage(first, lastIndex == Long.MAX_VALUE ? isUp : ordinal -> true, Long.MAX_VALUE);
             BitSet ofFirst = nodesOf(first);
             BitSet ofSecond = nodesOf(second);
-            QuotaUsage least = usage(second, ordinal -> ofFirst.get(ordinal) && ofSecond.get(ordinal), lastIndex);
+            QuotaUsage least = usage(second, isUp.and(ofFirst::get).and(ofSecond::get), lastIndex);
             return most.times(weight(second)).isBelow(least.times(weight(first)));
         }
         return first.spec().priority() == second.spec().priority()
