@@ -358,10 +358,15 @@ public final class EvalBroker {
         unblock(job, known);
         byId.remove(row.id());
         job.trackedCount--;
-        // An evaluation with placement failures leaves them to the blocked evaluation that it created.
-        if (row.status() == Status.COMPLETE && row.failures().isEmpty()) {
+        // An evaluation with placement failures leaves them to the blocked evaluation that it created. That of a
+        // system job creates none if no node is feasible, and the job must not go on waiting with an earlier one.
+        boolean endsEarlierWait = row.type().isOnEveryNode()
+                && job.blocked != null
+                && job.blocked.row().createIndex() < row.modifyIndex();
+        if (row.status() == Status.COMPLETE && (row.failures().isEmpty() || endsEarlierWait)) {
             cancelBlocked(job, row, nowMs);
-        } else if (row.status() == Status.COMPLETE && known.shortfall != null) {
+        }
+        if (row.status() == Status.COMPLETE && !row.failures().isEmpty() && known.shortfall != null) {
             shortfalls.put(row.job(), known.shortfall);
         }
         enqueueNext(job, nowMs);

@@ -394,6 +394,20 @@ final class ReservationTest {
     }
 
     @Test
+    void endsTheWaitOfASystemJobWhoseNewVersionSuitsNoNode() {
+        world.reserve(AT_ONCE);
+        world.register(node("n", 2));
+        Job agent = batch("agent", 1, 2).withType(JobType.SYSTEM);
+        world.run(batch("small", 1, 1), agent);
+        assertEquals(Map.of("n", "agent"), world.reservations());
+
+        world.run(withGpus(agent, 1));
+
+        assertEquals(List.of(), world.blocked());
+        assertEquals(Map.of(), world.reservations());
+    }
+
+    @Test
     void leavesTheCoresThatAJobWaitingForGpusDoesNotNeed() {
         world.reserve(ReservationConfig.BY_PRIORITY);
         world.register(withGpus(node("n", 64), "acme", 2));
