@@ -27,6 +27,7 @@ final class GroupOrder {
     private static final int TRIES_MAX = 4;
 
     private final List<Placement> placements;
+    private final boolean mayPack;
     private final List<String> groups = new ArrayList<>();
     private final Set<String> wereFirst = new HashSet<>(); // never iterated
     private final Map<String, GroupContext> terms = new HashMap<>(); // never iterated
@@ -38,7 +39,8 @@ final class GroupOrder {
 
     private record Demand(int nodeCount, long amount) {}
 
-    GroupOrder(List<Placement> placements, PlanDraft.TermsSource source) {
+    GroupOrder(List<Placement> placements, PlanDraft.TermsSource source, boolean mayPack) {
+        this.mayPack = mayPack;
         this.placements = placements;
         Map<String, Placement> samples = new LinkedHashMap<>();
         placements.forEach(placement -> samples.putIfAbsent(placement.group(), placement));
@@ -78,18 +80,19 @@ final class GroupOrder {
     /** Prepares the try that follows {@code draft}; false if none is needed or worthwhile. */
     boolean tryAgain(PlanDraft draft, StateView view, @Nullable ClaimFilter claims) {
         Set<String> failed = draft.failedTerms().keySet();
-        if (groups.size() < 2 || failed.isEmpty() || (hasPacked && packed.isEmpty())) {
-            return false;
-        }
-        if (hasPacked) {
+        // A packing has not chosen its nodes by their victims, so it must not evict.
+        if (!packed.isEmpty() && !(failed.isEmpty() && draft.evictions().isEmpty())) {
             packed = List.of(); // The reasons of a failure must be those of all nodes.
             return true;
+        }
+        if (groups.size() < 2 || failed.isEmpty() || hasPacked) {
+            return false;
         }
         if (promote(groups.stream().filter(failed::contains).findFirst().orElseThrow())) {
             return true;
         }
         hasPacked = true;
-        if (groups.stream().noneMatch(draft::lacksQuota)) {
+        if (mayPack && groups.stream().noneMatch(draft::lacksQuota)) {
             packed = pack(new GangPacking(view.nodeCount(), draft.roomWithoutPlaces(this::termsOf, claims)), view);
         }
         return !packed.isEmpty();

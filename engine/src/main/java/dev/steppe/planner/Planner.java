@@ -64,6 +64,7 @@ public final class Planner {
     private FeasibilityMemo memo;
     private boolean checksEachNode;
     private boolean sparesVictims = true;
+    private boolean packsGangs = true;
     private final @Nullable RecordCache records; // kept only for scorers, which may read every node for every plan
     private ConditionParser conditionParser = ConditionParser.NEWEST;
     private @Nullable PlacementSearch search; // created on demand
@@ -108,6 +109,13 @@ public final class Planner {
     static Planner withoutSparing() {
         Planner planner = new Planner(PlannerConfig.DEFAULT);
         planner.sparesVictims = false;
+        return planner;
+    }
+
+    /** Places gangs by scores alone, so that an oracle can tell whether a gang needed its packing. */
+    static Planner withoutPacking() {
+        Planner planner = new Planner(PlannerConfig.DEFAULT);
+        planner.packsGangs = false;
         return planner;
     }
 
@@ -334,7 +342,8 @@ public final class Planner {
             ReconcileResult wanted = job != null && !isAccount && !job.stopped() && view.isUnplaced(job.key())
                     ? Reconciler.ofNewJob(job)
                     : GangReconciler.reconcile(job, evaluation, view, rows -> reconcileInput(job, rows));
-            groupOrder = job != null && job.spec().isGang() ? new GroupOrder(wanted.placements(), this) : null;
+            groupOrder =
+                    job != null && job.spec().isGang() ? new GroupOrder(wanted.placements(), this, packsGangs) : null;
             return plan(job, wanted, unused -> {}, null);
         }
 

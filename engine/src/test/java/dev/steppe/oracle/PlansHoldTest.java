@@ -42,7 +42,8 @@ final class PlansHoldTest {
             longs = {
                 501_912, 205_067, 301_230, 1_026_341, 1_037_960, 1_054_398, 1_073_127, 1_076_266, 1_010_081, 1_013_790,
                 1_018_984, 1_019_115, 1_063_425, 1_066_950, 1_003_894, 1_025_488, 1_005_657, 1_015_796, 1_012_931,
-                1_009_429, 1_003_888, 1_002_383, 1_005_245, 1_000_077
+                1_009_429, 1_003_888, 1_002_383, 1_005_245, 1_000_077, 1_026_855, 1_045_182, 1_059_561, 1_077_022,
+                1_065_664
             })
     void acceptsThoseOfRegionsThatWereTrouble(long seed) {
         run(seed, 1);
@@ -83,6 +84,9 @@ final class PlansHoldTest {
     private static void judge(PlanAttempt attempt, Evaluation evaluation, StateView view, Consumer<String> complaints) {
         List<String> found = new ArrayList<>();
         new ReplayedPlan(view, found::add).check(attempt, view.job(evaluation.job()));
+        if (!found.isEmpty() && fitsOnlyPacked(attempt, evaluation, view)) {
+            found.removeAll(List.of(ReplayedPlan.BETTER_NODE, ReplayedPlan.BETTER_SAMPLE));
+        }
         if (!found.isEmpty()) {
             PlanAttempt unspared = EngineWorld.attemptWithoutSparing(evaluation, view);
             Plan plan = attempt.plan();
@@ -94,6 +98,14 @@ final class PlansHoldTest {
                 new ReplayedPlan(view, complaints).checkSpared(plan, unspared.plan());
             }
         }
+    }
+
+    /** Whether the attempt has placed a gang that does not fit on the nodes with the best scores. */
+    private static boolean fitsOnlyPacked(PlanAttempt attempt, Evaluation evaluation, StateView view) {
+        return attempt.failures().isEmpty()
+                && !EngineWorld.attemptWithoutPacking(evaluation, view)
+                        .failures()
+                        .isEmpty();
     }
 
     static long live(long seed, SortedMap<String, List<Long>> trouble) {

@@ -37,6 +37,9 @@ final class ReplayedPlan {
      */
     static final double TOLERANCE = 1e-5;
 
+    static final String BETTER_NODE = "another node is better";
+    static final String BETTER_SAMPLE = "a sample of the nodes has a better one";
+
     private final StateView view;
     private final Consumer<String> complaints;
     private final List<NodeRow> nodes = new ArrayList<>();
@@ -181,7 +184,7 @@ final class ReplayedPlan {
             return;
         }
         if (search.best() > score + TOLERANCE) {
-            complaints.accept("another node is better");
+            complaints.accept(BETTER_NODE);
         }
         int[] ready = nodes.stream()
                 .filter(search::isCandidate)
@@ -199,7 +202,7 @@ final class ReplayedPlan {
                                         search.score(nodes.get(ordinal).node()) * 1e6)
                                 : ReferenceSampler.NO_OPTION);
         if (sampled == ReferenceSampler.NONE || search.score(nodes.get(sampled).node()) > score + TOLERANCE) {
-            complaints.accept("a sample of the nodes has a better one");
+            complaints.accept(BETTER_SAMPLE);
         }
     }
 

@@ -157,4 +157,9 @@ public final class EngineWorld {
     public static PlanAttempt attemptWithoutSparing(Evaluation evaluation, StateView view) {
         return Planner.withoutSparing().attempt(evaluation, view);
     }
+
+    /** See {@link Planner#withoutPacking}. */
+    public static PlanAttempt attemptWithoutPacking(Evaluation evaluation, StateView view) {
+        return Planner.withoutPacking().attempt(evaluation, view);
+    }
 }
