@@ -10,6 +10,7 @@ import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.reconcile.DisconnectTimeouts;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -138,11 +139,19 @@ final class DrainRound {
         if (row.isTerminal()
                 || row.status().health() == Health.UNKNOWN
                 || row.status().client() == ClientStatus.UNKNOWN
-                || isMarked(row)) {
+                || isMarked(row)
+                || competesWithReplacement(row)) {
             return false;
         }
         NodeRow node = view.node(row.nodeId());
         return node != null && isConnected(node);
+    }
+
+    /** Its client is back, and a planner is about to stop either it or its replacement: the two count as one. */
+    private static boolean competesWithReplacement(AllocationCursor row) {
+        return !row.hasPlainHistory()
+                && row.history().next() != null
+                && DisconnectTimeouts.hasToReconnect(row.record());
     }
 
     private static boolean isConnected(NodeRow node) {

@@ -9,7 +9,9 @@ import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.NodeRow.Eligibility;
 import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.History;
 import dev.steppe.reconcile.JobFixture;
 import dev.steppe.state.StateSamples;
 import dev.steppe.state.StateStore;
@@ -39,7 +41,7 @@ final class NodeDrainerTest {
     @Test
     void repeatsWhatWasLost() {
         store.tx().putLevel(1);
-        drain(0);
+        drain(DrainSpec.atOnce());
         drainer.start(store.commit(index, 0), 0, proposals::add);
         assertEquals(List.of(new Command.FinishDrain(List.of("n1"))), proposals);
         publish(2_000);
@@ -56,7 +58,7 @@ final class NodeDrainerTest {
     @Test
     void marksVeryManyAllocationsInBatches() {
         store.tx().putLevel(1);
-        drain(0);
+        drain(DrainSpec.atOnce());
         store.tx().putJob(JobFixture.row(WEB, 0));
         for (int i = 0; i < 600; i++) {
             store.tx().putAllocation(StateSamples.allocation(new AllocationId(1, i + 1), WEB, i, "n1", 1));
@@ -70,7 +72,32 @@ final class NodeDrainerTest {
                         .toList());
     }
 
-    private void drain(long nowMs) {
+    @Test
+    void countsAReconnectingAllocationAndItsReplacementAsOne() {
+        Job job = StateSamples.job("web", 4, 1);
+        Allocation.Status serving = Allocation.Status.of(
+                Allocation.DesiredStatus.RUN, Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY, "");
+        History away = History.NONE.withStates(List.of(new History.ServerState(Allocation.ClientStatus.UNKNOWN, 0)), 0);
+        store.tx().putLevel(1);
+        drain(DrainSpec.withoutDeadline());
+        store.tx().putNode(StateSamples.node("n2", "dc1", new Resources(6_000, 6_000, 180_000)), NodeStatus.READY, 1);
+        store.tx().putJob(JobFixture.row(job, 0));
+        for (int name = 0; name < 4; name++) {
+            Allocation original = StateSamples.allocation(new AllocationId(1, 2L * name + 1), job, name, "n1", 1);
+            Allocation next = StateSamples.allocation(new AllocationId(1, 2L * name + 2), job, name, "n2", 1);
+            History replaced = away.withSuccessor(next.id(), null);
+            store.tx()
+                    .putAllocation(original.toBuilder()
+                            .status(serving)
+                            .history(replaced)
+                            .build());
+            store.tx().putAllocation(next.toBuilder().status(serving).build());
+        }
+        drainer.start(store.commit(index, 0), 0, proposals::add);
+        assertEquals(List.of(new AllocationId(1, 1)), ((Command.MarkAllocations) proposals.get(0)).ids());
+    }
+
+    private void drain(DrainSpec spec) {
         store.tx()
                 .putDrains(
                         store.tx()
@@ -79,7 +106,7 @@ final class NodeDrainerTest {
                                         NodeStatus.READY,
                                         1),
                         Eligibility.DRAINING,
-                        Drains.NONE.begin(DrainSpec.atOnce(), nowMs),
+                        Drains.NONE.begin(spec, 0),
                         1);
     }
 
