@@ -166,6 +166,7 @@ final class JobDemand {
                 && row.origin().jobVersion() >= firstOfRun;
         boolean isDrained = history.transition().migrateDisablePlacement()
                 && !history.transition().reschedule()
+                && !row.status().description().equals(Plan.StopReason.LOST.text()) // No drain has stopped lost work.
                 && history.next() == null
                 && !(row.isServerTerminal() && MemberLoss.of(job.spec()) == MemberLoss.RESTART);
         return (row.slot().ordinal() < group.count() || firstOfRun == BatchRun.UNRECORDED)
