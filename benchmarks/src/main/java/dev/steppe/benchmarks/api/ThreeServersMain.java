@@ -22,8 +22,10 @@ import picocli.CommandLine.Option;
             "Submits distinct jobs through HTTP to three servers that it starts for each program in turn. Each figure"
                     + " is the median of the rounds, and is also given as a multiple of that of the first program.",
             "latency: one connection to new servers without nodes.",
-            "load: 64 connections to Steppe, with the simulated nodes of the first program: cold, warm, beside"
-                    + " subscribers and filters, services, and in bulk."
+            "cost: 64 connections to Steppe, with the simulated nodes of the first program: cold and warm, by"
+                    + " thread, and the heap. STEPPE_JAVA_OPTIONS=-XX:ActiveProcessorCount=32 gives the threads of a"
+                    + " large server.",
+            "load: the same, and beside subscribers and filters, with services, and in bulk."
         },
         footer = "A batch job of one allocation with every field, and a service of three (batch.json and service.json"
                 + " in this jar). Each job has its own environment.")
@@ -39,6 +41,7 @@ public final class ThreeServersMain extends BenchmarkProgram {
 
     private enum Measure {
         LATENCY,
+        COST,
         LOAD
     }
 
@@ -64,11 +67,11 @@ public final class ThreeServersMain extends BenchmarkProgram {
     @Option(
             names = "--warm-up-jobs",
             paramLabel = "N",
-            description = "load: batch jobs before the warm figures, and a tenth as many services.")
+            description = "cost, load: batch jobs before the warm figures, and a tenth as many services.")
     @Range
     private int warmUpCount = 100_000;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "load: simulated nodes.")
+    @Option(names = "--nodes", paramLabel = "N", description = "cost, load: simulated nodes.")
     @Range
     private int nodeCount = 5_000;
 
@@ -129,8 +132,7 @@ public final class ThreeServersMain extends BenchmarkProgram {
                 note("ms p50", window(region.loop(SubmissionKind.UNIQUE, 1), 1).latencyMs(0.5));
             } else {
                 region.addNodes(programs.get(0), nodeCount);
-                batchJobs(region);
-                otherRequests(region);
+                load(region);
             }
         } finally {
             TemporaryDirectories.delete(directory);
@@ -141,20 +143,44 @@ public final class ThreeServersMain extends BenchmarkProgram {
         return loop.run(connectionCount, Integer.MAX_VALUE, (long) (windowSeconds * 1e9));
     }
 
-    private void batchJobs(RegionUnderLoad region) throws Exception {
+    private void load(RegionUnderLoad region) throws Exception {
         SubmissionLoop loop = region.loop(SubmissionKind.UNIQUE, 1);
         note("jobs/s, cold", window(loop, CONNECTIONS).jobsPerSecond());
         ProcessorMeter meter = region.leaderMeter();
         warmUp(region, loop, warmUpCount);
         ProcessorMeter.Sample before = meter.sample();
         SubmissionLoop.Result warm = cost(region, loop, "batch job");
-        meter.sample().since(before).byName().forEach((thread, used) -> {
-            double us = used.cpuNs() / 1e3 / warm.jobCount();
+        noteThreads(meter.sample().since(before), warm.jobCount());
+        note("jobs/s, warm", warm.jobsPerSecond());
+        if (measure == Measure.LOAD) {
+            besideReaders(region, loop, warm);
+        }
+        // A full collection shrinks the heap, so no window follows it without a warm-up.
+        long liveBytes = meter.liveBytes();
+        int keptCount = Math.max(1, warmUpCount / 4);
+        warmUp(region, loop, keptCount);
+        note("bytes of the leader's heap a batch job", (double) (meter.liveBytes() - liveBytes) / keptCount);
+        if (measure == Measure.LOAD) {
+            otherRequests(region);
+        }
+    }
+
+    private void noteThreads(ProcessorMeter.Sample used, long jobCount) {
+        used.byName().forEach((thread, usage) -> {
+            double us = usage.cpuNs() / 1e3 / jobCount;
             if (us >= THREAD_MIN_US) {
                 note("us of that on the leader's " + thread, us);
             }
         });
-        note("jobs/s, warm", warm.jobsPerSecond());
+        long busiestNs = used.threads().values().stream()
+                .mapToLong(thread -> thread.usage().cpuNs())
+                .max()
+                .orElseThrow();
+        note("jobs/s at which its busiest thread fills a processor (calculated)", 1e9 * jobCount / busiestNs);
+    }
+
+    private void besideReaders(RegionUnderLoad region, SubmissionLoop loop, SubmissionLoop.Result warm)
+            throws Exception {
 
         region.startReaders(SUBSCRIBERS, "/v1/event/stream");
         window(loop, CONNECTIONS);
