@@ -267,7 +267,9 @@ final class EngineServer implements ServerProgram.ServerProcess {
 
         @Override
         public void answered(JobKey job, PlanAnswer response) {
-            if (!concludedEarly.remove(job)) {
+            // A plan that the log declines is answered ahead of the earlier plan that still awaits its commit.
+            boolean isDeclined = response instanceof PlanAnswer.Unknown && plansInFlight.contains(job);
+            if (isDeclined || !concludedEarly.remove(job)) {
                 plansInFlight.remove(job);
             }
             world.write("server " + memberId, () -> "plan of " + job + ": " + response);
