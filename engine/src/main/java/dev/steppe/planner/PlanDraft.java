@@ -94,7 +94,9 @@ final class PlanDraft {
             stops.add(stop);
             Allocation stopped = existing(stop.id());
             free(stopped);
-            if (quota != null) {
+            if (quota != null && stop.lost()) {
+                quota.releaseLost(usageOf(stopped));
+            } else if (quota != null) {
                 quota.release(usageOf(stopped));
             }
         }

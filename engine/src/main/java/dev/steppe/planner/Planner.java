@@ -20,6 +20,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.PlanSize;
+import dev.steppe.model.placement.Usage;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.planner.Explanation.Counts;
@@ -310,9 +311,8 @@ public final class Planner {
             claims = ClaimFilter.of(all, job, position, search(), proposal);
             all.ended().forEach(search()::stop);
             if (quota != null) {
-                quota = all.future() != null
-                        ? null
-                        : quota.after(all.onQuota(quota.quota(), evaluation.job(), position));
+                Usage claimed = all.onQuota(quota.quota(), evaluation.job(), position);
+                quota = all.future() != null ? null : quota.behind(claimed, evaluation.type() == JobType.BATCH);
             }
         }
 

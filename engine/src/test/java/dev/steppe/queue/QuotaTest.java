@@ -193,6 +193,23 @@ final class QuotaTest {
     }
 
     @Test
+    void lostBatchWorkLeavesItsQuotaToTheJobThatHasReservedIt() {
+        world.register(node("lost", 100));
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        limitCores(8);
+        world.run(batch("sweep", 8, 1).withPriority(10), batch("web", 1, 3).withPriority(90));
+        world.register(node("n", 100));
+        world.settle();
+
+        QueueActions.lose("lost").apply(world);
+        world.settle();
+
+        assertEquals(
+                List.of(1, 5),
+                List.of(world.live("web").size(), world.live("sweep").size()));
+    }
+
+    @Test
     void aJobThatNoQuotaOrNoNodeCouldTakeReservesNoQuota() {
         world.register(node("n", 10));
         world.reserve(new ReservationConfig(0, true));

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 public final class QuotaBudget {
     private final String quota;
     private final QuotaLimit limit;
-    private final Usage before;
+    private Usage before;
     private Usage used;
+    private boolean yieldsLost;
 
     /** The budget of a plan that begins with {@code used}. */
     public QuotaBudget(String quota, QuotaLimit limit, Usage used) {
@@ -35,6 +36,19 @@ public final class QuotaBudget {
     /** The budget of a plan that begins after others have taken {@code taken}. */
     public QuotaBudget after(Usage taken) {
         return new QuotaBudget(quota, limit, used.plus(taken));
+    }
+
+    /** The same for a job behind others that have {@code claimed} so much, and that count on the end of batch work. */
+    public QuotaBudget behind(Usage claimed, boolean isBatch) {
+        QuotaBudget budget = after(claimed);
+        budget.yieldsLost = isBatch && !claimed.equals(Usage.NONE);
+        return budget;
+    }
+
+    /** The plan stops a lost allocation. Its replacement needs room if jobs ahead have counted on its end. */
+    public void releaseLost(Usage amounts) {
+        release(amounts);
+        before = yieldsLost ? before.minus(amounts) : before;
     }
 
     /** The plan places an allocation. */
