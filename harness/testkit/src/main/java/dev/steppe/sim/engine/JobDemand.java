@@ -18,6 +18,7 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -237,6 +238,37 @@ final class JobDemand {
             missing.addAll(Collections.nCopies(missingCount, group));
         }
         return isSettled && QuotaUsage.hasRoom(outlook, current.key().namespace(), missing);
+    }
+
+    /**
+     * Whether the job is a gang of two groups that fits in some arrangement. {@link #unusedNode} finds only gangs that
+     * fit in every order, so its failure proves nothing. The outlook must have no holds.
+     */
+    boolean hasArrangement(Outlook outlook) {
+        if (job == null || !job.spec().isGang() || job.spec().groups().size() != 2) {
+            return false;
+        }
+        TaskGroup first = job.spec().groups().get(0);
+        TaskGroup second = job.spec().groups().get(1);
+        int firstCount = Math.max(0, missingCount(first));
+        int secondCount = Math.max(0, missingCount(second));
+        long[] room = new long[firstCount + 1]; // for the second group, by the allocations of the first so far
+        Arrays.fill(room, 1, room.length, Long.MIN_VALUE);
+        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+            long[] before = room.clone();
+            for (int here = (int) Math.min(firstCount, fittingCount(job, first, ordinal, outlook)); here >= 0; here--) {
+                List<Outlook.Hold> placed = List.of(new Outlook.Hold(job.spec(), first, here, outlook));
+                Outlook.Load load = new Outlook.Load(outlook.nodes().stay(), placed);
+                long left = fittingCount(job, second, ordinal, new Outlook(view, load, load, Set.of()));
+                for (int sum = here; sum <= firstCount; sum++) {
+                    room[sum] = Math.max(room[sum], before[sum - here] + Math.min(left, secondCount));
+                }
+            }
+        }
+        List<TaskGroup> missing = new ArrayList<>(Collections.nCopies(firstCount, first));
+        missing.addAll(Collections.nCopies(secondCount, second));
+        return room[firstCount] >= secondCount
+                && QuotaUsage.hasRoom(outlook, job.key().namespace(), missing);
     }
 
     /** Whether a planner would place an allocation of the group's current version, if it found a node. */

@@ -86,8 +86,9 @@ final class OvertakingChecker {
             int count = 0;
             long sinceMs = view.logTimeMs();
             if (round != null && round.terms().equals(terms)) {
-                if (fitsBeside(
-                        row -> !isBatch(row) || (row.createIndex() > round.index() && !isBackfill(row, round)))) {
+                Predicate<Allocation> stay =
+                        row -> !isBatch(row) || (row.createIndex() > round.index() && !isBackfill(row, round));
+                if (fitsBeside(stay) || demand.hasArrangement(outlookBeside(stay))) {
                     return round;
                 }
                 Reservations reservations = new Reservations(view);
@@ -127,11 +128,15 @@ final class OvertakingChecker {
                     .orElse(view.logTimeMs());
         }
 
-        /** A job that lacks quota reserves that first, and nodes only afterwards. */
         private boolean fitsBeside(Predicate<Allocation> stay) {
+            return demand.unusedNode(outlookBeside(stay), view.logTimeMs()) != null;
+        }
+
+        /** A job that lacks quota reserves that first, and nodes only afterwards. */
+        private Outlook outlookBeside(Predicate<Allocation> stay) {
             Load load = new Load(stay, List.of());
             Load nodes = demand.hasQuota(view.logTimeMs()) ? load : new Load(row -> !isBatch(row), List.of());
-            return demand.unusedNode(new Outlook(view, nodes, load, Set.of()), view.logTimeMs()) != null;
+            return new Outlook(view, nodes, load, Set.of());
         }
 
         private boolean isBatch(Allocation row) {
