@@ -23,6 +23,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +71,7 @@ final class CapacityMatcher {
             read(waiter);
             waiter.demands.forEach(index::add);
         }
-        claims.offerAll(view);
+        claims.offer(0, view.nodeCount());
     }
 
     /** A node whose next demand is at {@code position} or behind it. */
@@ -94,7 +95,7 @@ final class CapacityMatcher {
         }
         quotas.onView(after);
         reservations.onView(after, haveNodesChanged);
-        Set<Waiter> affected = new LinkedHashSet<>();
+        Set<Waiter> affected = new LinkedHashSet<>(haveNodesChanged ? everywhere : Set.of());
         boolean areVolumesFreed = !mounting.isEmpty()
                 && !after.sharesSettingsWith(before)
                 && !after.volumes().equals(before.volumes());
@@ -123,9 +124,6 @@ final class CapacityMatcher {
         }
         if (areVolumesFreed) {
             affected.addAll(mounting);
-        }
-        if (haveNodesChanged) {
-            affected.addAll(everywhere);
         }
         affected.forEach(this::reread);
     }
@@ -165,7 +163,8 @@ final class CapacityMatcher {
         withdraw(waiter);
         read(waiter);
         for (Demand demand : waiter.demands) {
-            if (index.add(demand)) {
+            boolean mayUpdate = waiter.replaces() || updating.contains(waiter) || demand.isOnEveryNode();
+            if (index.add(demand) && (mayUpdate || quotas.admits(demand, null))) {
                 offerNodesFor(demand);
             }
         }
@@ -181,10 +180,9 @@ final class CapacityMatcher {
     void match(int lowestArrival, long nowMs) {
         reservations.notePriority(lowestArrival);
         reservations.settle(nowMs);
-        if (quotas.takeGrowth()) {
-            claims.offerAll(view);
-        }
+        int toOrdinal = quotas.takeGrowth() ? offerToQuotas(0) : 0;
         for (int ordinal = claims.nextOffered(); ordinal >= 0; ordinal = claims.nextOffered()) {
+            toOrdinal = ordinal + 1 == toOrdinal ? offerToQuotas(toOrdinal) : toOrdinal;
             boolean isReady = view.nodeAt(ordinal).isReady();
             if (!isReady || !claims.reservationsOn(ordinal).isEmpty()) {
                 wakeUpdatesOn(ordinal);
@@ -199,6 +197,19 @@ final class CapacityMatcher {
         if (!updating.isEmpty() || !toWake.isEmpty()) { // An idle duty cycle allocates nothing.
             wakeWithoutGrants();
         }
+    }
+
+    /** Offers ever more nodes while a quota has room for a waiter; returns the ordinal behind the last. */
+    private int offerToQuotas(int fromOrdinal) {
+        boolean isWanted = hasAdmitted(Objects::nonNull, QueuePosition.LAST);
+        int toOrdinal = isWanted ? Math.min(view.nodeCount(), 2 * fromOrdinal + 2) : fromOrdinal;
+        claims.offer(fromOrdinal, toOrdinal);
+        return toOrdinal;
+    }
+
+    private boolean hasAdmitted(Predicate<@Nullable String> isQuota, QueuePosition limit) {
+        return index.partitions().stream()
+                .anyMatch(name -> isQuota.test(view.quotaOf(name)) && index.hasAdmitted(name, limit, quotas));
     }
 
     private void wakeWithoutGrants() {
@@ -263,7 +274,7 @@ final class CapacityMatcher {
         return quota != null
                 && (claims.hasOffers()
                         || (!turns.isEmpty() && turns.peek().position().isBefore(position)))
-                && !index.isFirst(position, partition -> quota.equals(view.quotaOf(partition)));
+                && hasAdmitted(quota::equals, position);
     }
 
     /** Counts a granted allocation towards the share and the quota of its namespace; -1 takes it back. */
@@ -304,7 +315,7 @@ final class CapacityMatcher {
                             && size.memoryMb() <= view.freeMemoryMb(ordinal)
                             && size.diskMb() <= view.freeDiskMb(ordinal));
             if (mayFit && (feasibility == null || feasibility.meetsRequirements(ordinal))) {
-                claims.offer(ordinal);
+                claims.offer(ordinal, ordinal + 1);
             }
         }
     }

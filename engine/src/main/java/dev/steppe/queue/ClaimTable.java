@@ -12,8 +12,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class ClaimTable {
     private static final NodeClaim[] NO_CLAIMS = new NodeClaim[0];
 
-    private final TreeMap<Integer, List<Grant>> grants = new TreeMap<>();
-    private final TreeMap<Integer, List<Reservation>> reservations = new TreeMap<>();
+    private final Int2ObjectHashMap<List<Grant>> grants = new Int2ObjectHashMap<>(); // look-up only
+    private final Int2ObjectHashMap<List<Reservation>> reservations = new Int2ObjectHashMap<>(); // look-up only
     private final BitSet offered = new BitSet();
     private final BitSet changed = new BitSet(); // since the last snapshot
     private final long firstIndex;
@@ -71,12 +71,8 @@ final class ClaimTable {
         return Math.max(firstIndex, ordinal < freedIndexes.length ? freedIndexes[ordinal] : 0);
     }
 
-    void offer(int ordinal) {
-        offered.set(ordinal);
-    }
-
-    void offerAll(StateView view) {
-        offered.set(0, view.nodeCount());
+    void offer(int fromOrdinal, int toOrdinal) {
+        offered.set(fromOrdinal, toOrdinal);
     }
 
     boolean hasOffers() {
@@ -128,7 +124,7 @@ final class ClaimTable {
 
     /** Grants one more allocation of the demand. */
     void grant(int ordinal, Demand demand) {
-        List<Grant> onNode = grants.computeIfAbsent(ordinal, unused -> new ArrayList<>(1));
+        List<Grant> onNode = grants.computeIfAbsent(ordinal, (int unused) -> new ArrayList<>(1));
         if (onNode.isEmpty() || !onNode.get(onNode.size() - 1).demand.equals(demand)) {
             Grant grant = new Grant(ordinal, demand);
             onNode.add(grant);
@@ -189,7 +185,7 @@ final class ClaimTable {
                 .sorted(Comparator.comparing(Reservation::precedence, Precedence.ORDER))
                 .toList();
         if (!after.equals(reservationsOn(ordinal))) {
-            reservations.compute(ordinal, (unused, before) -> after.isEmpty() ? null : after);
+            reservations.compute(ordinal, (int unused, List<Reservation> before) -> after.isEmpty() ? null : after);
             touch(ordinal);
         }
     }

@@ -7,6 +7,8 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.NodeAmounts;
+import dev.steppe.queue.WaiterIndex.LaneKey;
+import dev.steppe.queue.WaiterIndex.ShapeKey;
 import dev.steppe.rank.score.GroupRequest;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +24,8 @@ final class Demand {
     /** Null if it is not known what the job needs: any node may help. */
     final @Nullable Needs needs;
 
-    final WaiterIndex.LaneKey lane;
-    final WaiterIndex.ShapeKey shape;
+    final LaneKey lane;
+    final ShapeKey shape;
     final int count;
     /** How many of its allocations have no grant. The index has the demand while this is not 0. */
     int ungrantedCount;
@@ -49,13 +51,7 @@ final class Demand {
         }
     }
 
-    Demand(
-            Waiter waiter,
-            int number,
-            @Nullable Needs needs,
-            WaiterIndex.LaneKey lane,
-            WaiterIndex.ShapeKey shape,
-            int count) {
+    Demand(Waiter waiter, int number, @Nullable Needs needs, LaneKey lane, ShapeKey shape, int count) {
         this.waiter = waiter;
         this.number = number;
         this.needs = needs;

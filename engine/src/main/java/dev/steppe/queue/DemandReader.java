@@ -127,17 +127,11 @@ final class DemandReader {
         long runMs = group.policies().maxRunDurationMs();
         // Jobs that run on every node ignore reservations, as if they ended at once.
         Size size = Size.of(group.resources(), job.type().isOnEveryNode() ? 0 : runMs == 0 ? Size.UNLIMITED : runMs);
-        return new Demand(
-                waiter,
-                number,
-                needs,
-                new WaiterIndex.LaneKey(
-                        partition,
-                        memo.requirements(job, group),
-                        usage.resources().coreCount(),
-                        reclaim),
-                new WaiterIndex.ShapeKey(size, distinction(needs, shortfall, view)),
-                unplaced.count());
+        int coreCount = usage.resources().coreCount();
+        WaiterIndex.LaneKey lane =
+                new WaiterIndex.LaneKey(partition, memo.requirements(job, group), coreCount, reclaim);
+        WaiterIndex.ShapeKey shape = new WaiterIndex.ShapeKey(size, distinction(needs, shortfall, view));
+        return new Demand(waiter, number, needs, lane, shape, unplaced.count());
     }
 
     /** What else decides whether the allocations can be placed; null = nothing. */

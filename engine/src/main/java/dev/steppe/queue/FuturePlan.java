@@ -207,9 +207,9 @@ final class FuturePlan {
             if (lack < 0 || !feasibility.meetsRequirements(ordinal)) {
                 continue;
             }
-            NodeAmounts reserved = sources.claims().reservedBefore(waiter, ordinal);
-            if (!reserved.equals(NodeAmounts.NONE)) {
-                isBehindOthers = true;
+            if (!sources.claims().reservationsOn(ordinal).isEmpty()) {
+                NodeAmounts reserved = sources.claims().reservedBefore(waiter, ordinal);
+                isBehindOthers |= !reserved.equals(NodeAmounts.NONE);
                 lack = lack(ordinal, needs.amounts().plus(reserved));
             }
             if (lack >= 0) {

@@ -33,7 +33,6 @@ public final class JobQueue {
     private @Nullable CapacityMatcher matcher;
     private @Nullable QueueView published;
     private int lowestArrival = Integer.MAX_VALUE;
-    private long visitedBefore;
 
     /**
      * {@code wake} receives the id of each blocked evaluation that is to be planned, and calls {@link #woken};
@@ -48,7 +47,7 @@ public final class JobQueue {
     public void reset(@Nullable StateView newView) {
         waiters.clear();
         view = newView;
-        dropMatcher();
+        matcher = null;
     }
 
     /** Follows the view that comes directly after the last one. Call it before reporting the view's evaluations. */
@@ -59,7 +58,7 @@ public final class JobQueue {
             return;
         }
         if (changesRules(before, after) || FreedNodes.isRenumbered(before, after)) {
-            dropMatcher();
+            matcher = null;
         } else {
             matcher.onView(before, after);
         }
@@ -99,7 +98,7 @@ public final class JobQueue {
     public void remove(JobKey job) {
         Waiter waiter = waiters.remove(job);
         if (waiters.isEmpty()) {
-            dropMatcher();
+            matcher = null;
         } else if (waiter != null && matcher != null) {
             matcher.leave(waiter);
         }
@@ -149,16 +148,6 @@ public final class JobQueue {
             published = new QueueView(current, matcher.claims(nowMs));
         }
         return published;
-    }
-
-    /** How many index entries the queue has considered: its cost, independent of the machine. */
-    public long visitedCount() {
-        return visitedBefore + (matcher == null ? 0 : matcher.visitedCount());
-    }
-
-    private void dropMatcher() {
-        visitedBefore = visitedCount();
-        matcher = null;
     }
 
     private static boolean changesRules(StateView before, StateView after) {

@@ -104,7 +104,7 @@ final class NodeOffering {
         return (reservations.isEmpty()
                         || spare(partition, reclaim, position, amounts.runMs())
                                 .covers(NodeAmounts.of(amounts.cpuMhz(), amounts.memoryMb(), amounts.diskMb())))
-                && (!reclaim.isNone() || quotas.isUnclaimed(partition, position, amounts));
+                && quotas.isUnclaimed(partition, reclaim, position, amounts);
     }
 
     /** Whether one more allocation of a demand whose requirements the node meets is worth a planner's attempt. */
@@ -122,7 +122,7 @@ final class NodeOffering {
         return room(lane.reclaim()).fits(needs)
                 && spare(lane.partition(), lane.reclaim(), demand.waiter.position, runMs)
                         .covers(needs.amounts().on(ordinal, view))
-                && quotas.admits(demand, needs, view.nodeAt(ordinal).node())
+                && quotas.admits(demand, view.nodeAt(ordinal).node())
                 && (!needs.isOnePerNode() || acceptsSibling(demand, needs))
                 && (!demand.isAllAtOnce() || !demand.waiter.grants.isEmpty() || mayAllFit(demand));
     }

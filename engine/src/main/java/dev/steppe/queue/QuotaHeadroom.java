@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What each quota has left for waiting jobs: its limit, less live allocations and claims. A quota that has kept a
- * demand from a node asks for all nodes to be offered again when its headroom grows. Owned by {@link JobQueue}.
+ * demand from a node asks for the nodes to be offered again when its headroom grows. Owned by {@link JobQueue}.
  */
 final class QuotaHeadroom {
     private final Map<String, Account> accounts = new TreeMap<>();
@@ -49,7 +49,7 @@ final class QuotaHeadroom {
         private long freedIndex;
         /** The view in which its usage last changed, as far as is known. */
         private long changedIndex = view.index();
-        /** Whether it may have kept a demand from a node since all nodes were offered. */
+        /** Whether it may have kept a demand from a node since it last grew. */
         private boolean hasRefused;
 
         Account(String name) {
@@ -116,7 +116,7 @@ final class QuotaHeadroom {
         }
     }
 
-    /** Whether all nodes have to be offered; true once for each growth. */
+    /** Whether nodes have to be offered; true once for each growth. */
     boolean takeGrowth() {
         boolean hasGrown = needsOffers;
         needsOffers = false;
@@ -124,8 +124,8 @@ final class QuotaHeadroom {
     }
 
     /** Whether the quota and the claims on it leave this much to a job of the namespace at {@code position}. */
-    boolean isUnclaimed(String namespace, QueuePosition position, Size amounts) {
-        Account account = accountOf(namespace);
+    boolean isUnclaimed(String namespace, ReclaimRule reclaim, QueuePosition position, Size amounts) {
+        Account account = reclaim.isNone() ? accountOf(namespace) : null;
         if (account == null) {
             return true;
         }
@@ -135,23 +135,24 @@ final class QuotaHeadroom {
         return fits;
     }
 
-    /** Whether the quota has room for one more allocation of the demand on {@code node}. */
-    boolean admits(Demand demand, Demand.Needs needs, Node node) {
+    /** Whether the quota has room for one more allocation of the demand on {@code node}; null = at best. */
+    boolean admits(Demand demand, @Nullable Node node) {
         Account account = accountOf(demand.waiter.job.namespace());
-        if (account == null) {
+        if (account == null || demand.needs == null) {
             return true;
         }
+        Usage need = node == null ? demand.leastUsage() : demand.needs.usage().on(node);
         QuotaBudget budget = account.budget(demand.waiter.job.namespace(), demand.waiter.position);
         if (demand.waiter.replaces()) {
             // Which of its allocations the planner would stop, only the reconciler knows.
             budget.release(liveUsage(demand.waiter));
         }
-        if (demand.lane.reclaim().priority() != 0 && !fits(demand, needs.usage().on(node), budget)) {
+        if (demand.lane.reclaim().priority() != 0 && !fits(demand, need, budget)) {
             budget.release(account.evictable.computeIfAbsent(
                     demand.lane.reclaim().priority(),
                     priority -> PreemptionSearch.evictableUsage(view, account.name, priority)));
         }
-        boolean fits = fits(demand, needs.usage().on(node), budget);
+        boolean fits = fits(demand, need, budget);
         account.hasRefused |= !fits;
         return fits;
     }

@@ -128,11 +128,8 @@ final class Shares {
      */
     void grant(Demand demand, int ordinal, int count) {
         if (!demand.isAllAtOnce()) {
-            add(
-                    demand.waiter.job.namespace(),
-                    ordinal,
-                    GRANTED,
-                    demand.leastUsage().times(count));
+            Usage granted = demand.leastUsage().times(count);
+            add(demand.waiter.job.namespace(), ordinal, GRANTED, granted);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.steppe.queue;
 import dev.steppe.planner.QueuePosition;
 import java.util.BitSet;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,6 +155,14 @@ final class SizeTree<T> {
             entry.refusedClasses = entry.refusedClasses == null ? new BitSet() : entry.refusedClasses;
             entry.refusedClasses.set(nodeClass);
         }
+    }
+
+    /** Whether a value below {@code top} passes the test; skips the subtrees that are not wanted. */
+    static <T> boolean hasAny(@Nullable Entry<T> top, Predicate<Entry<?>> wants, Predicate<T> test) {
+        if (top == null || !wants.test(top)) {
+            return false;
+        }
+        return top.value != null ? test.test(top.value) : hasAny(top.low, wants, test) || hasAny(top.high, wants, test);
     }
 
     private void link(@Nullable Entry<T> parent, Entry<T> child) {

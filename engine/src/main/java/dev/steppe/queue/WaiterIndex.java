@@ -88,13 +88,14 @@ final class WaiterIndex {
         return search.best;
     }
 
-    /** Whether no demand of the partitions that {@code isRival} accepts is ahead of {@code position}. */
-    boolean isFirst(QueuePosition position, Predicate<String> isRival) {
-        return partitions.entrySet().stream()
-                .noneMatch(partition -> isRival.test(partition.getKey())
-                        && Objects.requireNonNull(partition.getValue().root())
-                                .first()
-                                .isBefore(position));
+    /** Whether its quota has room for a demand of the partition that is ahead of {@code limit}, nodes aside. */
+    boolean hasAdmitted(String partition, QueuePosition limit, QuotaHeadroom quotas) {
+        Predicate<SizeTree.Entry<?>> isAhead = entry -> entry.first().isBefore(limit);
+        Predicate<Lane> test = lane -> SizeTree.hasAny(
+                lane.tree.root(),
+                isAhead.and(all -> quotas.isUnclaimed(partition, lane.key.reclaim(), all.first(), all.least())),
+                shape -> quotas.admits(shape.demands.first(), null));
+        return SizeTree.hasAny(Objects.requireNonNull(partitions.get(partition)).root(), isAhead, test);
     }
 
     /** How many tree entries all searches have considered: their cost, independent of the machine. */

@@ -18,7 +18,9 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.quota.QuotaLimit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -222,14 +224,48 @@ final class QueueOrderTest {
         }
         world.run(sized("last", 1_000, 1_000));
         world.end(world.live("small").get(0));
-        List<JobKey> woken = new ArrayList<>();
-        JobQueue queue =
-                new JobQueue(id -> woken.add(world.view().evaluation(id).job()), PluginChecks.installed());
-        queue.reset(world.view());
-        world.blocked().forEach(row -> queue.add(row, null, null, 0));
-        queue.dispatch(0);
-        assertEquals(List.of(JobKey.of("last")), woken);
-        return queue.visitedCount();
+        List<String> woken = new ArrayList<>();
+        CapacityMatcher matcher = matcherOf(world, woken);
+        assertEquals(List.of("last"), woken);
+        return matcher.visitedCount();
+    }
+
+    @Test
+    void offersNoMoreNodesThanTheRoomInAQuotaNeeds() {
+        assertEquals(visitsForOneEndUnderAQuota(20), visitsForOneEndUnderAQuota(400));
+    }
+
+    /** Ahead of the job that gets the room, one job is too large for the quota and another for every node. */
+    private static long visitsForOneEndUnderAQuota(int nodeCount) {
+        QueueWorld world = new QueueWorld();
+        world.register(
+                IntStream.range(0, nodeCount).mapToObj(i -> node("n" + i, 8)).toArray(Node[]::new));
+        world.write(Quota.TABLE.put("q", Quota.of(QuotaLimit.of(1_000, 0)), Command.ANY_INDEX));
+        world.write(Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX));
+        world.run(sized("first", 1_000, 100), sized("large", 2_000, 100), QueueWorld.in("other", batch("huge", 1, 9)));
+        world.run(sized("next", 1_000, 100), sized("last", 1_000, 100));
+        List<String> woken = new ArrayList<>();
+        CapacityMatcher matcher = matcherOf(world, woken);
+        long visitedBefore = matcher.visitedCount();
+        world.onEachView(matcher::onView);
+
+        world.end(world.live("first").get(0));
+        matcher.match(Integer.MAX_VALUE, 0);
+
+        assertEquals(List.of("next"), woken);
+        return matcher.visitedCount() - visitedBefore;
+    }
+
+    private static CapacityMatcher matcherOf(QueueWorld world, List<String> woken) {
+        Map<JobKey, Waiter> waiters = new TreeMap<>();
+        world.blocked().forEach(row -> waiters.put(row.job(), new Waiter(row, world.view(), 0)));
+        CapacityMatcher matcher = new CapacityMatcher(
+                world.view(),
+                waiters,
+                id -> woken.add(world.view().evaluation(id).job().id()),
+                PluginChecks.installed());
+        matcher.match(Integer.MAX_VALUE, 0);
+        return matcher;
     }
 
     private static Job sized(String id, int cpuMhz, int memoryMb) {
