@@ -15,9 +15,10 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class CommandCodec {
     private final PlanCodec plans = new PlanCodec();
-    private final SubmissionsCodec submissions = new SubmissionsCodec();
+    private final JobEncoder encoder = new JobEncoder();
+    private final SubmissionsCodec submissions = new SubmissionsCodec(encoder);
     private final CompactPlanCodec compactPlans = new CompactPlanCodec(plans);
-    private final CommandWriter writer = new CommandWriter(plans, compactPlans, submissions);
+    private final CommandWriter writer = new CommandWriter(encoder, plans, compactPlans, submissions);
     private final WireCursor cursor = new WireCursor();
     private final JobCodec jobs = new JobCodec();
 

@@ -46,12 +46,13 @@ final class CommandWriter {
     private final TextListWriter writer = new TextListWriter();
     private final ExpandableArrayBuffer nested = new ExpandableArrayBuffer();
     private final WireWriter values = new WireWriter(nested);
-    private final JobEncoder jobs = new JobEncoder();
+    private final JobEncoder jobs;
     private final PlanCodec plans;
     private final CompactPlanCodec compactPlans;
     private final SubmissionsCodec submissions;
 
-    CommandWriter(PlanCodec plans, CompactPlanCodec compactPlans, SubmissionsCodec submissions) {
+    CommandWriter(JobEncoder jobs, PlanCodec plans, CompactPlanCodec compactPlans, SubmissionsCodec submissions) {
+        this.jobs = jobs;
         this.plans = plans;
         this.compactPlans = compactPlans;
         this.submissions = submissions;

@@ -33,8 +33,11 @@ final class JobTemplates {
     private final CRC32C checksum = new CRC32C();
     private @Nullable Template[] templates = {};
 
+    /** The {@link #hash} of each template, so that a job like no other loads none of them from memory. */
+    private int[] hashes = {};
+
     /** By a hash of all its bytes, where the template of a job may be: most jobs then need no search for their meta. */
-    private short[] hints = {};
+    private int[] hints = {};
 
     /** Of the template that was found or kept last. */
     private int latestPlace;
@@ -73,15 +76,17 @@ final class JobTemplates {
         checksum.reset();
         checksum.update(bytes.byteArray(), 0, lengthBytes);
         int hint = (int) checksum.getValue() & (HINTS_MAX - 1);
-        Template likely = hints.length == 0 ? null : templates[hints[hint]];
+        int tag = (int) checksum.getValue() & -TEMPLATES_MAX; // A hint has it above the place.
+        boolean isHinted = hints.length > 0 && (hints[hint] & -TEMPLATES_MAX) == tag;
+        Template likely = isHinted ? templates[hints[hint] - tag] : null;
         if (likely != null && Arrays.equals(likely.bytes, 0, likely.bytes.length, bytes.byteArray(), 0, lengthBytes)) {
             return likely.job.instance(key, name, likely.job.meta());
         }
         Job job = takeRest(key, name, in.begin(bytes, 0, lengthBytes));
         in.end();
         if (templates.length > 0) {
-            hints = hints.length == 0 ? new short[HINTS_MAX] : hints;
-            hints[hint] = (short) latestPlace;
+            hints = hints.length == 0 ? new int[HINTS_MAX] : hints;
+            hints[hint] = tag + latestPlace;
         }
         return job;
     }
@@ -93,6 +98,7 @@ final class JobTemplates {
         }
         if (templates.length == 0) { // Most codecs never read a job.
             templates = new Template[TEMPLATES_MAX];
+            hashes = new int[TEMPLATES_MAX];
             rest = new byte[BYTES_MAX];
         }
         in.copyRest(rest);
@@ -102,12 +108,16 @@ final class JobTemplates {
         in.skipTexts(2 * in.count(2));
         int metaTo = in.offset() - startOffset;
 
-        int place = hash(metaFrom, metaTo, lengthBytes) & (TEMPLATES_MAX - 1);
+        int hash = hash(metaFrom, metaTo, lengthBytes);
+        int place = hash & (TEMPLATES_MAX - 1);
         for (int i = 0; i < PLACES; i++) {
             Template template = templates[place ^ i];
             if (template == null) {
                 place ^= i;
                 break;
+            }
+            if (hashes[place ^ i] != hash) {
+                continue;
             }
             boolean hasSameMeta = Arrays.equals(template.bytes, 0, template.bytes.length, rest, 0, lengthBytes);
             if (hasSameMeta
@@ -123,6 +133,7 @@ final class JobTemplates {
         }
         Job job = JobCodecs.takeRest(key, name, in.moveTo(startOffset));
         if (in.restBytes() == 0) {
+            hashes[place] = hash;
             keep(place, new Template(Arrays.copyOf(rest, lengthBytes), metaFrom, metaTo, job));
         }
         return job;

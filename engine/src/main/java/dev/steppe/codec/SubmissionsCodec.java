@@ -27,7 +27,7 @@ final class SubmissionsCodec {
     private static final int HAS_SOURCES = -1;
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final JobEncoder encoder = new JobEncoder();
+    private final JobEncoder encoder;
     private final WordTable names = new WordTable();
     private final JobTemplates templates = new JobTemplates(JobTemplates.LOG_KEPT_BYTES);
     private final WireWriter writer = new WireWriter(new UnsafeBuffer(new byte[0]));
@@ -46,6 +46,10 @@ final class SubmissionsCodec {
 
     private long[] latestHashes = new long[16];
     private int nextHash;
+
+    SubmissionsCodec(JobEncoder encoder) {
+        this.encoder = encoder;
+    }
 
     private void begin() {
         names.clear();

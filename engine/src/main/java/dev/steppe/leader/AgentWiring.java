@@ -259,7 +259,7 @@ public final class AgentWiring implements RoleListener {
                 new StateBudget(raft),
                 new EvaluationDispatcher(proposals, appendedViews, planners, environment));
         federation.admitBy(tasks);
-        RequestValidator validator = new RequestValidator(scheduling.entryMaxBytes());
+        RequestValidator validator = new RequestValidator(proposals.codec(), scheduling.entryMaxBytes());
         PendingRegistrations pending = new PendingRegistrations();
         RequestHandler handler =
                 new RequestHandler(region, validator, proposals, federation, tasks, pending, environment.wallClock());

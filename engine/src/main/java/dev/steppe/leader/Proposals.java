@@ -82,6 +82,11 @@ final class Proposals {
         return waiting.size() >= openMax;
     }
 
+    /** Encodes the commands; the owner may use it too. */
+    CommandCodec codec() {
+        return codec;
+    }
+
     /** Whether a command waits for the log to take it. */
     boolean isWaiting() {
         return !waiting.isEmpty();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * the leader agent.
  */
 final class RequestValidator {
-    private final CommandCodec codec = new CommandCodec();
+    private final CommandCodec codec;
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer(4_096);
     private final ValidJobs valid = new ValidJobs();
 
@@ -35,8 +35,12 @@ final class RequestValidator {
     private final int maxEntryBytes;
     private int checkedBytes;
 
-    /** {@code maxEntryBytes}: longest command that the log accepts. */
-    RequestValidator(int maxEntryBytes) {
+    /**
+     * @param codec that of the {@link Proposals}, which then keeps the bytes of a job's groups for its entry
+     * @param maxEntryBytes longest command that the log accepts
+     */
+    RequestValidator(CommandCodec codec, int maxEntryBytes) {
+        this.codec = codec;
         this.maxEntryBytes = maxEntryBytes;
     }
 

@@ -169,7 +169,7 @@ final class PlanningTermTest {
         FederationTasks federation = new FederationTasks("local", raft, alone, proposals, inbox, published);
         handler = new RequestHandler(
                 "local",
-                new RequestValidator(LIMITS.maxEntryBytes()),
+                new RequestValidator(proposals.codec(), LIMITS.maxEntryBytes()),
                 proposals,
                 federation,
                 tasks,

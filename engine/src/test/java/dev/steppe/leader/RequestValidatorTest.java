@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class RequestValidatorTest {
     private static final String LONG = "x".repeat(70_000);
 
-    private final RequestValidator validator = new RequestValidator(1 << 20);
+    private final RequestValidator validator = new RequestValidator(new CommandCodec(), 1 << 20);
     private final StateStore store = new StateStore();
     private final EngineFsm fsm = new EngineFsm(store, view -> {});
 
