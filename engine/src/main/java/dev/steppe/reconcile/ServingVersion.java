@@ -20,24 +20,27 @@ import org.jspecify.annotations.Nullable;
  * the surplus is stopped. A count of 0 stops the group at once, as there is nothing to try canaries for.
  */
 final class ServingVersion extends GroupStep {
-    private final List<Allocation.Origin> origins; // of all allocations of the group, each once
+    private final BitSet members;
     private long released = Long.MIN_VALUE; // not computed yet
     private int count = -1;
 
     /** {@code members}: all allocations of the group. */
     ServingVersion(GroupStep whole, BitSet members) {
         super(whole);
-        origins = members.stream().mapToObj(allocations::origin).distinct().toList();
+        this.members = members;
     }
 
-    /** The count of the serving version; that of the current version if no other one ran. */
+    /** The count of the serving version, else of the current one. Ignores ended allocations, which are collected. */
     int count() {
         if (count < 0) {
-            count = origins.stream()
+            count = members.stream()
+                    .filter(position -> !allocations.row(position).isTerminal())
+                    .mapToObj(allocations::origin)
                     .filter(origin -> !origin.canary() && !origin.isOf(job))
                     .sorted(Reconnection.BY_VERSION.reversed())
                     .flatMap(origin -> groupIn(input.versionOf(origin)).stream())
                     .findFirst()
+                    .or(() -> groupIn(versionFor(null)))
                     .orElse(group)
                     .count();
         }
@@ -132,7 +135,9 @@ final class ServingVersion extends GroupStep {
     /** The newest version that has allocations and whose group was updated without a deployment. */
     private long lastWithoutDeployments() {
         long createIndex = job.indexes().createIndex();
-        return origins.stream()
+        return members.stream()
+                .mapToObj(allocations::origin)
+                .distinct()
                 .filter(origin -> !origin.canary() && origin.jobCreateIndex() == createIndex)
                 .filter(origin -> groupIn(input.versionOf(origin))
                         .filter(own -> own.update().isNone())
