@@ -16,11 +16,9 @@ final class FreedNodes {
         }
         boolean isRenumbered = after.nodeCount() < before.nodeCount();
         for (int ordinal : after.journal().nodeOrdinals()) {
-            isRenumbered |= ordinal < Math.min(before.nodeCount(), after.nodeCount())
-                    && !before.nodeAt(ordinal)
-                            .node()
-                            .id()
-                            .equals(after.nodeAt(ordinal).node().id());
+            NodeRow old = ordinal < Math.min(before.nodeCount(), after.nodeCount()) ? before.nodeAt(ordinal) : null;
+            isRenumbered |= old != null
+                    && !old.node().id().equals(after.nodeAt(ordinal).node().id());
         }
         return isRenumbered;
     }

@@ -41,7 +41,6 @@ final class FuturePlan {
     private final Waiter waiter;
     private final StateView view;
     private final Sources sources;
-    private final Set<Integer> ownNodes;
     private final Map<Integer, NodeOutlook> outlooks = new HashMap<>(); // look-up only
     private boolean isBehindOthers;
 
@@ -55,11 +54,9 @@ final class FuturePlan {
     /** One planned allocation; {@code freed}: what the service allocation that it replaces has of a quota. */
     record Slot(int ordinal, String group, NodeAmounts amounts, Usage usage, Usage freed) {}
 
-    /** {@code ownNodes}: those that the waiter holds already, which it prefers. */
-    FuturePlan(Horizon horizon, Sources sources, Set<Integer> ownNodes) {
+    FuturePlan(Horizon horizon, Sources sources) {
         this.horizon = horizon;
         this.sources = sources;
-        this.ownNodes = ownNodes;
         waiter = horizon.waiter();
         view = horizon.view();
     }
@@ -213,7 +210,7 @@ final class FuturePlan {
                 lack = lack(ordinal, needs.amounts().plus(reserved));
             }
             if (lack >= 0) {
-                keys[keyCount++] = (ownNodes.contains(ordinal) ? 0 : lack + 1) << Integer.SIZE | ordinal;
+                keys[keyCount++] = (waiter.heldNodes.contains(ordinal) ? 0 : lack + 1) << Integer.SIZE | ordinal;
             }
         }
         Arrays.sort(keys, 0, keyCount);

@@ -80,6 +80,7 @@ final class Hold {
         startsMs.clear();
         startsMs.putAll(expectedMs);
         count = planned.size();
+        waiter.heldNodes = nodes();
         former.addAll(nodes());
         former.forEach(ordinal -> claim(ordinal, horizon));
         plannedCount = count;

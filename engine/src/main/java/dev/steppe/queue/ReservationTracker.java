@@ -338,8 +338,8 @@ final class ReservationTracker {
         for (Reach reach : Reach.values()) {
             if (slots.isEmpty() && mayCountOn(reach, member, nowMs)) {
                 member.reach = reach;
-                FuturePlan gain = new FuturePlan(horizonOf(member, true, nowMs), sources, member.hold.nodes());
-                FuturePlan any = new FuturePlan(horizonOf(member, false, nowMs), sources, member.hold.nodes());
+                FuturePlan gain = new FuturePlan(horizonOf(member, true, nowMs), sources);
+                FuturePlan any = new FuturePlan(horizonOf(member, false, nowMs), sources);
                 slots = gainsShare ? gain.slots(count) : slots;
                 boolean isBetter = slots.stream().anyMatch(slot -> kept.isEmpty() || kept.contains(slot.ordinal()));
                 slots = isBetter ? slots : any.slots(count);

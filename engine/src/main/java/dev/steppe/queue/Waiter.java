@@ -11,6 +11,7 @@ import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A job in the queue: its blocked evaluation, its demands and its claims. Owned by {@link JobQueue}. */
@@ -31,6 +32,9 @@ final class Waiter {
 
     List<Demand> demands = List.of();
     final List<ClaimTable.Grant> grants = new ArrayList<>();
+
+    /** The ordinals of its latest reservation, which the next one prefers, also after a change of the settings. */
+    Set<Integer> heldNodes = Set.of();
 
     /** Whether its evaluation is on its way to a planner or back. */
     boolean isWoken;

@@ -512,4 +512,21 @@ final class ReservationTest {
                 Job.batch("gang", apart).toBuilder().allAtOnce(true).build());
         assertEquals(Map.of("a1", "gang", "b1", "gang"), world.reservations());
     }
+
+    @Test
+    void keepsItsNodeThroughAChangeOfTheSettings() {
+        world.reserve(new ReservationConfig(0, true));
+        world.register(node("held", 4));
+        world.run(batch("first", 1, 4), batch("large", 1, 4));
+        world.register(node("nearer", 3));
+        world.run(batch("second", 1, 1));
+        world.register(node("nearer", 4));
+        world.settle();
+        assertEquals(Map.of("held", "large"), world.reservations());
+
+        world.write(QueueSettings.WEIGHTS.put("other", 2, Command.ANY_INDEX));
+        world.settle();
+
+        assertEquals(Map.of("held", "large"), world.reservations());
+    }
 }

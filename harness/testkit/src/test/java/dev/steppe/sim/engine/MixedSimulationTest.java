@@ -69,7 +69,7 @@ class MixedSimulationTest {
         assertClean(LongStream.of(
                 1713, 1820, 2051, 2149, 2371, 2604, 3799, 600361, 700123, 800437, 801743, 802128, 1000049, 1021192,
                 1030425, 1061835, 1100798, 1118004, 1120366, 1141180, 1159376, 1170903, 1181085, 1185908, 1190073,
-                1192795, 1192907, 1210178));
+                1192795, 1192907, 1210178, 1222023));
     }
 
     /** CI derives the property from the commit, so that each commit meets other histories. */
