@@ -38,9 +38,7 @@ final class NodeRoom {
         diskMb = view.freeDiskMb(ordinal);
         allocationCount = view.liveCountOn(ordinal);
         for (Allocation allocation : gone) {
-            if (!allocation.isTerminal()) {
-                add(allocation.resources(), 1);
-            }
+            add(allocation.resources(), allocation.isTerminal() ? 0 : 1);
         }
     }
 
@@ -77,26 +75,20 @@ final class NodeRoom {
     }
 
     private boolean mayBeHeld(int port) {
-        boolean mayBeHeld =
-                !taken.isEmpty() || view.shuttingDownCursorOn(ordinal).count() > 0;
-        for (AllocationCursor live = view.liveCursorOn(ordinal); !mayBeHeld && live.next(); ) {
-            mayBeHeld = live.holdsPort(port);
-        }
-        return mayBeHeld;
+        return !taken.isEmpty()
+                || view.shuttingDownCursorOn(ordinal).count() > 0
+                || view.liveCursorOn(ordinal).hasLive(live -> live.holdsPort(port));
     }
 
     private Occupancy occupancy() {
         Set<AllocationId> goneIds = gone.stream().map(Allocation::id).collect(Collectors.toSet()); // look-up only
         Occupancy occupancy = new Occupancy(node);
-        for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
-            Held held = live.held();
-            if (!held.isNone() && !goneIds.contains(live.id())) {
-                occupancy.take(held);
-            }
-        }
-        for (Allocation allocation : view.shuttingDownOn(ordinal)) {
-            if (!goneIds.contains(allocation.id())) {
-                occupancy.take(allocation.held());
+        for (AllocationCursor row : List.of(view.liveCursorOn(ordinal), view.shuttingDownCursorOn(ordinal))) {
+            while (row.next()) {
+                Held held = row.held();
+                if (!held.isNone() && !goneIds.contains(row.id())) {
+                    occupancy.take(held);
+                }
             }
         }
         taken.forEach(occupancy::take);

@@ -60,6 +60,9 @@ final class ReservationTracker {
     /** Each plan reads the columns of the whole fleet. */
     private static final int PLANS_PER_CYCLE = 16;
 
+    /** While all reservations may be missing: in a new queue, and when a job of a new lowest priority arrives. */
+    private static final int PLANS_AT_FIRST = 256;
+
     private final QueueSettings settings;
     private final FuturePlan.Sources sources;
     private final Map<WaiterIndex.LaneKey, Line> lines = new LinkedHashMap<>();
@@ -79,8 +82,8 @@ final class ReservationTracker {
     private long serviceStopMs;
     /** Whether the turns of the holders, or the room in their quotas, may have changed. */
     private boolean needsCheck;
-    /** At first far more than in later cycles: every node is about to be offered, and all reservations are missing. */
-    private int plansLeft = 16 * PLANS_PER_CYCLE;
+
+    private int plansLeft = PLANS_AT_FIRST;
 
     private static final class Line {
         private final WaiterIndex.LaneKey key;
@@ -170,6 +173,7 @@ final class ReservationTracker {
     void notePriority(int priority) {
         if (priority < lowestPriority) {
             lowestPriority = priority;
+            plansLeft = PLANS_AT_FIRST;
             unsettled.addAll(lines.values());
         }
     }
@@ -277,9 +281,8 @@ final class ReservationTracker {
 
     private void release(Member member) {
         if (member.hold.count() > 0 || member.hold.isSpent()) {
-            member.hold
-                    .take(List.of(), horizonOf(member, false, view.logTimeMs()))
-                    .forEach(outdated::set);
+            Horizon horizon = horizonOf(member, false, view.logTimeMs());
+            member.hold.take(List.of(), horizon).forEach(outdated::set);
         }
         member.hasPlanned = false;
     }
@@ -312,6 +315,7 @@ final class ReservationTracker {
     private @Nullable Member nextToPlan(Line line) {
         List<Member> holders = new ArrayList<>();
         Usage held = Usage.NONE;
+        Member next = null;
         for (Member member : line.candidates) {
             if ((sources.shares() == null && !member.outranks(lowestPriority))
                     || (holders.size() >= (member.isDue ? HOLDERS_WHEN_DUE : HOLDERS_PER_LINE)
@@ -319,11 +323,19 @@ final class ReservationTracker {
                 break;
             }
             holders.add(member);
+            next = next == null && !member.hasPlanned ? member : next;
             held = sources.shares() == null ? held : held.plus(member.waiter.usage());
         }
-        line.holders.stream().filter(former -> !holders.contains(former)).forEach(this::release);
+        line.holders.removeAll(holders);
+        for (Member former : line.holders) {
+            if (next != null && former.hold.count() > 0) {
+                holders.add(former); // The candidates that displace it may turn out to be unplaceable.
+            } else {
+                release(former);
+            }
+        }
         line.holders = holders;
-        return holders.stream().filter(member -> !member.hasPlanned).findFirst().orElse(null);
+        return next;
     }
 
     private void plan(Member member, long nowMs) {

@@ -529,4 +529,19 @@ final class ReservationTest {
 
         assertEquals(Map.of("held", "large"), world.reservations());
     }
+
+    /** More of them than plan in one duty cycle. */
+    @Test
+    void keepsItsNodeWhileJobsAheadFindAgainThatTheyCannotFit() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(node("n", 4));
+        world.run(batch("first", 1, 2));
+        IntStream.range(0, 16).forEach(i -> world.run(batch("huge" + i, 1, 9)));
+        world.run(batch("large", 1, 4), batch("small", 1, 1).withPriority(45));
+
+        world.pass(ReservationTracker.REVIEW_MS);
+        world.settle();
+
+        assertEquals(Set.of("first"), world.running());
+    }
 }
