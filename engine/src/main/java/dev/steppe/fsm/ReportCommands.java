@@ -73,10 +73,18 @@ final class ReportCommands {
         for (Command.ReportAllocations.Report report : command.reports()) {
             AllocationEdit row = entry.state().editAllocation(report.id());
             boolean isForClients = report.client() != ClientStatus.LOST && report.client() != ClientStatus.UNKNOWN;
-            if (isForClients && row != null && row.nodeId().equals(command.nodeId())) {
+            if (isForClients && row != null && row.nodeId().equals(command.nodeId()) && !isTooLate(row, report, node)) {
                 apply(row, report, node.status());
             }
         }
+    }
+
+    /** A node that was removed and has registered again awaits no earlier allocation, so only its end is recorded. */
+    private boolean isTooLate(AllocationCursor row, Command.ReportAllocations.Report report, NodeRow node) {
+        return row.isServerTerminal()
+                && node.createIndex() > row.createIndex()
+                && !report.client().isTerminal()
+                && entry.state().follows(ApplyRule.LEADERS_SWEEP_JOBS);
     }
 
     /** Transitions accumulate: a request never cancels an earlier one. */

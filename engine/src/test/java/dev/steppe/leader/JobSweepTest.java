@@ -310,4 +310,28 @@ final class JobSweepTest {
     private long sweptRowCount() {
         return region.server().meter().sweptRowCount();
     }
+
+    @Test
+    void isNotNeededByAnAllocationThatIsFirstReportedAfterItsNodeWasRemoved() {
+        region.write(submission(job("web", 1, 500)));
+        Allocation row = region.settle().allocationsOfJob(WEB).get(0);
+        region.write(new Command.StopJob(WEB));
+        region.settle();
+        region.write(new Command.SetNodeStatus(List.of("n1"), NodeStatus.DOWN));
+        region.write(new Command.PurgeNode("n1"));
+        register("n1");
+        region.settle();
+
+        Report started = new Report(row.id(), ClientStatus.RUNNING, Health.UNKNOWN);
+        region.write(new Command.ReportAllocations("n1", List.of(started)));
+        region.write(new Command.SetNodeStatus(List.of("n1"), NodeStatus.DOWN));
+        pass(10_000);
+
+        assertEquals(List.of(), repairs);
+        Report ended = new Report(row.id(), ClientStatus.COMPLETE, Health.UNKNOWN);
+        region.write(new Command.ReportAllocations("n1", List.of(ended)));
+        assertEquals(
+                ClientStatus.COMPLETE,
+                region.view().allocation(row.id()).status().client());
+    }
 }
