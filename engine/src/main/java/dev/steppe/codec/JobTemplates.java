@@ -76,7 +76,7 @@ final class JobTemplates {
         checksum.reset();
         checksum.update(bytes.byteArray(), 0, lengthBytes);
         int hint = (int) checksum.getValue() & (HINTS_MAX - 1);
-        int tag = (int) checksum.getValue() & -TEMPLATES_MAX; // A hint has it above the place.
+        int tag = (int) checksum.getValue() & -TEMPLATES_MAX; // A hint is this tag plus a place.
         boolean isHinted = hints.length > 0 && (hints[hint] & -TEMPLATES_MAX) == tag;
         Template likely = isHinted ? templates[hints[hint] - tag] : null;
         if (likely != null && Arrays.equals(likely.bytes, 0, likely.bytes.length, bytes.byteArray(), 0, lengthBytes)) {

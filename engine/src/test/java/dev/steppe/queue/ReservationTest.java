@@ -530,7 +530,7 @@ final class ReservationTest {
         assertEquals(Map.of("held", "large"), world.reservations());
     }
 
-    /** More of them than plan in one duty cycle. */
+    /** The huge jobs use up the plans of a duty cycle. */
     @Test
     void keepsItsNodeWhileJobsAheadFindAgainThatTheyCannotFit() {
         world.reserve(ReservationConfig.BY_PRIORITY);
