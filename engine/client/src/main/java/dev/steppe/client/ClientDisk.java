@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 public final class ClientDisk {
     private final ClientParts parts;
     private final AllocationTable allocations;
+    private final OpenCalls calls;
 
     /** What stands in the way of a request. */
     public enum Obstacle {
@@ -24,9 +25,10 @@ public final class ClientDisk {
         AWAITED
     }
 
-    ClientDisk(ClientParts parts, AllocationTable allocations) {
+    ClientDisk(ClientParts parts, AllocationTable allocations, OpenCalls calls) {
         this.parts = parts;
         this.allocations = allocations;
+        this.calls = calls;
     }
 
     /** The servers know that an allocation has ended: it may be deleted when its room is needed. */
@@ -113,6 +115,6 @@ public final class ClientDisk {
     }
 
     private <T> CompletionStage<T> onLoop(Supplier<CompletionStage<T>> action) {
-        return CompletableFuture.completedFuture(action).thenComposeAsync(Supplier::get, parts.loop());
+        return calls.track(CompletableFuture.completedFuture(action).thenComposeAsync(Supplier::get, parts.loop()));
     }
 }

@@ -64,6 +64,8 @@ public final class ClientRuntime implements AutoCloseable {
     /** For users' requests about tasks; a driver that hangs there must not occupy the workers. */
     private final Executor requests;
 
+    private final OpenCalls calls = new OpenCalls();
+
     private volatile Announcement announcement;
     /** What was found last; owned by the client's thread. */
     private @Nullable Node lastLook;
@@ -263,7 +265,7 @@ public final class ClientRuntime implements AutoCloseable {
     /** Collects ended allocations, and sends their data to replacements. */
     @Internal
     public ClientDisk disk() {
-        return new ClientDisk(parts, allocations);
+        return new ClientDisk(parts, allocations, calls);
     }
 
     /** Deletes an allocation's files and everything that is known of it, as soon as it has ended. */
@@ -362,28 +364,26 @@ public final class ClientRuntime implements AutoCloseable {
      */
     @Internal
     public CompletionStage<SortedMap<String, Measurement<TaskStats>>> measureTasks(AllocationId id) {
-        return call(() -> {
-                    Map<AllocationId, SortedMap<String, RunningTask>> running = allocations.running();
-                    return usage.tasks(
-                            running.getOrDefault(id, Collections.emptySortedMap()),
-                            running.values().stream()
-                                    .flatMap(tasks -> tasks.values().stream())
-                                    .toList());
-                })
-                .thenCompose(Function.identity());
+        return callAndAwait(() -> {
+            Map<AllocationId, SortedMap<String, RunningTask>> running = allocations.running();
+            return usage.tasks(
+                    running.getOrDefault(id, Collections.emptySortedMap()),
+                    running.values().stream()
+                            .flatMap(tasks -> tasks.values().stream())
+                            .toList());
+        });
     }
 
     /** All allocations, and what they and this machine have used lately; may take a few seconds. */
     @Internal
     public CompletionStage<ClientUsage> measureAll() {
-        return call(() -> usage.all(node(), allocations.list(), allocations.running()))
-                .thenCompose(Function.identity());
+        return callAndAwait(() -> usage.all(node(), allocations.list(), allocations.running()));
     }
 
     /** What this machine has used lately; may take half a second. */
     @Internal
     public CompletionStage<Measurement<MachineCounters>> measureMachine() {
-        return call(usage::machine).thenCompose(Function.identity());
+        return callAndAwait(usage::machine);
     }
 
     /** The latest responses of an allocation's checks. Reports have them as they were when a check last changed. */
@@ -463,14 +463,22 @@ public final class ClientRuntime implements AutoCloseable {
 
     /** Runs {@code action} on the client's thread, after all actions that have arrived so far. */
     <T> CompletionStage<T> call(Callable<T> action) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        loop.execute(() -> complete(result, action));
-        return result;
+        return submit(loop, action);
+    }
+
+    private <T> CompletionStage<T> callAndAwait(Callable<CompletionStage<T>> action) {
+        return calls.track(call(action).thenCompose(Function.identity()));
     }
 
     private <T> CompletionStage<T> work(Callable<T> action) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        requests.execute(() -> complete(result, action));
+        return submit(requests, action);
+    }
+
+    private <T> CompletionStage<T> submit(Executor executor, Callable<T> action) {
+        CompletableFuture<T> result = calls.track(new CompletableFuture<T>());
+        if (!result.isDone()) {
+            executor.execute(() -> complete(result, action));
+        }
         return result;
     }
 
@@ -482,10 +490,11 @@ public final class ClientRuntime implements AutoCloseable {
         }
     }
 
-    /** Ends the client, not its tasks. Waits a little for what its workers have begun. */
+    /** Ends the client, not its tasks. Waits a little for what its workers have begun; other calls fail. */
     @Override
     public void close() {
         machine.close();
+        calls.close();
         allocations.close();
         providers.close();
         parts.artifacts().close();

@@ -68,8 +68,11 @@ final class ClientFixture implements AutoCloseable {
     void restart(Runnable meanwhile) throws OperatingFault {
         client.close();
         reports.clear();
-        meanwhile.run();
-        client = ClientRuntime.open(config, NODE, reports);
+        try {
+            meanwhile.run();
+        } finally { // Only a running client ends the tasks of a failed test.
+            client = ClientRuntime.open(config, NODE, reports);
+        }
     }
 
     Path directory(AllocationId id) {
@@ -174,7 +177,7 @@ final class ClientFixture implements AutoCloseable {
         Eventually.holds(directory(id) + " is deleted", () -> !Files.exists(directory(id)));
     }
 
-    /** What a task has written so far. */
+    /** The log of a task. It lags behind a task that still runs. */
     String output(AllocationId id, String task) throws Exception {
         TaskLog log = client.log(id, task, false).toCompletableFuture().get();
         return new String(log.read(log.startOffset(), 1 << 20), StandardCharsets.UTF_8);

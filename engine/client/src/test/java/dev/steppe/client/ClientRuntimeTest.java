@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.steppe.client.docker.FakeEngine;
 import dev.steppe.model.job.Job;
@@ -13,7 +14,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,6 +129,27 @@ final class ClientRuntimeTest {
             }
             awaitDrivers(fixture, false);
             assertEquals(2, fixture.client().nodeChangeCount());
+        }
+    }
+
+    @Test
+    void callsFailWhenTheClientIsClosed(@TempDir Path directory) throws Exception {
+        List<CompletionStage<?>> calls = new ArrayList<>();
+        ClientRuntime client;
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            client = fixture.client();
+            calls.add(client.measureMachine()); // Waits for the clock, which stands still.
+        }
+        calls.add(client.allocations());
+        calls.add(client.addVolume("id", "name", ""));
+        calls.add(client.disk().collect(new AllocationId(1, 1)));
+
+        for (CompletionStage<?> call : calls) {
+            Exception fault = assertThrows(
+                    CompletionException.class, () -> call.toCompletableFuture().getNow(null));
+            assertEquals(
+                    "the client has ended; try again when it runs",
+                    fault.getCause().getMessage());
         }
     }
 }

@@ -164,7 +164,7 @@ final class ContainerClientTest {
             assertEquals(
                     "HTTP GET http://127.0.0.1:" + free + "/page: 200",
                     update.checks().get(0).output());
-            assertEquals("8080\n", fixture.output(id, "main"));
+            fixture.awaitOutput(id, "main", "8080\n");
         }
     }
 }

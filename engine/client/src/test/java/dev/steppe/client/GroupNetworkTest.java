@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import static dev.steppe.client.OwnNetwork.ADDRESS;
 import static dev.steppe.client.OwnNetwork.shell;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -252,6 +253,13 @@ final class GroupNetworkTest {
         Files.setPosixFilePermissions(plugin, PosixFilePermissions.fromString("rwx------"));
     }
 
+    /** Ends the task, its namespace and its rules. The leases stay, as those on a disk would. */
+    private static void reboot(Path directory, String pid) {
+        assertDoesNotThrow(
+                () -> shell("kill -9 " + pid + "; umount --lazy " + directory + "/client/networks/*/namespace;"
+                        + " /bin/busybox ip link delete own; iptables --wait -t nat -F; iptables --wait -t nat -X"));
+    }
+
     @Test
     @ExtendWith(OwnNetwork.class)
     void beginsAgainAfterAnInterruptedSetupAndAfterAReboot(@TempDir Path directory) throws Exception {
@@ -270,13 +278,8 @@ final class GroupNetworkTest {
             assertTrue(args.contains(";NOMAD_JOB_ID=shop;") && args.endsWith(";TASK=server"), args);
             assertFalse(leftovers(directory).contains("10.77.0.2"), "the first address is gone");
 
-            // A reboot ends tasks, namespaces and rules; this network's leases stand for those that are kept on a disk.
-            String pid = fixture.output(id, "server").strip();
-            fixture.restart(
-                    () -> Eventually.passes(
-                            () -> shell(
-                                    "kill -9 " + pid + "; umount " + directory
-                                            + "/client/networks/*/namespace; /bin/busybox ip link delete own; iptables -t nat -F; iptables -t nat -X")));
+            String pid = Eventually.value(() -> fixture.output(id, "server"), log -> log.endsWith("\n"));
+            fixture.restart(() -> reboot(directory, pid.strip()));
             fixture.confirm(id);
             fixture.advanceUntil(
                     60_000, () -> fixture.output(id, "server").lines().count(), count -> count == 2);
