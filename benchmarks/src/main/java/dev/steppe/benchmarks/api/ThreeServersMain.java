@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
             "latency: one connection to new servers without nodes.",
             "cost: 64 connections to Steppe, with the simulated nodes of the first program: cold and warm, by"
                     + " thread, and the heap. STEPPE_JAVA_OPTIONS=-XX:ActiveProcessorCount=32 gives the threads of a"
-                    + " large server.",
+                    + " large server. The heap of a job includes its events until their buffer is full: -Xmx1g there"
+                    + " makes the warm-up fill it.",
             "load: the same, and beside subscribers and filters, with services, and in bulk."
         },
         footer = "A batch job of one allocation with every field, and a service of three (batch.json and service.json"

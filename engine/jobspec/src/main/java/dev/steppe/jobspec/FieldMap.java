@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,18 @@ final class FieldMap extends AbstractMap<String, Json> {
             marks |= field.getValue() instanceof Json.Null ? 0 : markOf(field.getKey());
         }
         return marks;
+    }
+
+    /** The sum of {@code measure} over the values. */
+    static int sum(Map<String, Json> fields, ToIntFunction<Json> measure) {
+        if (!(fields instanceof FieldMap parsed)) {
+            return fields.values().stream().mapToInt(measure).sum();
+        }
+        int sum = 0;
+        for (int slot = 1; slot < parsed.slotCount; slot += 2) {
+            sum += measure.applyAsInt((Json) parsed.slots[slot]);
+        }
+        return sum;
     }
 
     /** Appends the field, unless the name has a value already, which is then returned. */

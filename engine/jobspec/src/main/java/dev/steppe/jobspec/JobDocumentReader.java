@@ -270,10 +270,7 @@ public final class JobDocumentReader {
     private static int objectCount(Json value) {
         int count = 0;
         if (value instanceof Json.Obj object) {
-            count++;
-            for (Json field : object.fields().values()) {
-                count += objectCount(field);
-            }
+            count = 1 + FieldMap.sum(object.fields(), JobDocumentReader::objectCount);
         } else if (value instanceof Json.Arr list) {
             for (Json item : list.items()) {
                 count += objectCount(item);
