@@ -5,6 +5,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
@@ -72,7 +73,7 @@ record ChangedNodes(List<NodeRow> nodes, List<Allocation> allocations) {
     private static boolean linksNodes(Job job) {
         return job.groups().stream()
                 .anyMatch(group -> PlacementConstraints.hasDistinctProperty(job, group)
-                        || !group.needs().volumes().isEmpty());
+                        || group.needs().volumes().stream().anyMatch(volume -> volume.kind() != VolumeAsk.Kind.HOST));
     }
 
     private static boolean isAtRest(JobVersion job, StateView view) {
