@@ -1,9 +1,9 @@
 package dev.steppe.client;
 
 import dev.steppe.base.OperatingFault;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -12,14 +12,15 @@ import java.util.concurrent.CompletionStage;
  * get a fault from here. Any thread.
  */
 final class OpenCalls {
-    private final Set<CompletableFuture<?>> results = new LinkedHashSet<>();
+    private final Map<Object, CompletableFuture<?>> results = new LinkedHashMap<>();
     private boolean isClosed;
 
     /** Returns {@code call}, which fails if the client is closed before it has a result. */
     <T> CompletableFuture<T> track(CompletionStage<T> call) {
         CompletableFuture<T> result = call.toCompletableFuture();
-        if (add(result)) {
-            CompletionStage<T> unused = result.whenComplete((value, fault) -> remove(result));
+        Object key = new Object();
+        if (add(key, result)) {
+            CompletionStage<T> unused = result.whenComplete((value, fault) -> remove(key));
         } else {
             fail(result);
         }
@@ -31,17 +32,17 @@ final class OpenCalls {
         List<CompletableFuture<?>> open;
         synchronized (this) {
             isClosed = true;
-            open = List.copyOf(results);
+            open = List.copyOf(results.values());
         }
         open.forEach(OpenCalls::fail);
     }
 
-    private synchronized boolean add(CompletableFuture<?> result) {
-        return !isClosed && results.add(result);
+    private synchronized boolean add(Object key, CompletableFuture<?> result) {
+        return !isClosed && results.put(key, result) == null;
     }
 
-    private synchronized void remove(CompletableFuture<?> result) {
-        results.remove(result);
+    private synchronized void remove(Object key) {
+        results.remove(key);
     }
 
     private static void fail(CompletableFuture<?> result) {
