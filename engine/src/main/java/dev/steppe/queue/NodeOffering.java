@@ -143,11 +143,19 @@ final class NodeOffering {
     }
 
     private boolean fleetHasRoomFor(Demand demand) {
+        Size size = demand.shape.amounts();
         long slotCount = 0;
         for (int node = 0; node < view.nodeCount() && slotCount < demand.count; node++) {
-            slotCount += demand.shape.amounts().slotsOn(node, view);
+            int byCpu = slots(view.freeCpuMhz(node), size.cpuMhz());
+            int byMemory = slots(view.freeMemoryMb(node), size.memoryMb());
+            slotCount += Math.min(Math.min(byCpu, byMemory), slots(view.freeDiskMb(node), size.diskMb()));
         }
         return slotCount >= demand.count;
+    }
+
+    /** How many allocations that need {@code amount} fit into {@code free}. */
+    private static int slots(int free, int amount) {
+        return free < amount ? 0 : amount == 0 ? Integer.MAX_VALUE : free / amount;
     }
 
     private boolean acceptsSibling(Demand demand, Demand.Needs needs) {

@@ -9,7 +9,7 @@ import dev.steppe.planner.Claims;
 import dev.steppe.planner.Precedence;
 import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.QuotaClaim;
-import dev.steppe.rank.preempt.EvictionIndex;
+import dev.steppe.rank.preempt.PreemptionSearch;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuotaHeadroom {
     private final Map<String, Account> accounts = new TreeMap<>();
-    private final EvictionIndex evictions;
     private final boolean hasShares;
     private StateView view;
     private boolean needsOffers;
@@ -89,8 +88,7 @@ final class QuotaHeadroom {
     }
 
     /** Valid until a quota or an assignment is written. */
-    QuotaHeadroom(StateView view, boolean hasShares, EvictionIndex evictions) {
-        this.evictions = evictions;
+    QuotaHeadroom(StateView view, boolean hasShares) {
         this.hasShares = hasShares;
         this.view = view;
     }
@@ -147,12 +145,12 @@ final class QuotaHeadroom {
         QuotaBudget budget = account.budget(demand.waiter.job.namespace(), demand.waiter.position);
         if (demand.waiter.replaces()) {
             // Which of its allocations the planner would stop, only the reconciler knows.
-            budget.release(view.cursorOfJob(demand.waiter.job).liveUsage(row -> true));
+            budget.release(liveUsage(demand.waiter));
         }
         if (demand.lane.reclaim().priority() != 0 && !fits(demand, need, budget)) {
             budget.release(account.evictable.computeIfAbsent(
                     demand.lane.reclaim().priority(),
-                    priority -> evictions.evictableUsage(view, account.name, priority)));
+                    priority -> PreemptionSearch.evictableUsage(view, account.name, priority)));
         }
         boolean fits = fits(demand, need, budget);
         account.hasRefused |= !fits;
@@ -271,6 +269,14 @@ final class QuotaHeadroom {
             snapshot = all;
         }
         return snapshot;
+    }
+
+    private Usage liveUsage(Waiter waiter) {
+        Usage sum = Usage.NONE;
+        for (AllocationCursor row = view.cursorOfJob(waiter.job); row.nextLive(row.position() + 1); ) {
+            sum = sum.plus(Usage.of(row.resources(), row.held()));
+        }
+        return sum;
     }
 
     private @Nullable Account accountOf(String namespace) {
