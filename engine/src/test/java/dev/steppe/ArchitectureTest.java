@@ -55,7 +55,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 rank.score       | DETERMINISTIC | model.* capacity state state.table
                 rank.fragment    | DETERMINISTIC | model.* capacity rank.score state state.proposal state.table
                 rank             | DETERMINISTIC | model.* capacity rank.fragment rank.score state state.proposal state.table
-                rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal
+                rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal state.table
                 api              | IO            | model.* feasible rank raft.api transport.tls
                 planner          | DETERMINISTIC | model.* capacity feasible keyvalue rank rank.preempt rank.score reconcile state state.proposal state.table
                 queue            | DETERMINISTIC | model.* capacity feasible keyvalue planner rank.preempt rank.score state state.table

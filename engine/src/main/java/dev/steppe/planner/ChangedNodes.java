@@ -1,10 +1,12 @@
 package dev.steppe.planner;
 
+import dev.steppe.feasible.PlacementConstraints;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
@@ -12,25 +14,33 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that has to be reconciled of a system job that was at rest when single nodes joined or went down, so that these
- * events cost the same in a fleet of any size. After every other event the job is reconciled wholly.
+ * All that has to be reconciled of a system job that was at rest when single nodes changed. A join or a loss costs the
+ * same in a fleet of any size; a node that returns also costs a search for its ended allocations among the job's rows.
+ * After every other event, and if one node's allocation may decide about another's, the job is reconciled wholly.
  *
- * @param nodes the new nodes, on which the job has no allocation, and the nodes that are down; by ordinal
- * @param allocations by id: the job's allocations that have not ended on these nodes, and a live allocation of the
- *     current version for each group, which tells the reconciler that the version runs already
+ * @param nodes by ordinal
+ * @param allocations by id: the job's allocations on these nodes, and a live allocation of the current version for each
+ *     group, which tells the reconciler that the version runs already
  */
 record ChangedNodes(List<NodeRow> nodes, List<Allocation> allocations) {
     /** The nodes that changed since the job's last evaluation was completed; null if anything else may be due. */
     static @Nullable ChangedNodes of(Evaluation evaluation, JobVersion job, StateView view) {
-        if (job.spec().type() != JobType.SYSTEM || job.stopped() || nodeOf(evaluation, job, view) == null) {
+        if (job.spec().type() != JobType.SYSTEM
+                || job.stopped()
+                || nodeOf(evaluation, view) == null
+                || linksNodes(job.spec())) {
             return null;
         }
         SortedMap<Integer, NodeRow> nodes = new TreeMap<>();
@@ -42,7 +52,7 @@ record ChangedNodes(List<NodeRow> nodes, List<Allocation> allocations) {
                         earlier.id() < evaluation.id() && earlier.failures().isEmpty() && isAtRest(job, view);
                 return wasAtRest ? withAllocations(List.copyOf(nodes.values()), job, view) : null;
             }
-            NodeRow node = nodeOf(earlier, job, view);
+            NodeRow node = nodeOf(earlier, view);
             if (node == null) {
                 return null;
             }
@@ -51,14 +61,19 @@ record ChangedNodes(List<NodeRow> nodes, List<Allocation> allocations) {
         return null;
     }
 
-    /** The node that the evaluation is about, if it is down or registered after the job's last plan; else null. */
-    private static @Nullable NodeRow nodeOf(Evaluation evaluation, JobVersion job, StateView view) {
-        NodeRow node = evaluation.trigger() == Evaluation.Trigger.NODE_UPDATE ? view.node(evaluation.nodeId()) : null;
-        boolean isNew = node != null
-                && node.createIndex() == evaluation.createIndex()
-                && node.createIndex()
-                        > Math.max(job.indexes().placementIndex(), job.indexes().jobModifyIndex());
-        return isNew || (node != null && node.status() == NodeStatus.DOWN) ? node : null;
+    /** The node whose change created the evaluation; null if it has another cause, or several. */
+    private static @Nullable NodeRow nodeOf(Evaluation evaluation, StateView view) {
+        return switch (evaluation.trigger()) {
+            case NODE_UPDATE, NODE_DRAIN -> view.node(evaluation.nodeId());
+            default -> null;
+        };
+    }
+
+    /** Whether the end of an allocation may make another node feasible. */
+    private static boolean linksNodes(Job job) {
+        return job.groups().stream()
+                .anyMatch(group -> PlacementConstraints.hasDistinctProperty(job, group)
+                        || group.needs().volumes().stream().anyMatch(volume -> volume.kind() != VolumeAsk.Kind.HOST));
     }
 
     private static boolean isAtRest(JobVersion job, StateView view) {
@@ -78,12 +93,32 @@ record ChangedNodes(List<NodeRow> nodes, List<Allocation> allocations) {
             }
             rows.add(cursor.record());
         }
+        Set<String> returned = new HashSet<>(); // look-up only
+        long plannedIndex =
+                Math.max(job.indexes().placementIndex(), job.indexes().jobModifyIndex());
+        Predicate<AllocationCursor> isOwn = row -> row.job().equals(job.key());
         for (NodeRow node : nodes) {
-            rows.addAll(
-                    view.liveCursorOn(node.ordinal()).records(row -> row.job().equals(job.key())));
-            rows.addAll(view.shuttingDownCursorOn(node.ordinal())
-                    .records(row -> row.job().equals(job.key())));
+            rows.addAll(view.liveCursorOn(node.ordinal()).records(isOwn));
+            rows.addAll(view.shuttingDownCursorOn(node.ordinal()).records(isOwn));
+            if (node.isReady() && node.createIndex() <= plannedIndex) {
+                returned.add(node.node().id());
+            }
         }
-        return new ChangedNodes(nodes, List.copyOf(rows));
+        if (!returned.isEmpty()) {
+            rows.addAll(view.cursorOfJob(job.key()).records(row -> returned.contains(row.nodeId())));
+        }
+        return rows.stream().anyMatch(row -> mayBeInUpdate(row, job, view))
+                ? null
+                : new ChangedNodes(nodes, List.copyOf(rows));
+    }
+
+    /** Whether the allocation may need a turn in an update, or have one: all nodes count towards that limit. */
+    private static boolean mayBeInUpdate(Allocation row, JobVersion job, StateView view) {
+        if (row.isTerminal()) {
+            NodeRow node = Objects.requireNonNull(view.node(row.nodeId()));
+            return !row.origin().isOf(job) && row.modifyIndex() > node.modifyIndex();
+        }
+        return !row.origin().isOf(job)
+                || (job.version() > 0 && row.status().client() == Allocation.ClientStatus.PENDING);
     }
 }

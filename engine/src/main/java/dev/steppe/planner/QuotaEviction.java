@@ -7,7 +7,6 @@ import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.rank.PlacementChoice;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Wish;
-import dev.steppe.rank.preempt.PreemptionSearch;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +42,8 @@ final class QuotaEviction {
             return choice;
         }
         // The quota does not allow the cores or devices of that node, whatever is evicted.
-        Usage evictable = PreemptionSearch.evictableUsage(
-                quota.view(), budget.quota(), request.version().spec().priority());
+        Usage evictable =
+                search.evictableUsage(budget.quota(), request.version().spec().priority());
         budget.release(evictable);
         search.forgetRefusals();
         PlacementChoice allowed = nodes.apply(terms);

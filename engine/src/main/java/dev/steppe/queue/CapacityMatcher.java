@@ -10,6 +10,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.QueuePosition;
+import dev.steppe.rank.preempt.EvictionIndex;
 import dev.steppe.rank.preempt.GangChanges;
 import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
@@ -34,6 +35,7 @@ final class CapacityMatcher {
     private final Map<JobKey, Waiter> waiters;
     private final LongConsumer wake;
     private final WaiterIndex index = new WaiterIndex();
+    private final EvictionIndex evictions = new EvictionIndex();
     private final ClaimTable claims;
     private final DemandReader reader;
     private final ReservationTracker reservations;
@@ -64,7 +66,7 @@ final class CapacityMatcher {
         claims = new ClaimTable(view.index());
         reader = new DemandReader(view, hasShares, checks);
         shares = hasShares ? new Shares(settings.weights(), view) : null;
-        quotas = new QuotaHeadroom(view, hasShares);
+        quotas = new QuotaHeadroom(view, hasShares, evictions);
         reservations = new ReservationTracker(settings, new FuturePlan.Sources(claims, quotas, reader, shares), view);
         for (Waiter waiter : waiters.values().stream().sorted(Waiter.ORDER).toList()) {
             waiter.grants.clear();
@@ -307,13 +309,13 @@ final class CapacityMatcher {
     /** Its planner may have worked on an older view, or was kept from nodes whose claims have ended since. */
     private void offerNodesFor(Demand demand) {
         Size size = demand.shape.amounts();
-        boolean needsFree = demand.lane.reclaim().isNone();
+        ReclaimRule reclaim = demand.lane.reclaim();
+        Predicate<AllocationCursor> isReplaced = live -> live.job().equals(reclaim.replaced());
         GroupFeasibility feasibility = demand.needs == null ? null : reader.feasibility(demand.needs, view);
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
-            boolean mayFit = !needsFree
-                    || (size.cpuMhz() <= view.freeCpuMhz(ordinal)
-                            && size.memoryMb() <= view.freeMemoryMb(ordinal)
-                            && size.diskMb() <= view.freeDiskMb(ordinal));
+            boolean mayFit = size.slotsOn(ordinal, view) > 0
+                    || (reclaim.priority() != 0 && evictions.mayEvictOn(ordinal, reclaim.priority(), view))
+                    || (reclaim.replaced() != null && view.liveCursorOn(ordinal).hasLive(isReplaced));
             if (mayFit && (feasibility == null || feasibility.meetsRequirements(ordinal))) {
                 claims.offer(ordinal, ordinal + 1);
             }

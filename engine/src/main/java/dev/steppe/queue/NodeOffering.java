@@ -143,19 +143,11 @@ final class NodeOffering {
     }
 
     private boolean fleetHasRoomFor(Demand demand) {
-        Size size = demand.shape.amounts();
         long slotCount = 0;
         for (int node = 0; node < view.nodeCount() && slotCount < demand.count; node++) {
-            int byCpu = slots(view.freeCpuMhz(node), size.cpuMhz());
-            int byMemory = slots(view.freeMemoryMb(node), size.memoryMb());
-            slotCount += Math.min(Math.min(byCpu, byMemory), slots(view.freeDiskMb(node), size.diskMb()));
+            slotCount += demand.shape.amounts().slotsOn(node, view);
         }
         return slotCount >= demand.count;
-    }
-
-    /** How many allocations that need {@code amount} fit into {@code free}. */
-    private static int slots(int free, int amount) {
-        return free < amount ? 0 : amount == 0 ? Integer.MAX_VALUE : free / amount;
     }
 
     private boolean acceptsSibling(Demand demand, Demand.Needs needs) {

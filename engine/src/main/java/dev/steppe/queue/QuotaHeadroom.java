@@ -9,7 +9,7 @@ import dev.steppe.planner.Claims;
 import dev.steppe.planner.Precedence;
 import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.QuotaClaim;
-import dev.steppe.rank.preempt.PreemptionSearch;
+import dev.steppe.rank.preempt.EvictionIndex;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuotaHeadroom {
     private final Map<String, Account> accounts = new TreeMap<>();
+    private final EvictionIndex evictions;
     private final boolean hasShares;
     private StateView view;
     private boolean needsOffers;
@@ -88,7 +89,8 @@ final class QuotaHeadroom {
     }
 
     /** Valid until a quota or an assignment is written. */
-    QuotaHeadroom(StateView view, boolean hasShares) {
+    QuotaHeadroom(StateView view, boolean hasShares, EvictionIndex evictions) {
+        this.evictions = evictions;
         this.hasShares = hasShares;
         this.view = view;
     }
@@ -145,12 +147,12 @@ final class QuotaHeadroom {
         QuotaBudget budget = account.budget(demand.waiter.job.namespace(), demand.waiter.position);
         if (demand.waiter.replaces()) {
             // Which of its allocations the planner would stop, only the reconciler knows.
-            budget.release(liveUsage(demand.waiter));
+            budget.release(view.cursorOfJob(demand.waiter.job).liveUsage(row -> true));
         }
         if (demand.lane.reclaim().priority() != 0 && !fits(demand, need, budget)) {
             budget.release(account.evictable.computeIfAbsent(
                     demand.lane.reclaim().priority(),
-                    priority -> PreemptionSearch.evictableUsage(view, account.name, priority)));
+                    priority -> evictions.evictableUsage(view, account.name, priority)));
         }
         boolean fits = fits(demand, need, budget);
         account.hasRefused |= !fits;
@@ -269,14 +271,6 @@ final class QuotaHeadroom {
             snapshot = all;
         }
         return snapshot;
-    }
-
-    private Usage liveUsage(Waiter waiter) {
-        Usage sum = Usage.NONE;
-        for (AllocationCursor row = view.cursorOfJob(waiter.job); row.nextLive(row.position() + 1); ) {
-            sum = sum.plus(Usage.of(row.resources(), row.held()));
-        }
-        return sum;
     }
 
     private @Nullable Account accountOf(String namespace) {

@@ -1,6 +1,7 @@
 package dev.steppe.queue;
 
 import dev.steppe.model.job.Resources;
+import dev.steppe.state.StateView;
 
 /**
  * The amounts of one allocation and how long it may run, or the most that a node has room for.
@@ -19,6 +20,16 @@ record Size(int cpuMhz, int memoryMb, int diskMb, long runMs) {
 
     boolean covers(Size other) {
         return cpuMhz >= other.cpuMhz && memoryMb >= other.memoryMb && diskMb >= other.diskMb && runMs >= other.runMs;
+    }
+
+    /** How many allocations of this size fit into the free amounts of the node. */
+    int slotsOn(int ordinal, StateView view) {
+        int count = Math.min(slots(view.freeCpuMhz(ordinal), cpuMhz), slots(view.freeMemoryMb(ordinal), memoryMb));
+        return count == 0 ? 0 : Math.min(count, slots(view.freeDiskMb(ordinal), diskMb));
+    }
+
+    private static int slots(int free, int amount) {
+        return free < amount ? 0 : amount == 0 ? Integer.MAX_VALUE : free / amount;
     }
 
     /** The smaller value in each dimension. */

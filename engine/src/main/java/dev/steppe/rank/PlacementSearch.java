@@ -132,6 +132,13 @@ public final class PlacementSearch {
         return placementChoice;
     }
 
+    /** See {@link VictimSearch#evictableUsage}. */
+    public Usage evictableUsage(String quota, int priority) {
+        return victimSearch == null
+                ? Usage.NONE
+                : victimSearch.evictableUsage(attempt().proposal().view(), quota, priority);
+    }
+
     /** See {@link VictimSearch#victimsUnder}; null if preemption is off. */
     public @Nullable List<Allocation> victimsUnder(
             QuotaBudget budget, Usage need, Wish request, List<Allocation> gone) {

@@ -5,9 +5,11 @@ import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.VictimTerm;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * {@code engine/docs/reference/preemption.md}. Results are cached until the node changes. Owned by the terms of the
  * group.
  *
- * <p>The least loss of the whole fleet decides, then the score of the node. A lower bound of the loss is known for
- * every node; victims are searched only where that bound can still win.
+ * <p>The least loss of the whole fleet decides, then the score of the node. Nodes are read in the order of their lowest
+ * priority, as far as that priority can win. Each gets a lower bound of its loss; victims are searched only where that
+ * bound can still win.
  */
 final class PreemptionSelector {
     private static final long UNKNOWN = -1;
@@ -85,38 +88,46 @@ final class PreemptionSelector {
      * nowhere.
      */
     int best(Wish request, NodeFilter filter, GroupTerms terms, NodeSearch nodes) {
-        long least = PreemptionLoss.NONE_HELP;
-        int first = NodeSearch.NONE;
-        for (int i = 0; i < losses.length; i++) {
-            if (losses[i] < least && isOption(i, filter, nodes)) {
-                first = boundOn(i, least, request) < least ? i : first;
-                least = Math.min(least, losses[i]);
-            }
-        }
-        if (first == NodeSearch.NONE) {
-            return first;
-        }
-        least = leastLoss(lossOn(first, request), request, filter, nodes);
-        int best = bestOf(least, request, filter, terms, nodes);
+        BitSet options = new BitSet();
+        long least = leastLoss(findOptions(request, filter, nodes, options), request, options);
+        int best = bestOf(least, request, options, terms, nodes);
         if (best == NodeSearch.NONE || lossOn(best, request) == least) {
             return best;
         }
-        for (int i = 0; i < losses.length; i++) {
-            if (losses[i] == least && isOption(i, filter, nodes)) {
+        for (int i = options.nextSetBit(0); i >= 0; i = options.nextSetBit(i + 1)) {
+            if (losses[i] == least) {
                 lossOn(i, request);
             }
         }
-        return bestOf(least, request, filter, terms, nodes);
+        return bestOf(least, request, options, terms, nodes);
+    }
+
+    /** Adds to {@code options} every node whose loss may be the least; returns the exact loss on a likely winner. */
+    private long findOptions(Wish request, NodeFilter filter, NodeSearch nodes, BitSet options) {
+        long known = PreemptionLoss.NONE_HELP;
+        for (Map.Entry<Integer, BitSet> tier : search.tiers(request, proposal).entrySet()) {
+            if (tier.getKey() > PreemptionLoss.highestPriority(known)) {
+                break;
+            }
+            int first = NodeSearch.NONE;
+            long least = known;
+            BitSet members = tier.getValue();
+            for (int i = members.nextSetBit(0); i >= 0; i = members.nextSetBit(i + 1)) {
+                if (losses[i] <= known && isOption(i, filter, nodes) && boundOn(i, request) <= known) {
+                    options.set(i);
+                    first = losses[i] < least ? i : first;
+                    least = Math.min(least, losses[i]);
+                }
+            }
+            known = first == NodeSearch.NONE ? known : Math.min(known, lossOn(first, request));
+        }
+        return known;
     }
 
     /** Searches victims where the bound is below {@code known}, the lowest bound first, which excludes most others. */
-    private long leastLoss(long known, Wish request, NodeFilter filter, NodeSearch nodes) {
+    private long leastLoss(long known, Wish request, BitSet options) {
         PriorityQueue<Integer> open = new PriorityQueue<>(Comparator.comparingLong(ordinal -> losses[ordinal]));
-        for (int i = 0; i < losses.length; i++) {
-            if (losses[i] < known && isOption(i, filter, nodes) && boundOn(i, known, request) < known) {
-                open.add(i);
-            }
-        }
+        options.stream().filter(ordinal -> losses[ordinal] < known).forEach(open::add);
         long least = known;
         while (!open.isEmpty() && losses[open.element()] < least) {
             least = Math.min(least, lossOn(open.remove(), request));
@@ -128,12 +139,9 @@ final class PreemptionSelector {
         return nodes.isEligible(ordinal) && filter.admits(ordinal, nodes.nodeClass(ordinal));
     }
 
-    /** A lower bound: from priorities alone, with a count of 0, if that is enough to exceed {@code limit}. */
-    private long boundOn(int ordinal, long limit, Wish request) {
+    /** A lower bound of the loss. */
+    private long boundOn(int ordinal, Wish request) {
         if (losses[ordinal] == UNKNOWN) {
-            losses[ordinal] = PreemptionLoss.of(search.priorityAtLeast(ordinal, proposal), 0, 0);
-        }
-        if (losses[ordinal] < limit && PreemptionLoss.count(losses[ordinal]) == 0) {
             losses[ordinal] = search.lossAtLeast(request, needs, ordinal, proposal);
         }
         return losses[ordinal];
@@ -151,7 +159,7 @@ final class PreemptionSelector {
     }
 
     /** The node with the highest score among those with this loss; the first among equals. */
-    private int bestOf(long loss, Wish request, NodeFilter filter, GroupTerms terms, NodeSearch nodes) {
+    private int bestOf(long loss, Wish request, BitSet options, GroupTerms terms, NodeSearch nodes) {
         if (loss == PreemptionLoss.NONE_HELP) {
             return NodeSearch.NONE;
         }
@@ -162,16 +170,14 @@ final class PreemptionSelector {
         int from = PreemptionLoss.amount(loss) >= 2 * requested ? 0 : nodes.nearFrom();
         int best = NodeSearch.NONE;
         int bestScore = NodeSearch.NO_OPTION;
-        for (int i = 0; i < losses.length; i++) {
-            int ordinal = (from + i) % losses.length;
-            boolean isEqual = losses[ordinal] == loss
-                    && isOption(ordinal, filter, nodes)
-                    && (!terms.isAboutDevices() || lossOn(ordinal, request) == loss);
+        for (int ordinal = options.nextSetBit(0); ordinal >= 0; ordinal = options.nextSetBit(ordinal + 1)) {
+            boolean isEqual = losses[ordinal] == loss && (!terms.isAboutDevices() || lossOn(ordinal, request) == loss);
             if (isEqual) {
                 // The device affinity term depends on which allocations are preempted.
                 Capacity capacity = capacities[ordinal];
                 int score = terms.scoreWithout(ordinal, capacity == null ? List.of() : capacity.gone(), term);
-                best = best == NodeSearch.NONE || score > bestScore ? ordinal : best;
+                boolean winsTie = score == bestScore && best < from && ordinal >= from;
+                best = best == NodeSearch.NONE || score > bestScore || winsTie ? ordinal : best;
                 bestScore = Math.max(score, bestScore);
             }
         }

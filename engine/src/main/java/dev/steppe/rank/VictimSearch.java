@@ -4,8 +4,11 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.rank.score.GroupRequest;
+import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
+import java.util.BitSet;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +17,13 @@ import org.jspecify.annotations.Nullable;
  * group.
  */
 public interface VictimSearch {
-    /** No victim on the node has a lower priority, whatever the request. Cheaper still than {@link #lossAtLeast}. */
-    int priorityAtLeast(int nodeOrdinal, ProposedState proposal);
+    /**
+     * The nodes that may have victims, by a priority below which they have none. A node may be in two tiers. Read-only.
+     */
+    SortedMap<Integer, BitSet> tiers(Wish request, ProposedState proposal);
+
+    /** The most that a job of this priority can free of the quota by preemption. */
+    Usage evictableUsage(StateView view, String quota, int priority);
 
     /**
      * A lower bound of the {@link PreemptionLoss} of {@link #victims}, much cheaper to compute;

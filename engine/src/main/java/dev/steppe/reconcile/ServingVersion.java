@@ -9,6 +9,7 @@ import dev.steppe.model.rollout.DeploymentStatus;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,18 +133,13 @@ final class ServingVersion extends GroupStep {
         return state != null && !state.canaries().isWaiting() && !(mayBeUnplanned && state.placedCount() == 0);
     }
 
-    /** The newest version that has allocations and whose group was updated without a deployment. */
+    /** The newest earlier version whose group is updated without a deployment; -1 if none is kept. */
     private long lastWithoutDeployments() {
-        long createIndex = job.indexes().createIndex();
-        return members.stream()
-                .mapToObj(allocations::origin)
-                .distinct()
-                .filter(origin -> !origin.canary() && origin.jobCreateIndex() == createIndex)
-                .filter(origin -> groupIn(input.versionOf(origin))
+        return LongStream.iterate(job.version() - 1, version -> version >= 0, version -> version - 1)
+                .filter(version -> groupIn(input.versions().version(version))
                         .filter(own -> own.update().isNone())
                         .isPresent())
-                .mapToLong(Allocation.Origin::jobVersion)
-                .filter(version -> version < job.version())
-                .reduce(-1, Math::max);
+                .findFirst()
+                .orElse(-1);
     }
 }

@@ -7,6 +7,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan.StopReason;
+import dev.steppe.model.placement.Usage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -153,5 +154,14 @@ public interface AllocationCursor {
             }
         }
         return records;
+    }
+
+    /** What the remaining live allocations that {@code filter} accepts take from a quota. Allocates. */
+    default Usage liveUsage(Predicate<AllocationCursor> filter) {
+        Usage sum = Usage.NONE;
+        while (nextLive(position() + 1)) {
+            sum = filter.test(this) ? sum.plus(Usage.of(resources(), held())) : sum;
+        }
+        return sum;
     }
 }

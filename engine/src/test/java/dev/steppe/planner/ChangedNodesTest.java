@@ -3,10 +3,14 @@ package dev.steppe.planner;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.steppe.command.Command;
+import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.state.StateView;
 import java.util.List;
@@ -14,9 +18,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * When a system job is reconciled only on new and lost nodes, and that the result is that of a whole reconciliation.
- */
+/** When a system job is reconciled only on changed nodes, and that the result is that of a whole reconciliation. */
 final class ChangedNodesTest {
     private static final Job AGENT = Job.of("agent", SteppedFleet.group("a", 1, 1), SteppedFleet.group("b", 2, 1))
             .withType(JobType.SYSTEM);
@@ -41,7 +43,11 @@ final class ChangedNodesTest {
     }
 
     private Evaluation newest() {
-        List<Evaluation> all = world.view().evaluationsOfJob(AGENT.key());
+        return newest(AGENT);
+    }
+
+    private Evaluation newest(Job job) {
+        List<Evaluation> all = world.view().evaluationsOfJob(job.key());
         return all.get(all.size() - 1);
     }
 
@@ -79,16 +85,51 @@ final class ChangedNodesTest {
     }
 
     @Test
-    void visitsAllNodesIfTheLostNodeIsBack() {
+    void visitsALostNodeThatIsBack() {
         world.status(NodeStatus.DOWN, "old-2");
         Evaluation ofLoss = newest();
         world.status(NodeStatus.READY, "old-2");
-        assertNull(visited(ofLoss));
+        assertEquals(List.of("old-2"), visited(ofLoss));
+    }
+
+    @Test
+    void replacesTheLostAllocationsOfANodeThatReturns() {
+        world.status(NodeStatus.DOWN, "old-2");
+        conclude(newest());
+        world.status(NodeStatus.READY, "old-2");
+
+        assertEquals(List.of("old-2"), visited(newest()));
+        conclude(newest());
+        assertEquals(
+                3,
+                world.live(AGENT.key()).stream()
+                        .filter(row -> row.previous() != null)
+                        .count());
+    }
+
+    @Test
+    void visitsNodesThatAreDisconnectedDrainedOrOpened() {
+        world.status(NodeStatus.DISCONNECTED, "old-2");
+        assertEquals(List.of("old-2"), visited(newest()));
+        for (NodeRow.Eligibility next : List.of(NodeRow.Eligibility.DRAINING, NodeRow.Eligibility.ELIGIBLE)) {
+            world.apply(new Command.SetEligibility(List.of("old-1"), next));
+            assertEquals(List.of("old-1", "old-2"), visited(newest()));
+        }
+    }
+
+    @Test
+    void visitsAllNodesIfTheNodeRunsAnOlderVersion() {
+        world.status(NodeStatus.DISCONNECTED, "old-2");
+        conclude(newest());
+        conclude(world.submit(AGENT.withPriority(60)));
+        world.status(NodeStatus.READY, "old-2");
+
+        assertNull(visited(newest()));
     }
 
     @Test
     void visitsAllNodesAfterAnEarlierEvent() {
-        world.status(NodeStatus.DISCONNECTED, "old-2");
+        world.requestEvaluation(AGENT.key());
         world.nodes(node("new"));
 
         assertNull(visited(newest()));
@@ -98,7 +139,7 @@ final class ChangedNodesTest {
     void visitsAllNodesAfterALaterEvent() {
         world.nodes(node("new"));
         Evaluation ofJoin = newest();
-        world.status(NodeStatus.DISCONNECTED, "old-2");
+        world.requestEvaluation(AGENT.key());
 
         assertNull(visited(ofJoin));
     }
@@ -111,11 +152,35 @@ final class ChangedNodesTest {
     }
 
     @Test
-    void visitsAllNodesIfAPlanOfTheEvaluationIsCommitted() {
+    void placesNothingTwiceIfAPlanOfTheEvaluationIsCommitted() {
         world.nodes(node("new"));
         world.commit(
                 Objects.requireNonNull(planner.attempt(newest(), world.view()).plan()));
 
-        assertNull(visited(newest()));
+        assertEquals(List.of("new"), visited(newest()));
+        assertNull(planner.attempt(newest(), world.view()).plan());
+    }
+
+    @Test
+    void visitsAllNodesIfALossFreesADistinctProperty() {
+        Constraint once = new Constraint("${node.datacenter}", Constraint.Operator.DISTINCT_PROPERTY, "1");
+        world.status(NodeStatus.DOWN, "old-1", "old-2");
+        world.nodes(node("first"));
+        Job job = Job.of("unique", SteppedFleet.group("a", 1, 1)).withType(JobType.SYSTEM).toBuilder()
+                .constraints(List.of(once))
+                .build();
+        conclude(world.submit(job));
+        world.heal(job.key());
+        world.nodes(
+                node("second"),
+                EngineWorld.node("elsewhere", "dc2", node("first").capacity()));
+        conclude(newest(job));
+
+        world.status(NodeStatus.DOWN, "first");
+        conclude(newest(job));
+
+        assertEquals(
+                List.of("elsewhere", "second"),
+                world.live(job.key()).stream().map(Allocation::nodeId).toList());
     }
 }

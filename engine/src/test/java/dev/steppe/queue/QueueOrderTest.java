@@ -256,6 +256,27 @@ final class QueueOrderTest {
         return matcher.visitedCount() - visitedBefore;
     }
 
+    @Test
+    void offersANewWaiterNoNodeOnWhichItCannotEvict() {
+        assertEquals(visitsForANewPreemptor(20), visitsForANewPreemptor(400));
+    }
+
+    private static long visitsForANewPreemptor(int nodeCount) {
+        QueueWorld world = new QueueWorld();
+        QueueActions.preempt(true, true).apply(world);
+        world.register(
+                IntStream.range(0, nodeCount).mapToObj(i -> node("n" + i, 1)).toArray(Node[]::new));
+        world.run(batch("full", nodeCount, 1));
+        CapacityMatcher matcher = matcherOf(world, new ArrayList<>());
+        world.onEachView(matcher::onView);
+        world.run(batch("next", 1, 1));
+
+        matcher.enter(new Waiter(world.blocked().get(0), world.view(), 0));
+        matcher.match(Integer.MAX_VALUE, 0);
+
+        return matcher.visitedCount();
+    }
+
     private static CapacityMatcher matcherOf(QueueWorld world, List<String> woken) {
         Map<JobKey, Waiter> waiters = new TreeMap<>();
         world.blocked().forEach(row -> waiters.put(row.job(), new Waiter(row, world.view(), 0)));

@@ -19,18 +19,18 @@ import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Searches victims by the rules of {@link Preemption}. Owned by one planner; caches the latest results. */
 public final class PreemptionSearch implements VictimSearch {
-    private static final int NODES_MIN = 1 << 10; // initial capacity
-
     private final NodeReader reader;
-    private @Nullable RankedAllocations[] ranked = new RankedAllocations[0]; // by node
+    private final EvictionIndex index = new EvictionIndex();
     private @Nullable GroupNeed lastNeed;
     private @Nullable ProposedNeighbours lastNeighbours;
     private @Nullable UnderQuota lastUnderQuota;
@@ -54,26 +54,25 @@ public final class PreemptionSearch implements VictimSearch {
         return job != null && job.spec().isGang() && view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE);
     }
 
-    /** The most that a job of this priority can free of the quota by preemption. Reads all live allocations. */
-    public static Usage evictableUsage(StateView view, String quota, int priority) {
-        Usage sum = Usage.NONE;
-        boolean mayEvict = priority > Preemption.PRIORITY_GAP && view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE);
-        for (int ordinal = 0; mayEvict && ordinal < view.nodeCount(); ordinal++) {
-            for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
-                if (quota.equals(view.quotaOf(live.job().namespace())) && isEvictable(live, priority, view)) {
-                    sum = sum.plus(Usage.of(live.resources(), live.held()));
-                }
-            }
-        }
-        return sum;
+    /** See {@link EvictionIndex#readCount}. */
+    long readCount() {
+        return index.readCount();
     }
 
     @Override
-    public int priorityAtLeast(int nodeOrdinal, ProposedState proposal) {
-        RankedAllocations known = nodeOrdinal < ranked.length ? ranked[nodeOrdinal] : null;
-        return known != null && !proposal.isChangedOn(nodeOrdinal) && known.areThoseOf(proposal.view(), nodeOrdinal)
-                ? known.lowestPriority()
-                : 0;
+    public Usage evictableUsage(StateView view, String quota, int priority) {
+        return index.evictableUsage(view, quota, priority);
+    }
+
+    @Override
+    public SortedMap<Integer, BitSet> tiers(Wish request, ProposedState proposal) {
+        JobVersion version = request.version();
+        SortedMap<Integer, BitSet> tiers =
+                new TreeMap<>(index.tiersFor(version.spec().priority(), proposal.view()));
+        BitSet unknown = proposal.nodesOfOtherJobs(version.key());
+        unknown.or(tiers.getOrDefault(0, unknown));
+        tiers.put(0, unknown);
+        return tiers;
     }
 
     @Override
@@ -84,7 +83,7 @@ public final class PreemptionSearch implements VictimSearch {
         }
         StateView view = proposal.view();
         Node node = view.nodeAt(nodeOrdinal).node();
-        RankedAllocations live = rankedOn(nodeOrdinal, node, proposal);
+        RankedAllocations live = index.on(nodeOrdinal, view);
         long[] lacking = needOf(request.group(), needs)
                 .lackingAtLeast(
                         node,
@@ -95,21 +94,13 @@ public final class PreemptionSearch implements VictimSearch {
         return live.lossAtLeast(lacking, request.version().spec().priority() - Preemption.PRIORITY_GAP);
     }
 
-    private RankedAllocations rankedOn(int ordinal, Node node, ProposedState proposal) {
-        if (ordinal >= ranked.length) {
-            ranked = Arrays.copyOf(ranked, Math.max(NODES_MIN, ordinal * 2));
-        }
-        RankedAllocations known = ranked[ordinal];
-        if (known == null || !known.isValidFor(proposal.view(), ordinal, node)) {
-            known = new RankedAllocations(proposal.view(), ordinal);
-            ranked[ordinal] = known;
-        }
-        return known;
-    }
-
     @Override
     public @Nullable Victims victims(Wish request, GroupRequest needs, int nodeOrdinal, ProposedState proposal) {
-        return preemptionOn(request, needs, nodeOrdinal, proposal).victims();
+        int priorityMax = request.version().spec().priority() - Preemption.PRIORITY_GAP;
+        return proposal.isChangedOn(nodeOrdinal)
+                        || index.on(nodeOrdinal, proposal.view()).hasAnyUpTo(priorityMax)
+                ? preemptionOn(request, needs, nodeOrdinal, proposal).victims()
+                : null;
     }
 
     private NodePreemption preemptionOn(Wish request, GroupRequest needs, int nodeOrdinal, ProposedState proposal) {
@@ -152,11 +143,9 @@ public final class PreemptionSearch implements VictimSearch {
         }
         StateView view = proposal.view();
         List<Allocation> live = new ArrayList<>();
-        for (int i = 0; i < view.nodeCount(); i++) {
-            if (rankedOn(i, view.nodeAt(i).node(), proposal).hasAnyUpTo(priority - Preemption.PRIORITY_GAP)) {
-                live.addAll(view.liveCursorOn(i)
-                        .records(row -> quota.equals(view.quotaOf(row.job().namespace()))));
-            }
+        for (int ordinal : index.nodesFor(priority, view).stream().toArray()) {
+            live.addAll(view.liveCursorOn(ordinal)
+                    .records(row -> quota.equals(view.quotaOf(row.job().namespace()))));
         }
         ProposedNeighbours neighbours = neighboursIn(proposal);
         QuotaPreemption search =

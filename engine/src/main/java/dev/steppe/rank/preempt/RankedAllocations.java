@@ -27,7 +27,7 @@ final class RankedAllocations {
     private final Node node;
     private final Object live; // see StateView.liveMarkOn
     private final Allocation.Origin[] origins; // in the order of the view
-    private final boolean isLongRunning;
+    private final boolean hasFixedPriorities;
     private final int count;
     private final int lowestPriority; // also in the numbers, which most nodes then need not load
     /** By column, then by allocation. One array, since a search reads those of all nodes. */
@@ -58,7 +58,7 @@ final class RankedAllocations {
             origins[row.position()] = origin;
             order[row.position()] = priority << Integer.SIZE | row.position();
         }
-        isLongRunning = areVersionsKept;
+        hasFixedPriorities = areVersionsKept;
         Arrays.sort(order);
         numbers = new int[(HOLDS_PARTS + 1) * count];
         for (int i = 0; i < count; i++) {
@@ -87,14 +87,11 @@ final class RankedAllocations {
         return numbers[column * count + rank];
     }
 
-    @SuppressWarnings("ReferenceEquality") // A node that was registered again is another object.
-    boolean isValidFor(StateView view, int nodeOrdinal, Node now) {
-        return node == now && areThoseOf(view, nodeOrdinal);
-    }
-
     /** Whether the node still has these allocations; one whose version was deleted may have another priority now. */
-    boolean areThoseOf(StateView view, int nodeOrdinal) {
-        boolean isValid = isLongRunning && live == view.liveMarkOn(nodeOrdinal);
+    @SuppressWarnings("ReferenceEquality") // A node that was registered again is another object.
+    boolean isValidFor(StateView view, int nodeOrdinal) {
+        boolean isValid =
+                hasFixedPriorities && node == view.nodeAt(nodeOrdinal).node() && live == view.liveMarkOn(nodeOrdinal);
         if (isValid && originChangeCount != view.originChangeCount()) {
             isValid = hasOrigins(view.liveCursorOn(nodeOrdinal));
             originChangeCount = isValid ? view.originChangeCount() : originChangeCount;
@@ -121,9 +118,9 @@ final class RankedAllocations {
         return freeDevices;
     }
 
-    /** 0 if there are no allocations. */
-    int lowestPriority() {
-        return lowestPriority;
+    /** The lowest priority; 0 if that may change while the node does not. */
+    int priorityAtLeast() {
+        return hasFixedPriorities ? lowestPriority : 0;
     }
 
     /** Whether some allocation has at most this priority. */

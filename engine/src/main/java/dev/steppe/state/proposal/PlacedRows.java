@@ -9,6 +9,7 @@ import dev.steppe.model.placement.Held;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -175,6 +176,17 @@ final class PlacedRows {
             placedCount += link.isPlaced() ? 1 : 0;
         }
         return placedCount;
+    }
+
+    BitSet nodesOfOtherJobs(JobKey job) {
+        BitSet nodes = new BitSet();
+        for (Range range = last; range != null; range = range.before) {
+            int otherCount = range.source.kind(range.firstRow).job().equals(job) ? 0 : range.count;
+            for (int offset = 0; offset < otherCount; offset++) {
+                nodes.set(range.source.nodeOrdinal(range.firstRow + offset));
+            }
+        }
+        return nodes;
     }
 
     /** Appends the allocations on the node to {@code live}. */

@@ -10,6 +10,7 @@ import dev.steppe.model.placement.Held;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -163,6 +164,11 @@ public final class ProposedState implements ProposedRows {
     /** Number of allocations that would be live on the node. */
     public int liveCountOn(int nodeOrdinal) {
         return view.liveCountOn(nodeOrdinal) + placed.countOn(nodeOrdinal) - stoppedCountOn(nodeOrdinal);
+    }
+
+    /** The nodes on which allocations of other jobs than {@code job} were placed, withdrawn ones too. A new set. */
+    public BitSet nodesOfOtherJobs(JobKey job) {
+        return placed.nodesOfOtherJobs(job);
     }
 
     /** Whether the plan places or stops anything on the node. */

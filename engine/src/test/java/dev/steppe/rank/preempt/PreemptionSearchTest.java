@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 /** Preemption through {@link dev.steppe.rank.PlacementSearch}, on real views. */
 final class PreemptionSearchTest {
     private final StateStore store = new StateStore();
-    private final PlacementSearch search = new PlacementSearch(
-            Shard.WHOLE, Neighbourhood.READING, new PreemptionSearch(Neighbourhood.READING), List.of());
+    private final PreemptionSearch victims = new PreemptionSearch(Neighbourhood.READING);
+    private final PlacementSearch search = new PlacementSearch(Shard.WHOLE, Neighbourhood.READING, victims, List.of());
     private long sequence;
 
     private static JobVersion job(String id, int priority, Task task, NetworkAsk network) {
@@ -140,5 +140,31 @@ final class PreemptionSearchTest {
         assertEquals(List.of(holder), placementChoice.victims());
         assertEquals(80, placementChoice.held().ports().get(0).number());
         assertNull(choose(job("asker", 59, task(100), http), true), "nine are not enough");
+    }
+
+    @Test
+    void readsNoNodeWhosePrioritiesCannotWin() {
+        assertEquals(new PreemptionSearchTest().readsOfAnEviction(10), readsOfAnEviction(1_000));
+    }
+
+    /** All nodes have victims, and one node gets a less important victim after the first search. */
+    private long readsOfAnEviction(int nodeCount) {
+        store.tx().putJob(job("low", 20, task(500), NetworkAsk.NONE));
+        store.tx().putJob(job("middle", 50, task(500), NetworkAsk.NONE));
+        for (int i = 0; i < nodeCount; i++) {
+            node("n" + i);
+            lives("middle", "n" + i, i == 7 ? 400 : 900, Held.NONE);
+        }
+        search.show(new ProposedState(store.commit(2, 2)));
+        assertNotNull(choose(job("first", 100, task(800), NetworkAsk.NONE), true));
+        Allocation cheapest = lives("low", "n7", 500, Held.NONE);
+        search.show(new ProposedState(store.commit(3, 3)));
+        long readBefore = victims.readCount();
+
+        assertNull(choose(job("modest", 29, task(500), NetworkAsk.NONE), true));
+        assertEquals(
+                List.of(cheapest),
+                choose(job("urgent", 100, task(500), NetworkAsk.NONE), true).victims());
+        return victims.readCount() - readBefore;
     }
 }

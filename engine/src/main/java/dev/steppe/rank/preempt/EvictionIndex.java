@@ -1,0 +1,129 @@
+package dev.steppe.rank.preempt;
+
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.placement.Usage;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import dev.steppe.state.table.NodeChanges;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.agrona.collections.IntArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The nodes by the lowest priority of their live allocations, so that preemption reads no node on which it cannot
+ * evict. Each query first catches up with its view, by reading the nodes that changed; after an update in place, which
+ * may change a priority and names no node, it compares all nodes. Owned by one thread.
+ */
+public final class EvictionIndex {
+    private static final int EMPTY = Integer.MAX_VALUE;
+
+    private final NavigableMap<Integer, BitSet> byPriority = new TreeMap<>();
+    /** By node, its key in {@link #byPriority}, or {@link #EMPTY}. */
+    private final IntArrayList keys = new IntArrayList();
+
+    private final IntArrayList changed = new IntArrayList();
+    private @Nullable RankedAllocations[] ranked = {}; // by node
+    private @Nullable NodeChanges shown;
+    private long shownIndex;
+    private long originChangeCount;
+    private long readCount;
+
+    /** An index that has seen no view. */
+    public EvictionIndex() {}
+
+    /** False only if a job of this priority can evict nothing on the node. */
+    public boolean mayEvictOn(int ordinal, int priority, StateView view) {
+        show(view);
+        return keys.getInt(ordinal) <= priority - Preemption.PRIORITY_GAP;
+    }
+
+    /** The most that a job of this priority can free of the quota by preemption. */
+    public Usage evictableUsage(StateView view, String quota, int priority) {
+        Predicate<AllocationCursor> isVictim =
+                live -> quota.equals(view.quotaOf(live.job().namespace()))
+                        && PreemptionSearch.isEvictable(live, priority, view);
+        Usage sum = Usage.NONE;
+        BitSet nodes = view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE) ? nodesFor(priority, view) : new BitSet();
+        for (int ordinal = nodes.nextSetBit(0); ordinal >= 0; ordinal = nodes.nextSetBit(ordinal + 1)) {
+            sum = sum.plus(view.liveCursorOn(ordinal).liveUsage(isVictim));
+        }
+        return sum;
+    }
+
+    /** The nodes on which a job of this priority may evict. */
+    BitSet nodesFor(int priority, StateView view) {
+        BitSet nodes = new BitSet();
+        tiersFor(priority, view).values().forEach(nodes::or);
+        return nodes;
+    }
+
+    /** The same by their lowest priority. Read-only, and valid until the next query. */
+    SortedMap<Integer, BitSet> tiersFor(int priority, StateView view) {
+        show(view);
+        return byPriority.headMap(priority - Preemption.PRIORITY_GAP, true);
+    }
+
+    /** The allocations of one node. Reads no other node. */
+    RankedAllocations on(int ordinal, StateView view) {
+        readCount++;
+        if (ordinal >= ranked.length) {
+            ranked = Arrays.copyOf(ranked, 2 * view.nodeCount());
+        }
+        RankedAllocations known = ranked[ordinal];
+        if (known == null || !known.isValidFor(view, ordinal)) {
+            known = new RankedAllocations(view, ordinal);
+            ranked[ordinal] = known;
+        }
+        return known;
+    }
+
+    /** How often a node was read: the cost of all queries, independent of the machine. */
+    long readCount() {
+        return readCount;
+    }
+
+    private void show(StateView view) {
+        NodeChanges before = shown;
+        NodeChanges now = view.nodes().changes();
+        if (now == before && view.index() == shownIndex) {
+            return;
+        }
+        changed.clear();
+        boolean isListed =
+                before != null && originChangeCount == view.originChangeCount() && now.addSince(before, changed);
+        shown = now;
+        shownIndex = view.index();
+        originChangeCount = view.originChangeCount();
+        while (keys.size() > view.nodeCount()) {
+            move(keys.size() - 1, EMPTY);
+            keys.popInt();
+        }
+        while (keys.size() < view.nodeCount()) {
+            keys.addInt(EMPTY);
+        }
+        int count = isListed ? changed.size() / NodeChanges.FIELD_COUNT : keys.size();
+        for (int i = 0; i < count; i++) {
+            int ordinal = isListed ? changed.getInt(i * NodeChanges.FIELD_COUNT) : i;
+            if (ordinal < keys.size()) {
+                move(
+                        ordinal,
+                        view.liveCountOn(ordinal) == 0
+                                ? EMPTY
+                                : on(ordinal, view).priorityAtLeast());
+            }
+        }
+    }
+
+    private void move(int ordinal, int key) {
+        int former = keys.setInt(ordinal, key);
+        if (former != key) {
+            byPriority.computeIfAbsent(former, unused -> new BitSet()).clear(ordinal);
+            byPriority.computeIfAbsent(key, unused -> new BitSet()).set(ordinal);
+        }
+    }
+}
