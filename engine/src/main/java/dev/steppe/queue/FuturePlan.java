@@ -15,6 +15,7 @@ import dev.steppe.state.StateView;
 import dev.steppe.state.table.NodeColumns;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -90,7 +91,7 @@ final class FuturePlan {
         Map<Integer, NodeAmounts> best = new LinkedHashMap<>(); // what should come free on each node
         Set<Integer> others = new LinkedHashSet<>();
         for (Demand demand : waiter.demands) {
-            rate(Objects.requireNonNull(demand.needs), Math.min(countMax, demand.count), best, others);
+            deal(Objects.requireNonNull(demand.needs), Math.min(countMax, demand.count), best, others);
         }
         if (best.isEmpty()) {
             return List.of();
@@ -176,22 +177,27 @@ final class FuturePlan {
         return budget;
     }
 
-    /** Spreads {@code count} allocations over the nodes where one can start soonest; {@code others} gets all nodes. */
-    private void rate(Demand.Needs needs, int count, Map<Integer, NodeAmounts> best, Set<Integer> others) {
-        List<Map.Entry<Integer, Long>> rated = new ArrayList<>();
-        for (int ordinal : nearest(needs, (long) count + SPARE_NODES)) {
-            NodeAmounts need = needs.amounts().on(ordinal, view);
-            long startMs = outlook(ordinal).startMs(need.plus(sources.claims().reservedBefore(waiter, ordinal)));
-            if (startMs < NodeOutlook.NEVER) {
-                rated.add(Map.entry(ordinal, startMs));
+    /**
+     * Deals {@code count} allocations out to the nodes; {@code others} gets all nodes that could take one. With room
+     * for more, the planner would choose anew at each review, and later jobs would fill what the waiter gives up.
+     */
+    private void deal(Demand.Needs needs, int count, Map<Integer, NodeAmounts> best, Set<Integer> others) {
+        List<Integer> nodes = new ArrayList<>(nearest(needs, (long) count + SPARE_NODES));
+        Map<Integer, Long> startsMs = new HashMap<>(); // look-up only
+        for (int round = 1, leftCount = count; leftCount > 0 && !nodes.isEmpty(); round++, leftCount -= nodes.size()) {
+            for (int ordinal : nodes) {
+                NodeAmounts ahead = sources.claims().reservedBefore(waiter, ordinal);
+                NodeAmounts need = needs.amounts().on(ordinal, view).times(round);
+                startsMs.put(ordinal, outlook(ordinal).startMs(need.plus(ahead)));
+            }
+            nodes.removeIf(ordinal -> Objects.equals(startsMs.get(ordinal), NodeOutlook.NEVER));
+            List<Integer> soonest = new ArrayList<>(nodes);
+            soonest.sort(Comparator.comparing(startsMs::get)); // stable: the nearest first among equals
+            others.addAll(soonest);
+            for (int ordinal : soonest.subList(0, Math.min(leftCount, soonest.size()))) {
+                best.merge(ordinal, needs.amounts().on(ordinal, view), NodeAmounts::plus);
             }
         }
-        rated.sort(Map.Entry.comparingByValue()); // stable: the nearest first among equals
-        for (Map.Entry<Integer, Long> node : rated.subList(0, Math.min(count, rated.size()))) {
-            NodeAmounts part = needs.amounts().on(node.getKey(), view).times(1 + (count - 1) / rated.size());
-            best.merge(node.getKey(), part, NodeAmounts::plus);
-        }
-        rated.forEach(node -> others.add(node.getKey()));
     }
 
     /** The feasible nodes that are large enough beside the jobs ahead: its own, then those that lack least. */

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +26,7 @@ final class Hold {
 
     private final Waiter waiter;
     private final FuturePlan.Sources sources;
+    private final IntConsumer onChange;
     private final TreeMap<Integer, List<Slot>> slots = new TreeMap<>();
     private final Map<Integer, Long> startsMs = new HashMap<>(); // look-up only
     private Precedence precedence;
@@ -33,9 +34,11 @@ final class Hold {
     private int plannedCount;
     private int count;
 
-    Hold(Waiter waiter, FuturePlan.Sources sources) {
+    /** {@code onChange} gets the nodes on which all claims have to be written again. */
+    Hold(Waiter waiter, FuturePlan.Sources sources, IntConsumer onChange) {
         this.waiter = waiter;
         this.sources = sources;
+        this.onChange = onChange;
         precedence = new Precedence(waiter.job, waiter.position, false, null);
     }
 
@@ -54,12 +57,9 @@ final class Hold {
         return plannedCount > 0 && 2 * count <= plannedCount;
     }
 
-    /**
-     * Replaces all slots, and returns the former and the new nodes. An all-at-once job holds nodes for all slots or
-     * none, and starts on all at once.
-     */
-    Set<Integer> take(List<Slot> planned, Horizon horizon) {
-        Set<Integer> former = new TreeSet<>(nodes());
+    /** Replaces all slots. An all-at-once job holds nodes for all slots or none, and starts on all at once. */
+    void take(List<Slot> planned, Horizon horizon) {
+        Map<Integer, List<Slot>> former = new TreeMap<>(slots.headMap(NO_NODE));
         boolean isAllAtOnce = waiter.isAllAtOnce();
         usage = usageOf(planned.stream());
         slots.clear();
@@ -81,35 +81,36 @@ final class Hold {
         startsMs.putAll(expectedMs);
         count = planned.size();
         waiter.heldNodes = nodes();
-        former.addAll(nodes());
-        former.forEach(ordinal -> claim(ordinal, horizon));
+        nodes().forEach(ordinal -> former.putIfAbsent(ordinal, List.of()));
+        former.keySet().forEach(ordinal -> claim(ordinal, horizon));
+        former.entrySet().removeIf(node -> node.getValue().equals(slotsOn(node.getKey())));
+        former.keySet().forEach(onChange::accept);
         plannedCount = count;
         sources.quotas().reserve(waiter, precedence, usage);
-        return former;
     }
 
-    /** Returns the nodes whose claims are outdated by the change. */
-    Set<Integer> setPrecedence(Precedence newPrecedence) {
-        if (newPrecedence.equals(precedence)) {
-            return Set.of();
+    void setPrecedence(Precedence newPrecedence) {
+        if (!newPrecedence.equals(precedence)) {
+            precedence = newPrecedence;
+            sources.quotas().reserve(waiter, precedence, usage);
+            nodes().forEach(onChange::accept);
         }
-        precedence = newPrecedence;
-        sources.quotas().reserve(waiter, precedence, usage);
-        return nodes();
     }
 
-    /** The waiter has placed an allocation; returns the node that loses a slot for it, or -1. */
-    int onPlaced(int ordinal, String group) {
+    /** The waiter has placed an allocation, which may use up a slot. */
+    void onPlaced(int ordinal, String group) {
         if (slots.isEmpty() || waiter.allocationCount() > 2 * count) {
-            return -1; // Its further allocations take the slots over.
+            return; // Its further allocations take the slots over.
         }
         int key = slots.containsKey(ordinal) ? ordinal : slots.lastKey();
         List<Slot> there = slotsOn(key);
         there.stream().filter(slot -> slot.group().equals(group)).findFirst().ifPresent(slot -> drop(key, slot));
-        if (there.isEmpty() && key != NO_NODE) {
-            sources.claims().reserve(key, waiter.job, null);
+        if (key != NO_NODE) {
+            onChange.accept(key);
+            if (there.isEmpty()) {
+                sources.claims().reserve(key, waiter.job, null);
+            }
         }
-        return key == NO_NODE ? -1 : key;
     }
 
     /** Whether it holds nodes for more allocations than the quota has room for, or for fewer. */
@@ -140,8 +141,9 @@ final class Hold {
         NodeAmounts all = allOn(ordinal);
         NodeAmounts first = firstOn(ordinal);
         // A later job must delay neither the first allocation nor the last.
-        NodeAmounts awaited = outlook.awaited(ahead.plus(all))
-                .min(outlook.awaited(ahead.plus(first)).plus(all).minus(first));
+        NodeAmounts forAll = outlook.awaited(ahead.plus(all));
+        NodeAmounts forFirst = first.equals(all) ? forAll : outlook.awaited(ahead.plus(first));
+        NodeAmounts awaited = forAll.min(forFirst.plus(all).minus(first));
         long startMs = startsMs.getOrDefault(ordinal, Reservation.UNKNOWN);
         sources.claims().reserve(ordinal, waiter.job, new Reservation(precedence, all, awaited, startMs));
     }

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** What can come free on one node for one waiter, and when. Valid for one view. */
@@ -59,14 +60,14 @@ final class NodeOutlook {
      * When allocations end, as seen by {@code waiter} at {@code nowMs}.
      *
      * @param gainsShare whether only other namespaces count: capacity of the waiter's own would not raise its share
-     * @param isRival whether a namespace may take back what it frees, as that lowers its share
+     * @param rivals namespaces that may take back what they free, as that lowers their share; the waiter's is ignored
      * @param contents a cache, by ordinal
      */
     record Horizon(
             Waiter waiter,
             Reach reach,
             boolean gainsShare,
-            Predicate<String> isRival,
+            Set<String> rivals,
             StateView view,
             long nowMs,
             Map<Integer, Contents> contents) {
@@ -177,7 +178,9 @@ final class NodeOutlook {
     }
 
     private NodeAmounts gainOf(Ending ending) {
-        return horizon.isRival.test(ending.job.namespace()) ? NodeAmounts.NONE : ending.amounts;
+        String namespace = ending.job.namespace();
+        boolean isRival = !namespace.equals(horizon.waiter.job.namespace()) && horizon.rivals.contains(namespace);
+        return isRival ? NodeAmounts.NONE : ending.amounts;
     }
 
     /** The live allocations that end first, as far as it takes to free {@code need}. */

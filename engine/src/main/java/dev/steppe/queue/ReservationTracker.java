@@ -29,7 +29,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -191,9 +190,8 @@ final class ReservationTracker {
         contents.remove(ordinal);
         outdated.set(ordinal);
         Member member = isNew ? members.get(now.job()) : null;
-        int released = member == null ? -1 : member.hold.onPlaced(ordinal, now.group());
-        if (released >= 0) {
-            outdated.set(released);
+        if (member != null) {
+            member.hold.onPlaced(ordinal, now.group());
         }
         JobVersion job = now.isServerTerminal() ? view.job(now.job()) : null;
         if (now.isServerTerminal()
@@ -213,9 +211,7 @@ final class ReservationTracker {
             readmit(member);
         }
         if (needsCheck && reviewMs != Long.MAX_VALUE && (sources.shares() != null || view.hasQuotas())) {
-            holders()
-                    .forEach(holder ->
-                            holder.hold.setPrecedence(precedenceOf(holder)).forEach(outdated::set));
+            holders().forEach(holder -> holder.hold.setPrecedence(precedenceOf(holder)));
             holders().filter(holder -> holder.hold.differsFromQuota()).forEach(this::reconsider);
         }
         needsCheck = false;
@@ -241,7 +237,7 @@ final class ReservationTracker {
         boolean hasWait = config.afterMs() != ReservationConfig.NEVER;
         Line line = lines.computeIfAbsent(key, Line::new);
         long dueMs = hasWait ? waiter.sinceMs + config.afterMs() : Long.MAX_VALUE;
-        Member member = new Member(waiter, line, new Hold(waiter, sources), dueMs);
+        Member member = new Member(waiter, line, new Hold(waiter, sources, outdated::set), dueMs);
         members.put(waiter.job, member);
         line.memberCount++;
         needsCheck |= waiterCounts.merge(waiter.job.namespace(), 1, Integer::sum) == 1;
@@ -281,8 +277,7 @@ final class ReservationTracker {
 
     private void release(Member member) {
         if (member.hold.count() > 0 || member.hold.isSpent()) {
-            Horizon horizon = horizonOf(member, false, view.logTimeMs());
-            member.hold.take(List.of(), horizon).forEach(outdated::set);
+            member.hold.take(List.of(), horizonOf(member, false, view.logTimeMs()));
         }
         member.hasPlanned = false;
     }
@@ -360,7 +355,7 @@ final class ReservationTracker {
         }
         member.plannedFor = member.outranks(lowestPriority) ? member.waiter.allocationCount() : -1;
         member.hold.setPrecedence(precedenceOf(member));
-        member.hold.take(slots, horizonOf(member, false, nowMs)).forEach(outdated::set);
+        member.hold.take(slots, horizonOf(member, false, nowMs));
         if (slots.isEmpty() && !isBehindOthers) {
             member.line.candidates.remove(member);
             member.line.unplaceable.add(member);
@@ -375,9 +370,8 @@ final class ReservationTracker {
     }
 
     private Horizon horizonOf(Member member, boolean gainsShare, long nowMs) {
-        Predicate<String> isRival =
-                name -> sources.shares() != null && rivalsOf(member).anyMatch(name::equals);
-        return new Horizon(member.waiter, member.reach, gainsShare, isRival, view, nowMs, contents);
+        Set<String> rivals = sources.shares() == null ? Set.of() : waiterCounts.keySet();
+        return new Horizon(member.waiter, member.reach, gainsShare, rivals, view, nowMs, contents);
     }
 
     /** Shares are compared without grants, which come and go while nothing is placed. */
