@@ -23,6 +23,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodes by ordinal
  * @param allocations by id: the job's allocations on these nodes, and a live allocation of the current version for each
- *     group, which tells the reconciler that the version runs already
+ *     group on another node, which tells the reconciler that the version runs, and goes on running
  */
 record ChangedNodes(List<NodeRow> nodes, List<Allocation> allocations) {
     /** The nodes that changed since the job's last evaluation was completed; null if anything else may be due. */
@@ -85,10 +86,11 @@ record ChangedNodes(List<NodeRow> nodes, List<Allocation> allocations) {
 
     private static @Nullable ChangedNodes withAllocations(List<NodeRow> nodes, JobVersion job, StateView view) {
         SortedSet<Allocation> rows = new TreeSet<>(Comparator.comparing(Allocation::id));
+        Set<String> changedIds = nodes.stream().map(node -> node.node().id()).collect(Collectors.toSet());
         for (TaskGroup group : job.spec().groups()) {
             AllocationCursor cursor = view.cursorOfJob(job.key());
-            if (!cursor.hasLive(
-                    row -> row.group().equals(group.name()) && row.origin().isOf(job))) {
+            if (!cursor.hasLive(row ->
+                    row.group().equals(group.name()) && row.origin().isOf(job) && !changedIds.contains(row.nodeId()))) {
                 return null;
             }
             rows.add(cursor.record());

@@ -94,6 +94,12 @@ final class CollectionSilenceTest {
         live(1_001_898);
     }
 
+    /** Found by the extended test: a system job leaves its only node, and the other nodes lack its driver. */
+    @Test
+    void changesNoResponseWhereASystemJobLosesItsLastNode() throws OperatingFault {
+        live(1_001_313, true);
+    }
+
     /** The region itself forgets, nodes too, and goes on: each plan on what is left still holds. */
     @Test
     void leavesRegionsThatGoOn() {

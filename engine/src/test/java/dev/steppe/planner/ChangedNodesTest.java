@@ -28,7 +28,7 @@ final class ChangedNodesTest {
 
     @BeforeEach
     void run() {
-        world.nodes(node("old-1"), node("old-2"));
+        world.nodes(node("old-1"), node("old-2"), node("old-3"));
         conclude(world.submit(AGENT));
         world.heal(AGENT.key());
     }
@@ -82,6 +82,13 @@ final class ChangedNodesTest {
         world.nodes(node("new"));
         world.status(NodeStatus.DOWN, "old-2");
         assertEquals(List.of("old-1", "old-2", "new"), visited(newest()));
+    }
+
+    @Test
+    void visitsAllNodesIfTheJobRunsOnNoOther() {
+        List.of("old-1", "old-2", "old-3").forEach(id -> world.status(NodeStatus.DOWN, id));
+
+        assertNull(visited(newest()));
     }
 
     @Test
@@ -164,7 +171,7 @@ final class ChangedNodesTest {
     @Test
     void visitsAllNodesIfALossFreesADistinctProperty() {
         Constraint once = new Constraint("${node.datacenter}", Constraint.Operator.DISTINCT_PROPERTY, "1");
-        world.status(NodeStatus.DOWN, "old-1", "old-2");
+        world.status(NodeStatus.DOWN, "old-1", "old-2", "old-3");
         world.nodes(node("first"));
         Job job = Job.of("unique", SteppedFleet.group("a", 1, 1)).withType(JobType.SYSTEM).toBuilder()
                 .constraints(List.of(once))
