@@ -32,6 +32,7 @@ final class QuotaEviction {
         QuotaBudget budget = quota.budget();
         if (!terms.allowPreemption()
                 || !quota.view().follows(ApplyRule.EVICTIONS_FREE_AT_ONCE)
+                || !budget.mayEvictFor(quota.usage().least())
                 || search.victimsUnder(budget, quota.usage().least(), request, List.of()) == null) {
             return null;
         }

@@ -33,6 +33,7 @@ final class Hold {
     private Usage usage = Usage.NONE;
     private int plannedCount;
     private int count;
+    private boolean evicts; // Then its quota gets room only when it starts, so it must hold its nodes before.
 
     /** {@code onChange} gets the nodes on which all claims have to be written again. */
     Hold(Waiter waiter, FuturePlan.Sources sources, IntConsumer onChange) {
@@ -60,13 +61,13 @@ final class Hold {
     /** Replaces all slots. An all-at-once job holds nodes for all slots or none, and starts on all at once. */
     void take(List<Slot> planned, Horizon horizon) {
         Map<Integer, List<Slot>> former = new TreeMap<>(slots.headMap(NO_NODE));
-        boolean isAllAtOnce = waiter.isAllAtOnce();
         usage = usageOf(planned.stream());
         slots.clear();
-        QuotaBudget budget = sources.quotas().leftFor(waiter);
+        evicts = horizon.reach() == NodeOutlook.Reach.EVICTABLE;
+        QuotaBudget budget = evicts ? null : sources.quotas().leftFor(waiter);
         Usage admitted = Usage.NONE;
         for (Slot slot : planned) {
-            admitted = isAllAtOnce ? usage : admitted.plus(slot.usage());
+            admitted = waiter.isAllAtOnce() ? usage : admitted.plus(slot.usage());
             int key = budget == null || budget.shortage(admitted) == null ? slot.ordinal() : NO_NODE;
             slots.computeIfAbsent(key, unused -> new ArrayList<>()).add(slot);
         }
@@ -75,7 +76,7 @@ final class Hold {
             NodeAmounts first = firstOn(ordinal).plus(sources.claims().reservedBefore(waiter, ordinal));
             expectedMs.put(ordinal, new NodeOutlook(ordinal, horizon).startMs(first));
         }
-        long lastMs = isAllAtOnce ? expectedMs.values().stream().reduce(0L, Math::max) : 0;
+        long lastMs = waiter.isAllAtOnce() ? expectedMs.values().stream().reduce(0L, Math::max) : 0;
         expectedMs.replaceAll((ordinal, startMs) -> promised(ordinal, Math.max(lastMs, startMs), horizon.nowMs()));
         startsMs.clear();
         startsMs.putAll(expectedMs);
@@ -115,7 +116,7 @@ final class Hold {
 
     /** Whether it holds nodes for more allocations than the quota has room for, or for fewer. */
     boolean differsFromQuota() {
-        QuotaBudget budget = slots.isEmpty() ? null : sources.quotas().leftFor(waiter);
+        QuotaBudget budget = slots.isEmpty() || evicts ? null : sources.quotas().leftFor(waiter);
         if (budget == null) {
             return false;
         }

@@ -64,7 +64,7 @@ final class QuotaHeadroom {
 
         /** Less the claims that hold against the job at {@code position}, and its own grants. */
         QuotaBudget budget(String namespace, QueuePosition position) {
-            return budget(claimed.computeIfAbsent(List.of(namespace, position), unused -> {
+            Usage ahead = claimed.computeIfAbsent(List.of(namespace, position), unused -> {
                 Usage sum = grants.values().stream()
                         .takeWhile(grant -> position.isBefore(grant.precedence().position()))
                         .filter(grant -> !grant.precedence().binds(namespace, position))
@@ -74,7 +74,8 @@ final class QuotaHeadroom {
                     sum = claim.precedence().binds(namespace, position) ? sum.plus(claim.amounts()) : sum;
                 }
                 return sum;
-            }));
+            });
+            return budget(Usage.NONE).behind(ahead, /* isBatch= */ false);
         }
 
         void onClaim() {
@@ -149,10 +150,10 @@ final class QuotaHeadroom {
             // Which of its allocations the planner would stop, only the reconciler knows.
             budget.release(view.cursorOfJob(demand.waiter.job).liveUsage(row -> true));
         }
-        if (demand.lane.reclaim().priority() != 0 && !fits(demand, need, budget)) {
+        int priority = demand.lane.reclaim().priority();
+        if (priority != 0 && !fits(demand, need, budget) && budget.mayEvictFor(need)) {
             budget.release(account.evictable.computeIfAbsent(
-                    demand.lane.reclaim().priority(),
-                    priority -> evictions.evictableUsage(view, account.name, priority)));
+                    priority, unused -> evictions.evictableUsage(view, account.name, priority)));
         }
         boolean fits = fits(demand, need, budget);
         account.hasRefused |= !fits;

@@ -222,13 +222,57 @@ final class QuotaTest {
     void aJobThatMayPreemptReservesNoMoreThanItsQuota() {
         world.register(node("n", 100));
         world.reserve(ReservationConfig.BY_PRIORITY);
-        SchedulerConfig.Preemption all = new SchedulerConfig.Preemption(true, true, true, true);
-        world.apply(new Command.SetSchedulerConfig(
-                new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, all, false, false, false)));
+        preempt(true);
         limitCores(12);
         world.run(batch("first", 4, 1).withPriority(10), batch("huge", 1, 13).withPriority(90));
         world.run(batch("small", 8, 1).withPriority(10));
         assertEquals(8, world.live("small").size());
+    }
+
+    @Test
+    void aLaterJobDoesNotEvictWhatTheHolderOfTheQuotaWaitsFor() {
+        world.register(node("n", 100));
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        preempt(false);
+        limitCores(8);
+        world.run(batch("sweep", 2, 4).withPriority(10));
+        world.run(batch("holder", 1, 8).withPriority(90));
+
+        world.run(service("web", 1));
+        assertEquals(List.of(), world.live("web"));
+
+        world.apply(new Command.StopJob(JobKey.of("holder")));
+        world.settle();
+        assertEquals(1, world.live("web").size());
+    }
+
+    @Test
+    void aHolderThatLacksOnlyDevicesLetsOthersEvictForCpu() {
+        world.register(withGpus(node("n", 100), "acme", 4));
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        preempt(false);
+        limit(QuotaLimit.of(8 * CORE_MHZ, 0).withDevices("gpu", 1));
+        TaskNeeds gpu = new TaskNeeds(0, 0, 0, List.of(new DeviceAsk("gpu", 1, 0, List.of(), List.of())));
+        world.run(
+                batch("sweep", 1, 5).withPriority(10), needing("holder", 2, gpu).withPriority(90));
+
+        world.run(service("web", 5));
+
+        assertEquals(1, world.live("web").size());
+    }
+
+    @Test
+    void aJobThatMustEvictForItsQuotaReservesItsNode() {
+        world.register(node("n", 12));
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        preempt(false);
+        limitCores(10);
+        world.run(service("old", 2).withPriority(10), QueueWorld.in("other", batch("first", 2, 3)));
+        world.run(service("holder", 10));
+
+        world.run(QueueWorld.in("other", batch("later", 1, 3).withPriority(45)));
+
+        assertEquals(3, world.live().size());
     }
 
     @Test
@@ -285,6 +329,16 @@ final class QuotaTest {
     private void limit(QuotaLimit limit) {
         world.write(Quota.TABLE.put("q", Quota.of(limit), Command.ANY_INDEX));
         world.settle();
+    }
+
+    private static Job service(String id, int coreCount) {
+        return batch(id, 1, coreCount).withType(JobType.SERVICE);
+    }
+
+    private void preempt(boolean alsoBatch) {
+        SchedulerConfig.Preemption types = new SchedulerConfig.Preemption(true, true, alsoBatch, true);
+        world.apply(new Command.SetSchedulerConfig(
+                new SchedulerConfig(SchedulerConfig.Algorithm.BINPACK, types, false, false, false)));
     }
 
     private void limitCores(int count) {

@@ -19,6 +19,9 @@ public final class QuotaBudget {
     private Usage before;
     private Usage used;
     private boolean yieldsLost;
+    private Usage claimed = Usage.NONE;
+    /** The usage without {@link #claimed} when the plan began. */
+    private Usage live = Usage.NONE;
 
     /** The budget of a plan that begins with {@code used}. */
     public QuotaBudget(String quota, QuotaLimit limit, Usage used) {
@@ -42,7 +45,24 @@ public final class QuotaBudget {
     public QuotaBudget behind(Usage claimed, boolean isBatch) {
         QuotaBudget budget = after(claimed);
         budget.yieldsLost = isBatch && !claimed.equals(Usage.NONE);
+        budget.claimed = claimed;
+        budget.live = used;
         return budget;
+    }
+
+    /**
+     * Whether the plan may evict to get {@code need}. It may not while the jobs ahead lack the same kind of resource:
+     * they count on the end of the victims.
+     */
+    public boolean mayEvictFor(Usage need) {
+        Usage contended = new Usage(
+                claimed.cpuMhz(),
+                need.coreCount() == 0 ? 0 : claimed.coreCount(),
+                claimed.memoryMb(),
+                claimed.memoryMaxMb(),
+                0,
+                need.devices().isEmpty() ? need.devices() : claimed.devices());
+        return new QuotaBudget(quota, limit, live).shortage(contended) == null;
     }
 
     /** The plan stops a lost allocation. Its replacement needs room if jobs ahead have counted on its end. */
