@@ -465,10 +465,11 @@ public final class LeaderAgent implements WakeableAgent {
     public int doWork() {
         int workCount = inbox.drain(delivery, DRAIN_MAX) + dispatcher().drainPlanners(delivery, DRAIN_MAX);
         workCount += onViews() + onRequests();
-        federation.onTime(members.clockMs());
-        workCount += registration.doWork(seen, members.clockMs()) + relay.doWork();
-        workCount += budget.doWork(seen, members.clockMs(), ownRequests);
-        disk.onCycle(seen.sizeBytes(), seen.index(), members.clockMs());
+        long clockMs = members.clockMs();
+        federation.onTime(clockMs);
+        workCount += registration.doWork(seen, clockMs) + relay.doWork();
+        workCount += budget.doWork(seen, clockMs, ownRequests);
+        disk.onCycle(seen.sizeBytes(), seen.index(), clockMs);
         if (leading) {
             workCount += levelUpgrade.doWork(raft.entryTimeMs());
             workCount += epochs == null ? 0 : epochs.doWork(levelUpgrade.level(), raft.entryTimeMs());
@@ -487,7 +488,7 @@ public final class LeaderAgent implements WakeableAgent {
         return workCount
                 + handler.doWork(levelUpgrade.level())
                 + proposals.doWork()
-                + deferredResponses.doWork(published.get().index(), members.clockMs());
+                + deferredResponses.doWork(published.get().index(), clockMs);
     }
 
     /**
