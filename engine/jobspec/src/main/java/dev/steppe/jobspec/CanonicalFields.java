@@ -6,6 +6,7 @@ import dev.steppe.jobspec.JobBlocks.Part;
 import dev.steppe.text.DurationText;
 import dev.steppe.text.NumberText;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -138,7 +139,8 @@ enum CanonicalFields {
     }
 
     private static Json items(Json.Arr list, UnaryOperator<Json> form) {
-        List<Json> items = list.items().stream().map(form).toList();
+        List<Json> items = new ArrayList<>(list.items());
+        items.replaceAll(form);
         return new Json.Arr(items, list.place());
     }
 }

@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -185,18 +186,18 @@ public final class GroupSettingsReader {
                 task.timeMs("ShutdownDelay", 0),
                 restart,
                 new Logs(logMaxBytes, maxFiles),
-                blocks(task, "Artifacts").stream()
-                        .map(GroupSettingsReader::artifact)
-                        .toList(),
-                blocks(task, "Templates").stream()
-                        .map(GroupSettingsReader::template)
-                        .toList(),
+                each(blocks(task, "Artifacts"), GroupSettingsReader::artifact),
+                each(blocks(task, "Templates"), GroupSettingsReader::template),
                 services(task),
-                blocks(task, "VolumeMounts").stream().map(this::mount).toList(),
+                each(blocks(task, "VolumeMounts"), this::mount),
                 TaskIdentity.read(task, blocks(task, "Identities")),
                 task.part("DispatchPayload").text("File", ""),
                 network,
                 TaskVault.read(task, (field, message) -> add(Severity.IGNORED, field, message)));
+    }
+
+    private static <T> List<T> each(List<ObjectReader> blocks, Function<ObjectReader, T> reader) {
+        return blocks.isEmpty() ? List.of() : blocks.stream().map(reader).toList();
     }
 
     private Mount mount(ObjectReader mount) {

@@ -1,53 +1,86 @@
 package dev.steppe.jobspec;
 
-import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.zip.CRC32C;
+import org.agrona.collections.IntArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a request with a job, split in one pass into the job's template and everything else. The template is the
- * object {@code Job} without the values of {@code ID}, {@code Name} and {@code Meta}. The pass only follows strings and
- * brackets: the template is valid if it equals one that was parsed before, and the envelope is always parsed. A body
- * with comments or escaped names, or with a long job, is not split. Immutable.
+ * The body of a request with a job, after the one pass over its bytes ({@link JsonIndex}). The job's template is the
+ * object {@code Job} without the values of {@code ID}, {@code Name} and {@code Meta}. A long job has no template, nor
+ * has a body without an index. Immutable.
  */
 public final class JobBody {
     /** Longer jobs are rarely one of many. */
     private static final int JOB_MAX_BYTES = 32 << 10;
 
-    private static final List<String> OWN_FIELDS = List.of("id", "name", "meta");
+    private static final long OWN_MARKS = FieldMap.markOf("ID") | FieldMap.markOf("Name") | FieldMap.markOf("Meta");
 
     private final byte[] whole;
-    private final byte[] envelope;
-
-    /** Start and end of each piece of the template, in turn; empty if the body is not split. */
+    private final Json.@Nullable Obj document;
+    private final Map<String, Json> ownFields = new LinkedHashMap<>();
+    /** Start and end of each piece of the template, in turn; empty if no job was found. */
     private final int[] pieces;
 
-    private JobBody(byte[] whole, byte[] envelope, int[] pieces) {
+    private JobBody(byte[] whole) {
         this.whole = whole;
-        this.envelope = envelope;
-        this.pieces = pieces;
+        JsonIndex index = whole.length <= JobRequest.BODY_MAX_BYTES ? JsonIndex.of(whole) : null;
+        document = index != null && index.value(JsonIndex.ROOT) instanceof Json.Obj outer ? outer : null;
+        pieces = index != null && document != null && document.field("Job") instanceof Json.Obj job
+                ? split(index, ((FieldMap) job.fields()).entry(), ownFields)
+                : new int[0];
     }
 
-    /** Splits {@code body}, which is not copied and must not change. */
+    /** Indexes {@code body}, which is not copied and must not change. */
     public static JobBody of(byte[] body) {
-        Splitter splitter = new Splitter(body);
-        return body.length <= JobRequest.BODY_MAX_BYTES && splitter.split()
-                ? new JobBody(body, splitter.envelope.toByteArray(), Arrays.copyOf(splitter.cuts, splitter.cutCount))
-                : new JobBody(body, body, new int[0]);
+        return new JobBody(body);
+    }
+
+    private static int[] split(JsonIndex index, int job, Map<String, Json> ownFields) {
+        IntArrayList cuts = new IntArrayList();
+        cuts.addInt(index.fromOffset(job));
+        for (int field = JsonIndex.firstChild(job); field < index.next(job); field = index.next(field)) {
+            String name = (index.nameMark(field) & OWN_MARKS) == 0 ? "" : index.name(field);
+            if (name.equalsIgnoreCase("ID") || name.equalsIgnoreCase("Name") || name.equalsIgnoreCase("Meta")) {
+                ownFields.put(name, index.value(field));
+                cuts.addInt(index.fromOffset(field));
+                cuts.addInt(index.toOffset(field));
+            }
+        }
+        cuts.addInt(index.toOffset(job));
+        return cuts.toIntArray();
     }
 
     byte[] whole() {
         return whole;
     }
 
-    /** The body, in whose job all fields but {@code ID}, {@code Name} and {@code Meta} may be missing. Not a copy. */
+    /** Without positions; null if the body has no index. */
+    Json.@Nullable Obj document() {
+        return document;
+    }
+
+    /** The fields of the job that are no part of its template. */
+    Json.Obj ownFields() {
+        return new Json.Obj(ownFields, Json.Place.START);
+    }
+
+    /** The body, in which the fields of the job may be missing. Not to be changed. */
     public byte[] envelope() {
+        if (pieces.length == 0) {
+            return whole;
+        }
+        int headBytes = pieces[0] + 1;
+        int closingBrace = pieces[pieces.length - 1] - 1;
+        byte[] envelope = Arrays.copyOf(whole, headBytes + whole.length - closingBrace);
+        System.arraycopy(whole, closingBrace, envelope, headBytes, whole.length - closingBrace);
         return envelope;
     }
 
     boolean hasTemplate() {
-        return pieces.length > 0;
+        return pieces.length > 0 && pieces[pieces.length - 1] - pieces[0] <= JOB_MAX_BYTES;
     }
 
     int templateHash() {
@@ -71,148 +104,5 @@ public final class JobBody {
             isEqual = Arrays.equals(template[i], 0, template[i].length, whole, pieces[2 * i], pieces[2 * i + 1]);
         }
         return isEqual;
-    }
-
-    /** Each method returns -1 or false if the body cannot be split. */
-    private static final class Splitter {
-        private final byte[] body;
-        private final ByteArrayOutputStream envelope = new ByteArrayOutputStream(256);
-        private final int[] cuts = new int[2 + 2 * OWN_FIELDS.size()];
-        private int cutCount;
-
-        private Splitter(byte[] body) {
-            this.body = body;
-        }
-
-        private boolean split() {
-            int at = skipBlanks(0);
-            if (!isAt(at, '{')) {
-                return false;
-            }
-            do {
-                int nameFrom = skipBlanks(at + 1);
-                int nameTo = endOfName(nameFrom);
-                if (nameTo < 0) {
-                    return false;
-                }
-                at = endOfField(isNamed(nameFrom, nameTo, "job") ? job(nameTo) : nameTo);
-            } while (isAt(at, ','));
-            if (at < 0 || cutCount == 0) {
-                return false;
-            }
-            envelope.write(body, cuts[cutCount - 1], body.length - cuts[cutCount - 1]);
-            return true;
-        }
-
-        /** Cuts up the job that follows its name, and returns its end. */
-        private int job(int afterName) {
-            int colon = skipBlanks(afterName);
-            int jobFrom = skipBlanks(colon + 1);
-            if (cutCount > 0 || !isAt(colon, ':') || !isAt(jobFrom, '{')) {
-                return -1;
-            }
-            cuts[cutCount++] = jobFrom;
-            envelope.write(body, 0, jobFrom + 1);
-            int at = jobFrom;
-            do {
-                at = fieldOfJob(skipBlanks(at + 1));
-            } while (isAt(at, ','));
-            if (!isAt(at, '}') || at - jobFrom > JOB_MAX_BYTES) {
-                return -1;
-            }
-            envelope.write('}');
-            cuts[cutCount++] = at + 1;
-            return at + 1;
-        }
-
-        /** Moves the field to the envelope if each job has its own, and returns its end. */
-        private int fieldOfJob(int nameFrom) {
-            int nameTo = endOfName(nameFrom);
-            int end = endOfField(nameTo);
-            if (end < 0 || !isOwn(nameFrom, nameTo)) {
-                return end;
-            }
-            if (cutCount + 2 >= cuts.length) {
-                return -1;
-            }
-            if (cutCount > 1) {
-                envelope.write(',');
-            }
-            envelope.write(body, nameFrom, end - nameFrom);
-            cuts[cutCount++] = nameTo;
-            cuts[cutCount++] = end;
-            return end;
-        }
-
-        private boolean isOwn(int nameFrom, int nameTo) {
-            for (int i = 0; i < OWN_FIELDS.size(); i++) {
-                if (isNamed(nameFrom, nameTo, OWN_FIELDS.get(i))) {
-                    return true;
-                }
-            }
-            return false;
-        }
-
-        /** Whether the quoted name is {@code lowerCase} in any case. */
-        private boolean isNamed(int from, int to, String lowerCase) {
-            boolean isEqual = to - from == lowerCase.length() + 2;
-            for (int i = 0; isEqual && i < lowerCase.length(); i++) {
-                isEqual = Character.toLowerCase(body[from + 1 + i]) == lowerCase.charAt(i);
-            }
-            return isEqual;
-        }
-
-        /** The offset behind a quoted name of plain ASCII: any other might be another spelling of a known one. */
-        private int endOfName(int from) {
-            if (!isAt(from, '"')) {
-                return -1;
-            }
-            for (int at = from + 1; at < body.length && body[at] > 0 && body[at] != '\\'; at++) {
-                if (body[at] == '"') {
-                    return at + 1;
-                }
-            }
-            return -1;
-        }
-
-        /** The offset of the comma or bracket that ends the field in which {@code from} lies. */
-        private int endOfField(int from) {
-            int depth = 0;
-            for (int at = from; at >= 0 && at < body.length; at++) {
-                byte next = body[at];
-                if (next == '"') {
-                    at = closingQuote(at);
-                } else if (next == '{' || next == '[') {
-                    depth++;
-                } else if (depth == 0 && (next == ',' || next == '}' || next == ']')) {
-                    return at;
-                } else if (next == '}' || next == ']') {
-                    depth--;
-                } else if (next == '/' || next == '#') {
-                    return -1;
-                }
-            }
-            return -1;
-        }
-
-        private int closingQuote(int openingQuote) {
-            int at = openingQuote + 1;
-            while (at < body.length && body[at] != '"') {
-                at += body[at] == '\\' ? 2 : 1;
-            }
-            return at;
-        }
-
-        private int skipBlanks(int from) {
-            int at = from;
-            while (at < body.length && body[at] >= 0 && body[at] <= ' ') {
-                at++;
-            }
-            return at;
-        }
-
-        private boolean isAt(int offset, char wanted) {
-            return offset >= 0 && offset < body.length && body[offset] == wanted;
-        }
     }
 }

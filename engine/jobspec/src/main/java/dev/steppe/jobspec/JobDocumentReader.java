@@ -270,7 +270,13 @@ public final class JobDocumentReader {
     private static int objectCount(Json value) {
         int count = 0;
         if (value instanceof Json.Obj object) {
-            count = 1 + FieldMap.sum(object.fields(), JobDocumentReader::objectCount);
+            if (object.fields() instanceof FieldMap indexed) {
+                return indexed.objectCount();
+            }
+            count++;
+            for (Json field : object.fields().values()) {
+                count += objectCount(field);
+            }
         } else if (value instanceof Json.Arr list) {
             for (Json item : list.items()) {
                 count += objectCount(item);

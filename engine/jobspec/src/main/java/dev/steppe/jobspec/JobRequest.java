@@ -76,24 +76,13 @@ public record JobRequest(
         if (!(outer.field("Job") instanceof Json.Obj job)) {
             throw new Malformed(NO_JOB);
         }
-        Map<String, Json> fields = withoutNulls(job);
+        Map<String, Json> fields = new TreeMap<>();
+        FieldMap.forEachSet(job.fields(), fields::put);
         String region = textOf(fields.remove(job.written("Region")));
         if (!namespace.isEmpty()) {
             fields.put(job.written("Namespace"), new Json.Text(namespace, job.place()));
         }
         return new JobPart(JobDocumentReader.read(new Json.Obj(fields, job.place())), region, originOf(job, region));
-    }
-
-    /** Sorted. A null stays if a message may need its position, or if it may hide another spelling of its name. */
-    private static Map<String, Json> withoutNulls(Json.Obj job) {
-        Map<String, Json> fields = new TreeMap<>();
-        long marks = FieldMap.valueMarksOf(job.fields());
-        job.fields().forEach((name, value) -> {
-            if ((marks & FieldMap.markOf(name)) != 0 || !value.place().equals(job.place())) {
-                fields.put(name, value);
-            }
-        });
-        return fields;
     }
 
     /** The request of {@code job}, with the fields of {@code outer} beside it. */

@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads requests as {@link JobRequest#read} does, with equal results, but parses each template once (see
+ * Reads requests as {@link JobRequest#read} does, with equal results, but reads each template once (see
  * {@link JobBody}). Jobs of one template share their objects, by which later checks recognize them. Whatever is wrong
- * with a request is found and worded by reading it whole. Thread-safe.
+ * with a request is found and worded by parsing it with positions. Thread-safe.
  */
 public final class JobRequestReader {
     /** A power of two. A template has two places; a new one displaces the older of both. */
@@ -18,52 +18,48 @@ public final class JobRequestReader {
 
     /** A job that was accepted, with the bytes of its template and the namespace that replaced its own. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared, and never handed out.
-    private record Template(byte[][] bytes, String namespace, JobRequest.JobPart part) {}
+    private record Template(int hash, byte[][] bytes, String namespace, JobRequest.JobPart part) {}
 
     /** A reader that knows no template. */
     public JobRequestReader() {}
 
     /** Reads a body; a {@code namespace} that is not empty replaces that of the job. */
     public JobRequest read(JobBody body, String namespace) throws Malformed {
-        JobRequest accepted = body.hasTemplate() ? accepted(body, namespace) : null;
+        JobRequest accepted = accepted(body, namespace);
         return accepted == null ? JobRequest.read(body.whole(), namespace) : accepted;
     }
 
-    /** Null if the body is no JSON, or its job is refused. */
+    /** Null if the body has no index, or its job is refused. */
     private @Nullable JobRequest accepted(JobBody body, String namespace) throws Malformed {
-        Json.Obj envelope = parsed(body.envelope());
-        if (envelope == null || !(envelope.field("Job") instanceof Json.Obj ownFields)) {
+        Json.Obj document = body.document();
+        if (document == null) {
             return null;
         }
-        String wanted = JobRequest.namespaceOf(envelope, namespace);
-        int place = (body.templateHash() + 2 * wanted.hashCode()) & (TEMPLATES_MAX - 2);
-        Template template = find(place, body, wanted);
-        JobRequest.JobPart part = template == null ? null : instance(template.part(), ownFields);
+        String wanted = JobRequest.namespaceOf(document, namespace);
+        int hash = body.templateHash() + 2 * wanted.hashCode();
+        int place = hash & (TEMPLATES_MAX - 2);
+        Template template = find(place, hash, body, wanted);
+        JobRequest.JobPart part = template == null ? null : instance(template.part(), body.ownFields());
         if (part == null) {
-            Json.Obj whole = parsed(body.whole());
-            part = whole == null ? null : JobRequest.jobOf(whole, wanted);
-            if (part == null || part.reading() instanceof JobReading.Refused) {
+            part = JobRequest.jobOf(document, wanted);
+            if (part.reading() instanceof JobReading.Refused) {
                 return null;
             }
-            if (template == null) {
-                templates.set(place + 1, templates.getAndSet(place, new Template(body.template(), wanted, part)));
+            if (template == null && body.hasTemplate()) {
+                templates.set(place + 1, templates.getAndSet(place, new Template(hash, body.template(), wanted, part)));
             }
         }
-        return JobRequest.of(envelope, part);
+        return JobRequest.of(document, part);
     }
 
-    private static Json.@Nullable Obj parsed(byte[] document) {
-        try {
-            return (Json.Obj) JsonText.parseWithoutPlaces(document, JobRequest.BODY_MAX_BYTES);
-        } catch (JsonText.Refused withoutItsPlace) {
-            return null;
-        }
-    }
-
-    private @Nullable Template find(int firstPlace, JobBody body, String namespace) {
+    private @Nullable Template find(int firstPlace, int hash, JobBody body, String namespace) {
         for (int place = firstPlace; place <= firstPlace + 1; place++) {
             Template template = templates.get(place);
-            if (template != null && template.namespace().equals(namespace) && body.hasTemplate(template.bytes())) {
+            if (template != null
+                    && template.hash() == hash
+                    && body.hasTemplate()
+                    && template.namespace().equals(namespace)
+                    && body.hasTemplate(template.bytes())) {
                 return template;
             }
         }

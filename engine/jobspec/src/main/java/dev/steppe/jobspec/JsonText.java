@@ -38,14 +38,10 @@ public final class JsonText {
             .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
             .build();
 
-    private static final Json UNPLACED_NULL = new Json.Null(Place.START);
-
     private final JsonParser parser;
-    private final boolean hasPlaces;
 
-    private JsonText(JsonParser parser, boolean hasPlaces) {
+    private JsonText(JsonParser parser) {
         this.parser = parser;
-        this.hasPlaces = hasPlaces;
     }
 
     /** Thrown when bytes are not a valid document. */
@@ -70,39 +66,20 @@ public final class JsonText {
         return parse(document, JOB_MAX_BYTES);
     }
 
+    /** For callers that report no positions, which may all be the start. The result may refer to {@code document}. */
+    static Json parseWithoutPlaces(byte[] document, int maxBytes) throws Refused {
+        JsonIndex index = document.length <= maxBytes ? JsonIndex.of(document) : null;
+        return index == null ? parse(document, maxBytes) : index.value(JsonIndex.ROOT);
+    }
+
     /** Parses a document of at most {@code maxBytes}. */
     public static Json parse(byte[] document, int maxBytes) throws Refused {
-        return read(document, maxBytes, true);
-    }
-
-    /** The same with half the garbage, for callers that report no positions: every value is at the start. */
-    static Json parseWithoutPlaces(byte[] document, int maxBytes) throws Refused {
-        if (document.length <= maxBytes && isAscii(document)) {
-            try (JsonParser parser = FACTORY.createParser(document)) {
-                return new JsonText(parser, false).document();
-            } catch (IOException | Refused wordedByTheParserOfText) {
-                return read(document, maxBytes, false);
-            }
-        }
-        return read(document, maxBytes, false);
-    }
-
-    /** The parser of bytes accepts some malformed UTF-8, and takes zeros for a sign of UTF-16. */
-    private static boolean isAscii(byte[] document) {
-        int signs = 0;
-        for (byte letter : document) {
-            signs |= letter - 1;
-        }
-        return signs >= 0;
-    }
-
-    private static Json read(byte[] document, int maxBytes, boolean hasPlaces) throws Refused {
         if (document.length > maxBytes) {
             throw new Refused(Place.START, "has " + document.length + " bytes; it may have at most " + maxBytes);
         }
         String text = decoded(document);
         try (JsonParser parser = FACTORY.createParser(text)) {
-            return new JsonText(parser, hasPlaces).document();
+            return new JsonText(parser).document();
         } catch (JsonProcessingException e) {
             JsonLocation at = e.getLocation();
             Place place = at == null ? Place.START : new Place(at.getLineNr(), at.getColumnNr());
@@ -186,18 +163,17 @@ public final class JsonText {
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new Json.Num(parser.getText(), place);
             case VALUE_TRUE -> new Json.Bool(true, place);
             case VALUE_FALSE -> new Json.Bool(false, place);
-            case VALUE_NULL -> hasPlaces ? new Json.Null(place) : UNPLACED_NULL;
+            case VALUE_NULL -> new Json.Null(place);
             default -> throw new Refused(place, "is not JSON: " + token + " where a value must be");
         };
     }
 
     private Json object(int depth, Place place) throws IOException, Refused {
-        Map<String, Json> fields = new FieldMap();
+        Map<String, Json> fields = new LinkedHashMap<>();
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             Place nameAt = place();
             String name = wellFormed(parser.currentName(), nameAt);
             parser.nextToken();
-            fields = fields.size() == FieldMap.FIELDS_MAX ? new LinkedHashMap<>(fields) : fields;
             if (fields.putIfAbsent(name, value(depth + 1)) != null) {
                 throw new Refused(nameAt, "has the member \"" + printable(name) + "\" twice; remove one");
             }
@@ -253,9 +229,6 @@ public final class JsonText {
     }
 
     private Place place() {
-        if (!hasPlaces) {
-            return Place.START;
-        }
         JsonLocation at = parser.currentTokenLocation();
         return new Place(at.getLineNr(), at.getColumnNr());
     }

@@ -47,7 +47,9 @@ final class KeptFields {
         }
         try {
             if (JsonText.parseWithoutPlaces(kept.bytes(), JsonText.JOB_MAX_BYTES) instanceof Json.Obj object) {
-                return new TreeMap<>(object.fields());
+                SortedMap<String, Json> fields = new TreeMap<>();
+                object.fields().forEach(fields::put);
+                return fields;
             }
         } catch (JsonText.Refused e) {
             throw new OperatingFault("members that travel with a job cannot be read: " + e.getMessage(), e);

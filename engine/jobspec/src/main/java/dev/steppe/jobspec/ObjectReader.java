@@ -22,8 +22,6 @@ public final class ObjectReader {
     /** A number with more integer digits cannot fit a long. */
     static final int LONG_DIGITS = 19;
 
-    private static final Map<String, Json> NO_FIELDS = new FieldMap();
-
     private final Json.Obj object;
     private final Problems problems;
 
@@ -270,9 +268,7 @@ public final class ObjectReader {
     /** An object; an empty one if absent. */
     public ObjectReader part(String name) {
         ObjectReader part = object(name);
-        return part == null
-                ? new ObjectReader(new Json.Obj(NO_FIELDS, object.place()), this, name, -1, problems)
-                : part;
+        return part == null ? new ObjectReader(new Json.Obj(Map.of(), object.place()), this, name, -1, problems) : part;
     }
 
     /** A list of objects; empty if absent. */
@@ -342,7 +338,7 @@ public final class ObjectReader {
     /** All unread fields by name. A name that differs from a known one only in letter case is a problem. */
     SortedMap<String, Json> rest() {
         TreeMap<String, Json> rest = new TreeMap<>();
-        object.fields().forEach((name, value) -> {
+        FieldMap.forEachSet(object.fields(), (name, value) -> {
             if (!(value instanceof Json.Null) && !taken.contains(name)) {
                 for (String known : taken) {
                     if (known.equalsIgnoreCase(name)) {

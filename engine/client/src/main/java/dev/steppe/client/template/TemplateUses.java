@@ -3,6 +3,7 @@ package dev.steppe.client.template;
 import dev.steppe.client.template.TemplateNode.Expression;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -28,7 +29,9 @@ public final class TemplateUses {
     /** The calls of these functions, in the order of the text. */
     public List<Call> callsOf(String... wanted) {
         List<String> names = List.of(wanted);
-        return calls.stream().filter(call -> names.contains(call.function())).toList();
+        return Collections.disjoint(functions, names)
+                ? List.of()
+                : calls.stream().filter(call -> names.contains(call.function())).toList();
     }
 
     /** Whether it calls {@code function} anywhere. */
