@@ -26,6 +26,11 @@ public final class StoredRegistrations {
 
     private StoredRegistrations() {}
 
+    /** Whether the stored states have registrations; parses nothing. */
+    public static boolean exist(String states) {
+        return states.contains(MARKER);
+    }
+
     /** Replaces the registrations in {@code states}. */
     public static void put(List<Registration> registrations, JsonNode states) {
         for (JsonNode task : states) {

@@ -80,7 +80,7 @@ public final class ServiceCatalog {
         }
         for (String key : journal.keys()) {
             AllocationId id = TaskStateKeys.allocationOf(key);
-            if (id != null) {
+            if (id != null && (byAllocation.containsKey(id) || ServiceInstances.hasRegistrations(view.keyValue(key)))) {
                 refresh(id, view);
             }
         }

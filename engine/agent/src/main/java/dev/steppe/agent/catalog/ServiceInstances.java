@@ -63,6 +63,11 @@ public final class ServiceInstances {
         }
     }
 
+    /** Whether the stored states of an allocation's tasks, if there are any, register a service. */
+    public static boolean hasRegistrations(@Nullable KeyValue states) {
+        return states != null && StoredRegistrations.exist(states.value().text());
+    }
+
     /** Null if the allocation has ended, or its client has stored nothing. */
     static @Nullable Source source(AllocationId id, StateView view) {
         AllocationCursor allocation = view.cursorAt(id);

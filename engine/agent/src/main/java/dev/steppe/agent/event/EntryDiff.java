@@ -130,9 +130,11 @@ final class EntryDiff {
             AllocationId id = TaskStateKeys.allocationOf(key);
             Allocation row = id == null ? null : view.allocation(id);
             if (row != null) {
-                registrants.add(row.id());
                 if (row.modifyIndex() <= before.index()) {
                     addAllocation(writer.join(row), false);
+                }
+                if (ServiceInstances.hasRegistrations(before.keyValue(key))) {
+                    registrants.add(row.id());
                 }
             }
         }
@@ -151,7 +153,7 @@ final class EntryDiff {
     private void addAllocation(AllocationWriter.Joined joined, boolean isFirstChange) {
         Allocation row = joined.row();
         changes.add(new Change.OfAllocation(joined, isFirstChange && row.createIndex() > before.index()));
-        if (joined.tasks() != null) {
+        if (ServiceInstances.hasRegistrations(joined.tasks())) {
             registrants.add(row.id());
         }
     }

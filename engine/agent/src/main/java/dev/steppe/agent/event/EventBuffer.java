@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * only while the newest entry alone does. Thread-safe.
  */
 final class EventBuffer {
-    /** An entry with its list, its timeline and its node of the map. */
-    private static final int ENTRY_BYTES = 176;
+    /** An entry with its list, its topics, its timeline and its node of the map. */
+    private static final int ENTRY_BYTES = 216;
 
     private final long maxBytes;
     private final TreeMap<Long, Entry> entries = new TreeMap<>();
@@ -24,7 +24,7 @@ final class EventBuffer {
     private long gapIndex;
 
     /** The changes of one log entry, in the order of their events. */
-    record Entry(long index, Timeline timeline, List<Change> changes, long heapBytes) {}
+    record Entry(long index, Timeline timeline, List<Change> changes, Set<Topic> topics, long heapBytes) {}
 
     EventBuffer(long maxBytes) {
         this.maxBytes = maxBytes;
@@ -37,9 +37,8 @@ final class EventBuffer {
             Entry oldest = entries.pollFirstEntry().getValue();
             bytes -= ENTRY_BYTES + oldest.heapBytes();
             droppedIndex = oldest.index();
-            Long lostIndex = droppedIndex; // Boxed once for all changes.
-            for (Change change : oldest.changes()) {
-                lostIndexes.put(change.topic(), lostIndex);
+            for (Topic topic : oldest.topics()) {
+                lostIndexes.put(topic, droppedIndex);
             }
         }
         entries.put(entry.index(), entry);

@@ -6,8 +6,10 @@ import dev.steppe.agent.catalog.ServiceInstances;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateView;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -23,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * and an executor compares them. No view is ever dropped: while the queue is full, or there is no executor yet, the
  * apply agent compares the oldest views itself. Subscribers never delay either of them.
  *
- * <p>Of the bytes that events may take, the buffer gets 13/16, the queue 1/8 and the encoded events 1/16.
+ * <p>Of the bytes that events may take, the queue gets 1/8, the encoded events 1/16, {@link SharedSpecs} 1/64, and the
+ * buffer the rest.
  */
 public final class EventRecorder {
     /** Without subscribers, views wait for so long, and so share one wake-up of the executor. */
@@ -40,7 +43,7 @@ public final class EventRecorder {
     private final ServiceInstances services;
     private final EventBuffer buffer;
     private final EntryTimes times = new EntryTimes();
-    private final SharedSpecs specs = new SharedSpecs();
+    private final SharedSpecs specs;
     private final Queue<Queued> queue = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -64,7 +67,8 @@ public final class EventRecorder {
         this.wallClock = wallClock;
         ids = new PublicIds(region);
         services = new ServiceInstances(region);
-        buffer = new EventBuffer(maxBytes - queueMaxBytes() - encodedMaxBytes());
+        specs = new SharedSpecs(maxBytes);
+        buffer = new EventBuffer(maxBytes - queueMaxBytes() - encodedMaxBytes() - maxBytes / 64);
         buffer.restartAfter(first.index());
         enqueued = first;
         recorded = first;
@@ -167,11 +171,13 @@ public final class EventRecorder {
     private void addChanges(StateView before, StateView view) {
         List<Change> changes = EntryDiff.between(before, rowsOf(view), services);
         long bytes = specs.charge(before, view, changes);
+        Set<Topic> topics = EnumSet.noneOf(Topic.class);
         for (Change change : changes) {
+            topics.add(change.topic());
             bytes += change.heapBytes();
         }
         if (bytes > 0) {
-            specs.forgetUpTo(buffer.add(new EventBuffer.Entry(view.index(), view.timeline(), changes, bytes)));
+            specs.forgetUpTo(buffer.add(new EventBuffer.Entry(view.index(), view.timeline(), changes, topics, bytes)));
             notifyListener();
         }
     }

@@ -11,10 +11,7 @@ import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -24,24 +21,32 @@ import java.util.Set;
  */
 @SuppressWarnings("ReferenceEquality") // Memory is shared by identity.
 final class SharedSpecs {
-    private static final int MAP_ENTRY_BYTES = 72;
+    private static final int BUFFER_BYTES_PER_SLOT = 512;
+    private static final int SLOTS_MIN = 1 << 8;
 
-    /** The last entry with a change that refers to a job, oldest first. */
-    private final Map<JobKey, Long> lastIndexes = new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+    /**
+     * By the hash of a job, the last entry with a change that refers to it. A job that shares its slot with another may
+     * be charged needlessly.
+     */
+    private final long[] lastIndexes;
+
+    private long droppedIndex;
+
+    /** For a buffer of {@code maxBytes}. */
+    SharedSpecs(long maxBytes) {
+        lastIndexes = new long[(int) Math.max(SLOTS_MIN, maxBytes / BUFFER_BYTES_PER_SLOT)];
+    }
 
     /** The bytes to charge to the entry of {@code view}, which has these changes. */
     long charge(StateView before, StateView view, List<Change> changes) {
         long bytes = 0;
-        Long index = view.index();
-        JobKey previous = null;
+
         for (Change change : changes) {
             JobKey job = change.job();
             if (change instanceof Change.OfNode node) {
                 bytes += droppedNode(node.row().node().id(), before, view);
-            } else if (job != null && job != previous && !(change instanceof Removal)) {
-                lastIndexes.put(job, index);
-                bytes += MAP_ENTRY_BYTES;
-                previous = job;
+            } else if (job != null && !(change instanceof Removal)) {
+                lastIndexes[slotOf(job)] = view.index();
             }
         }
         DisplacedRows displaced = view.journal().displaced();
@@ -51,18 +56,20 @@ final class SharedSpecs {
         List<Job> dropped = new ArrayList<>();
         displaced.overwrittenJobs().forEach(version -> dropped.add(version.spec()));
         for (JobKey job : view.journal().jobs()) {
-            if (lastIndexes.containsKey(job)) {
+            if (lastIndexes[slotOf(job)] > droppedIndex) {
                 addDropped(job, before, view, dropped);
             }
         }
-        return bytes + bytesOf(dropped);
+        return dropped.isEmpty() ? bytes : bytes + bytesOf(dropped);
     }
 
     /** The buffer has no entry up to {@code index} any more. */
     void forgetUpTo(long index) {
-        for (Iterator<Long> each = lastIndexes.values().iterator(); each.hasNext() && each.next() <= index; ) {
-            each.remove();
-        }
+        droppedIndex = index;
+    }
+
+    private int slotOf(JobKey job) {
+        return Math.floorMod(job.hashCode(), lastIndexes.length);
     }
 
     private static long droppedNode(String nodeId, StateView before, StateView view) {
