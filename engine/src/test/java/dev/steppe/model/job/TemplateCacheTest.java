@@ -31,4 +31,10 @@ final class TemplateCacheTest {
     void keepsFewLargeJobsOnTheHeap() {
         assertEquals(4, keptOf(1_000, 500_000));
     }
+
+    @Test
+    void samplesDistinctJobsUntilItHasAHit() {
+        assertEquals(32, keptOf(2_000, 200));
+        assertEquals(100, keptOf(100, 200));
+    }
 }
