@@ -97,14 +97,11 @@ public final class Admission {
 
     /** Whether the pool is built in or stored, or has a node; a region without nodes may still get any pool. */
     private static boolean hasPool(StateReads state, String name) {
-        int nodeCount = state.nodeCount();
-        boolean isKnown = name.isEmpty()
+        return name.isEmpty()
                 || name.equals(Job.ALL_POOL)
                 || name.equals(Job.DEFAULT_POOL)
-                || state.pools().stream().anyMatch(pool -> pool.name().equals(name));
-        for (int ordinal = 0; ordinal < nodeCount && !isKnown; ordinal++) {
-            isKnown = state.nodeAt(ordinal).node().nodePool().equals(name);
-        }
-        return isKnown || nodeCount == 0;
+                || state.pools().stream().anyMatch(pool -> pool.name().equals(name))
+                || state.hasNodeIn(name)
+                || state.nodeCount() == 0;
     }
 }

@@ -152,6 +152,11 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
         return nodeRows().nodeCount();
     }
 
+    /** Whether any node is in the pool. */
+    public final boolean hasNodeIn(String pool) {
+        return nodeRows().hasNodeIn(pool);
+    }
+
     @Override
     public final @Nullable NodeRow node(String nodeId) {
         return nodeRows().node(nodeId);

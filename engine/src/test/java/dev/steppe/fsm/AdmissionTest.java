@@ -189,6 +189,22 @@ final class AdmissionTest {
     }
 
     @Test
+    void findsAPoolByAnyOfItsNodesUntilTheLastHasLeft() {
+        Job job = StateSamples.job("first", 1, 100).withNodePool("gpu");
+        declare();
+        for (int number = 0; number < 100; number++) {
+            world.nodes(StateSamples.node("n" + number, 9_000).toBuilder()
+                    .nodePool(number % 50 == 7 ? "gpu" : "default")
+                    .build());
+        }
+        world.submit(job);
+        world.nodes(StateSamples.node("n7", 9_000));
+        world.submit(job.named(JobKey.of("second"), "second"));
+        world.nodes(StateSamples.node("n57", 9_000));
+        world.refuses(submission(job.named(JobKey.of("third"), "third")), RefusalCode.JOB_POOL_MISSING);
+    }
+
+    @Test
     void keepsAPoolThatAStagedVersionNames() {
         world.apply(new Command.PutNodePool(NodePool.of("gpu")));
         world.apply(staging(WEB.toBuilder().nodePool("gpu").build()), CommandOutcome.JobStaged.class);

@@ -1,12 +1,16 @@
 package dev.steppe.state.table;
 
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+
 /**
  * Suggests the ordinal of a node's id from one cache line, where the exact index reads up to eight objects. The hints
  * are those of an earlier state of the nodes, so one may be missing or wrong: a reader compares the id at that ordinal,
  * and otherwise searches the exact index. Immutable, any thread.
  */
 final class NodeHints {
-    static final NodeHints NONE = new NodeHints(new int[NodeHints.PROBES]);
+    static final NodeHints NONE = new NodeHints(new int[NodeHints.PROBES], Map.of());
 
     private static final int ORDINAL_BITS = 20;
     private static final int ORDINAL_MASK = (1 << ORDINAL_BITS) - 1;
@@ -17,7 +21,10 @@ final class NodeHints {
     /** Low bits of the hash of an id, and below them its ordinal plus 1; 0 = free. */
     private final int[] entries;
 
-    private NodeHints(int[] entries) {
+    private final Map<String, Integer> byPool; // look-up only
+
+    private NodeHints(int[] entries, Map<String, Integer> byPool) {
+        this.byPool = byPool;
         this.entries = entries;
     }
 
@@ -25,11 +32,23 @@ final class NodeHints {
     static NodeHints of(NodeRows rows) {
         int count = Math.min(rows.nodeCount(), ORDINAL_MASK);
         int[] entries = new int[2 * Integer.highestOneBit(ENTRIES_PER_NODE * count + PROBES)];
+        Map<String, Integer> byPool = new HashMap<>();
+        BitSet classes = new BitSet();
         for (int ordinal = 0; ordinal < count; ordinal++) {
+            int nodeClass = rows.pageOf(ordinal).nodeClass()[NodePage.placeOf(ordinal)];
+            if (!classes.get(nodeClass)) { // The nodes of a class are in one pool.
+                classes.set(nodeClass);
+                byPool.putIfAbsent(rows.at(ordinal).node().nodePool(), ordinal);
+            }
             int hash = rows.idAt(ordinal).hashCode();
             entries[positionOf(hash, entries)] = hash << ORDINAL_BITS | (ordinal + 1);
         }
-        return new NodeHints(entries);
+        return new NodeHints(entries, byPool);
+    }
+
+    /** The likely ordinal of a node of the pool; -1 if none is known. */
+    int ordinalIn(String pool) {
+        return byPool.getOrDefault(pool, -1);
     }
 
     /** The likely ordinal of the node; negative if there is no hint. */

@@ -188,4 +188,15 @@ public final class NodeRows implements NodeColumns {
     public NodePage pageOf(int ordinal) {
         return tree.page(NodePage.pageOf(ordinal));
     }
+
+    /** Whether any node is in the pool. Mostly reads one node; all of them if none is. */
+    public boolean hasNodeIn(String pool) {
+        int hint = hints.ordinalIn(pool);
+        boolean isFound =
+                hint >= 0 && hint < nodeCount && at(hint).node().nodePool().equals(pool);
+        for (int ordinal = nodeCount - 1; ordinal >= 0 && !isFound; ordinal--) { // The newest nodes have no hints.
+            isFound = at(ordinal).node().nodePool().equals(pool);
+        }
+        return isFound;
+    }
 }
