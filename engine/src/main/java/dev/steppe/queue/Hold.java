@@ -33,7 +33,7 @@ final class Hold {
     private Usage usage = Usage.NONE;
     private int plannedCount;
     private int count;
-    private boolean evicts; // Then its quota gets room only when it starts, so it must hold its nodes before.
+    private boolean evicts; // An evicting waiter frees quota only as it starts, so it holds nodes without any.
 
     /** {@code onChange} gets the nodes on which all claims have to be written again. */
     Hold(Waiter waiter, FuturePlan.Sources sources, IntConsumer onChange) {

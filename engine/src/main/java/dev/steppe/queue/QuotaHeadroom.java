@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +39,6 @@ final class QuotaHeadroom {
         private final String name;
         private final QuotaLimit limit;
         private final Map<Waiter, QuotaClaim> reserved = new LinkedHashMap<>();
-        /** What can be preempted in the current view, by the priority that preempts. */
-        private final Map<Integer, Usage> evictable = new TreeMap<>();
-
         /** The claims that count for a job, by namespace and position; valid until a claim or the view changes. */
         private final Map<List<Object>, Usage> claimed = new HashMap<>(); // look-up only
 
@@ -103,7 +101,6 @@ final class QuotaHeadroom {
 
     void onView(StateView after) {
         view = after;
-        accounts.values().forEach(account -> account.evictable.clear());
         accounts.values().forEach(account -> account.claimed.clear());
     }
 
@@ -151,19 +148,16 @@ final class QuotaHeadroom {
             budget.release(view.cursorOfJob(demand.waiter.job).liveUsage(row -> true));
         }
         int priority = demand.lane.reclaim().priority();
-        if (priority != 0 && !fits(demand, need, budget) && budget.mayEvictFor(need)) {
-            budget.release(account.evictable.computeIfAbsent(
-                    priority, unused -> evictions.evictableUsage(view, account.name, priority)));
-        }
-        boolean fits = fits(demand, need, budget);
-        account.hasRefused |= !fits;
-        return fits;
-    }
-
-    private static boolean fits(Demand demand, Usage need, QuotaBudget budget) {
         Waiter waiter = demand.waiter;
         boolean needsAll = waiter.isAllAtOnce() && !waiter.replaces() && waiter.grants.isEmpty();
-        return budget.shortage(need) == null && (!needsAll || budget.shortage(waiter.usage()) == null);
+        Predicate<Usage> isEnough = freed -> budget.shortageWithout(freed, need) == null
+                && (!needsAll || budget.shortageWithout(freed, waiter.usage()) == null);
+        boolean fits = isEnough.test(Usage.NONE);
+        if (!fits && priority != 0 && budget.mayEvictFor(need)) {
+            fits = isEnough.test(evictions.evictableUsage(view, account.name, priority, isEnough));
+        }
+        account.hasRefused |= !fits;
+        return fits;
     }
 
     /** Like {@link ClaimTable#isNewTo}, for the quota of the waiter. */

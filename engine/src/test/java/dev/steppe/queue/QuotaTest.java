@@ -262,6 +262,22 @@ final class QuotaTest {
     }
 
     @Test
+    void evictsTheLowestPrioritiesOfALargeQuotaWhereverTheyRun() {
+        IntStream.range(0, 100).forEach(number -> world.register(node("n" + number, 12)));
+        world.run(batch("low", 1, 1).withType(JobType.SYSTEM).withPriority(10));
+        world.run(batch("middle", 10, 1).withType(JobType.SYSTEM).withPriority(20));
+
+        preempt(true);
+        limitCores(1_100);
+
+        world.run(batch("urgent", 90, 1).withPriority(90));
+
+        assertEquals(90, world.live("urgent").size());
+        assertEquals(10, world.live("low").size());
+        assertEquals(0, world.view().countOfJob(JobKey.of("middle"), row -> row.isTerminal()));
+    }
+
+    @Test
     void aJobThatMustEvictForItsQuotaReservesItsNode() {
         world.register(node("n", 12));
         world.reserve(ReservationConfig.BY_PRIORITY);

@@ -7,6 +7,9 @@ import dev.steppe.state.StateView;
 import dev.steppe.state.table.NodeChanges;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,11 +30,18 @@ public final class EvictionIndex {
     private final IntArrayList keys = new IntArrayList();
 
     private final IntArrayList changed = new IntArrayList();
+    private final Map<List<Object>, PartialSum> sums = new HashMap<>(); // by quota and priority; look-up only
     private @Nullable RankedAllocations[] ranked = {}; // by node
     private @Nullable NodeChanges shown;
     private long shownIndex;
     private long originChangeCount;
     private long readCount;
+
+    /** What can be evicted on the first {@code nodeCount} nodes of the view that is shown. */
+    private static final class PartialSum {
+        private int nodeCount;
+        private Usage usage = Usage.NONE;
+    }
 
     /** An index that has seen no view. */
     public EvictionIndex() {}
@@ -42,27 +52,41 @@ public final class EvictionIndex {
         return keys.getInt(ordinal) <= priority - Preemption.PRIORITY_GAP;
     }
 
-    /** The most that a job of this priority can free of the quota by preemption. */
-    public Usage evictableUsage(StateView view, String quota, int priority) {
-        Predicate<AllocationCursor> isVictim =
-                live -> quota.equals(view.quotaOf(live.job().namespace()))
-                        && PreemptionSearch.isEvictable(live, priority, view);
-        Usage sum = Usage.NONE;
-        BitSet nodes = view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE) ? nodesFor(priority, view) : new BitSet();
-        for (int ordinal = nodes.nextSetBit(0); ordinal >= 0; ordinal = nodes.nextSetBit(ordinal + 1)) {
-            sum = sum.plus(view.liveCursorOn(ordinal).liveUsage(isVictim));
+    /** The most that a job of this priority can free of the quota by preemption, or a part that {@code isEnough}. */
+    public Usage evictableUsage(StateView view, String quota, int priority, Predicate<Usage> isEnough) {
+        if (!view.follows(ApplyRule.EVICTIONS_FREE_AT_ONCE)) {
+            return Usage.NONE;
         }
-        return sum;
+        show(view);
+        PartialSum part = sums.computeIfAbsent(List.of(quota, priority), unused -> new PartialSum());
+        for (boolean isDone = isEnough.test(part.usage);
+                !isDone && part.nodeCount < view.nodeCount();
+                part.nodeCount++) {
+            if (mayEvictUnder(quota, part.nodeCount, priority, view)) {
+                part.usage = part.usage.plus(
+                        view.liveCursorOn(part.nodeCount).liveUsage(victimsUnder(quota, priority, view)));
+                isDone = isEnough.test(part.usage);
+            }
+        }
+        return part.usage;
     }
 
-    /** The nodes on which a job of this priority may evict. */
-    BitSet nodesFor(int priority, StateView view) {
-        BitSet nodes = new BitSet();
-        tiersFor(priority, view).values().forEach(nodes::or);
-        return nodes;
+    /** False only if a job of this priority can evict nothing of the quota on the node. Reads no allocation. */
+    boolean mayEvictUnder(String quota, int ordinal, int priority, StateView view) {
+        return mayEvictOn(ordinal, priority, view)
+                && on(ordinal, view).hasAnyUnder(quota, priority - Preemption.PRIORITY_GAP, view);
     }
 
-    /** The same by their lowest priority. Read-only, and valid until the next query. */
+    /** Which live allocations under the quota make way for a job of this priority. */
+    static Predicate<AllocationCursor> victimsUnder(String quota, int priority, StateView view) {
+        return live -> quota.equals(view.quotaOf(live.job().namespace()))
+                && PreemptionSearch.isEvictable(live, priority, view);
+    }
+
+    /**
+     * The nodes on which a job of this priority may evict, by their lowest priority. Read-only, and valid until the
+     * next query.
+     */
     SortedMap<Integer, BitSet> tiersFor(int priority, StateView view) {
         show(view);
         return byPriority.headMap(priority - Preemption.PRIORITY_GAP, true);
@@ -94,6 +118,7 @@ public final class EvictionIndex {
             return;
         }
         changed.clear();
+        sums.clear();
         boolean isListed =
                 before != null && originChangeCount == view.originChangeCount() && now.addSince(before, changed);
         shown = now;

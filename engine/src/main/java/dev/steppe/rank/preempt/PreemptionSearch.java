@@ -18,7 +18,6 @@ import dev.steppe.rank.score.NodeReader;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -36,7 +35,7 @@ public final class PreemptionSearch implements VictimSearch {
     private @Nullable UnderQuota lastUnderQuota;
 
     /** The candidates of one version of a job in one proposal. */
-    private record UnderQuota(ProposedNeighbours neighbours, JobKey job, int priority, QuotaPreemption search) {}
+    private record UnderQuota(ProposedNeighbours neighbours, JobKey job, int priority, QuotaCandidates search) {}
 
     /** A search with an empty cache. */
     public PreemptionSearch(NodeReader reader) {
@@ -61,7 +60,7 @@ public final class PreemptionSearch implements VictimSearch {
 
     @Override
     public Usage evictableUsage(StateView view, String quota, int priority) {
-        return index.evictableUsage(view, quota, priority);
+        return index.evictableUsage(view, quota, priority, sum -> false);
     }
 
     @Override
@@ -132,7 +131,7 @@ public final class PreemptionSearch implements VictimSearch {
         return victims;
     }
 
-    private QuotaPreemption searchUnder(String quota, JobVersion version, ProposedState proposal) {
+    private QuotaCandidates searchUnder(String quota, JobVersion version, ProposedState proposal) {
         int priority = version.spec().priority();
         UnderQuota last = lastUnderQuota;
         if (last != null
@@ -141,15 +140,8 @@ public final class PreemptionSearch implements VictimSearch {
                 && last.priority() == priority) {
             return last.search();
         }
-        StateView view = proposal.view();
-        List<Allocation> live = new ArrayList<>();
-        for (int ordinal : index.nodesFor(priority, view).stream().toArray()) {
-            live.addAll(view.liveCursorOn(ordinal)
-                    .records(row -> quota.equals(view.quotaOf(row.job().namespace()))));
-        }
         ProposedNeighbours neighbours = neighboursIn(proposal);
-        QuotaPreemption search =
-                new QuotaPreemption(new Preemption(version.key(), priority, neighbours).candidatesAmong(live));
+        QuotaCandidates search = new QuotaCandidates(quota, version, neighbours, index, proposal.view());
         lastUnderQuota = new UnderQuota(neighbours, version.key(), priority, search);
         return search;
     }

@@ -31,7 +31,7 @@ final class QuotaPreemption {
         }
     }
 
-    /** {@code victims}: all that may be preempted under the quota, ordered by {@link Victim#LEAST_IMPORTANT}. */
+    /** {@code victims}: the candidates under the quota, ordered by {@link Victim#LEAST_IMPORTANT}. */
     QuotaPreemption(List<Victim> victims) {
         byPriority = victims.stream()
                 .map(victim -> new Candidate(

@@ -27,6 +27,7 @@ final class RankedAllocations {
     private final Node node;
     private final Object live; // see StateView.liveMarkOn
     private final Allocation.Origin[] origins; // in the order of the view
+    private final String[] namespaces; // by rank
     private final boolean hasFixedPriorities;
     private final int count;
     private final int lowestPriority; // also in the numbers, which most nodes then need not load
@@ -61,8 +62,10 @@ final class RankedAllocations {
         hasFixedPriorities = areVersionsKept;
         Arrays.sort(order);
         numbers = new int[(HOLDS_PARTS + 1) * count];
+        namespaces = new String[count];
         for (int i = 0; i < count; i++) {
             row.moveTo((int) order[i]);
+            namespaces[i] = row.job().namespace();
             write(i, (int) (order[i] >> Integer.SIZE), row.resources(), row.held());
         }
         lowestPriority = count == 0 ? 0 : at(PRIORITY, 0);
@@ -126,6 +129,16 @@ final class RankedAllocations {
     /** Whether some allocation has at most this priority. */
     boolean hasAnyUpTo(int priorityMax) {
         return count > 0 && lowestPriority <= priorityMax;
+    }
+
+    /** The same among the allocations under {@code quota}. */
+    boolean hasAnyUnder(String quota, int priorityMax, StateView view) {
+        for (int i = 0; i < count && at(PRIORITY, i) <= priorityMax; i++) {
+            if ((i == 0 || !namespaces[i].equals(namespaces[i - 1])) && quota.equals(view.quotaOf(namespaces[i]))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** See {@link GroupNeed#slotsShort}. */
