@@ -29,28 +29,35 @@ import org.jspecify.annotations.Nullable;
 /**
  * All that has to be reconciled of a system job that was at rest when single nodes changed. A join or a loss costs the
  * same in a fleet of any size; a node that returns also costs a search for its ended allocations among the job's rows.
- * After every other event, and if one node's allocation may decide about another's, the job is reconciled wholly.
+ * A job that waits has its {@link UnsettledNodes}. After every other event, and if one node's allocation may decide
+ * about another's, the job is reconciled wholly.
  *
  * @param nodes by ordinal
  * @param allocations by id: the job's allocations on these nodes, and a live allocation of the current version for each
  *     group on another node, which tells the reconciler that the version runs, and goes on running
+ * @param requests the evaluations by which an operator may have asked to replace ended allocations
  */
-record ChangedNodes(List<NodeRow> nodes, List<Allocation> allocations) {
-    /** The nodes that changed since the job's last evaluation was completed; null if anything else may be due. */
+record ChangedNodes(List<NodeRow> nodes, List<Allocation> allocations, List<Evaluation> requests) {
+    /** Null if the job has to be reconciled wholly. */
     static @Nullable ChangedNodes of(Evaluation evaluation, JobVersion job, StateView view) {
-        if (job.spec().type() != JobType.SYSTEM
-                || job.stopped()
-                || nodeOf(evaluation, view) == null
-                || linksNodes(job.spec())) {
+        if (job.spec().type() != JobType.SYSTEM || job.stopped() || linksNodes(job.spec()) || !isDeployed(job, view)) {
             return null;
         }
+        if (view.blockedEvaluationOf(job.key()) != null) {
+            return UnsettledNodes.of(job, view);
+        }
+        return nodeOf(evaluation, view) == null ? null : named(evaluation, job, view);
+    }
+
+    /** The nodes that changed since the job's last evaluation was completed; null if anything else may be due. */
+    private static @Nullable ChangedNodes named(Evaluation evaluation, JobVersion job, StateView view) {
         SortedMap<Integer, NodeRow> nodes = new TreeMap<>();
         List<Evaluation> all = view.evaluationsOnDemand(job.key());
         for (int i = all.size() - 1; i >= 0; i--) {
             Evaluation earlier = all.get(i);
             if (earlier.status() == Evaluation.Status.COMPLETE) {
                 boolean wasAtRest =
-                        earlier.id() < evaluation.id() && earlier.failures().isEmpty() && isAtRest(job, view);
+                        earlier.id() < evaluation.id() && earlier.failures().isEmpty();
                 return wasAtRest ? withAllocations(List.copyOf(nodes.values()), job, view) : null;
             }
             NodeRow node = nodeOf(earlier, view);
@@ -77,11 +84,9 @@ record ChangedNodes(List<NodeRow> nodes, List<Allocation> allocations) {
                         || group.needs().volumes().stream().anyMatch(volume -> volume.kind() != VolumeAsk.Kind.HOST));
     }
 
-    private static boolean isAtRest(JobVersion job, StateView view) {
+    private static boolean isDeployed(JobVersion job, StateView view) {
         List<Deployment> deployments = view.deploymentsOfJob(job.key());
-        return view.blockedEvaluationOf(job.key()) == null
-                && (deployments.isEmpty()
-                        || deployments.get(deployments.size() - 1).status() == DeploymentStatus.SUCCESSFUL);
+        return deployments.isEmpty() || deployments.get(deployments.size() - 1).status() == DeploymentStatus.SUCCESSFUL;
     }
 
     private static @Nullable ChangedNodes withAllocations(List<NodeRow> nodes, JobVersion job, StateView view) {
@@ -111,7 +116,7 @@ record ChangedNodes(List<NodeRow> nodes, List<Allocation> allocations) {
         }
         return rows.stream().anyMatch(row -> mayBeInUpdate(row, job, view))
                 ? null
-                : new ChangedNodes(nodes, List.copyOf(rows));
+                : new ChangedNodes(nodes, List.copyOf(rows), List.of());
     }
 
     /** Whether the allocation may need a turn in an update, or have one: all nodes count towards that limit. */

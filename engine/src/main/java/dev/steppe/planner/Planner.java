@@ -364,7 +364,7 @@ public final class Planner {
                             job, changed == null ? view.cursorOfJob(key) : AllocationCursor.of(changed.allocations())),
                     new FleetNodes(view, proposal, job, this, changed),
                     new SystemNodeCheck(proposal, shownSearch(), job, this),
-                    changed == null ? view.evaluationsOfJob(key) : List.of());
+                    changed == null ? view.evaluationsOfJob(key) : changed.requests());
         }
 
         /** Only {@link #wanted} begins before the search has seen a view. */

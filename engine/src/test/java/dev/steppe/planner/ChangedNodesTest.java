@@ -76,6 +76,29 @@ final class ChangedNodesTest {
     }
 
     @Test
+    void visitsOnlyOneOfTheSettledNodesWhileTheJobWaits() {
+        world.nodes(EngineWorld.node("small", 500));
+        PlanAttempt end = planner.attempt(newest(), world.view());
+        world.apply(new Command.ConcludeEvaluations(
+                EngineWorld.TERM,
+                List.of(new Command.ConcludeEvaluations.Conclusion(
+                        newest().id(), end.conclusion(), end.snapshotIndex(), end.failures(), end.waiting()))));
+        assertEquals(List.of("old-1", "small"), visited(newest()));
+
+        world.nodes(node("new"));
+        assertEquals(List.of("old-1", "small", "new"), visited(newest()));
+
+        Allocation crashed = world.live(AGENT.key()).stream()
+                .filter(row -> row.nodeId().equals("old-3"))
+                .findFirst()
+                .orElseThrow();
+        world.report(crashed, Allocation.ClientStatus.FAILED, Allocation.Health.UNKNOWN);
+        assertEquals(List.of("old-1", "old-3", "small", "new"), visited(world.requestEvaluation(AGENT.key())));
+
+        assertNull(visited(world.submit(AGENT.withPriority(60))));
+    }
+
+    @Test
     void visitsANodeThatWentDown() {
         world.status(NodeStatus.DOWN, "old-1");
         assertEquals(List.of("old-1"), visited(newest()));
