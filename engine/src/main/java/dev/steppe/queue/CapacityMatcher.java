@@ -28,8 +28,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Matches the capacity of nodes with the demands of waiters. It lasts while jobs wait, the settings stay the same and
- * nodes keep their ordinals; a new one begins by offering every node. Owned by {@link JobQueue}.
+ * Matches the capacity of nodes with the demands of waiters. It lasts only while the settings stay the same and nodes
+ * keep their ordinals; a new one begins by offering every node. Owned by {@link JobQueue}.
  */
 final class CapacityMatcher {
     private final Map<JobKey, Waiter> waiters;

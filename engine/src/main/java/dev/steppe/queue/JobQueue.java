@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * offered to the queue when it gains capacity, when a claim on it ends, and when a new waiter might fit on it. It is
  * granted to the first waiters that fit, as far as it goes, and only these are woken.
  *
- * <p>While no job waits, the queue only remembers the newest view.
+ * <p>An empty queue follows the fleet only until that has cost about as much as reading it anew.
  */
 public final class JobQueue {
     private final LongConsumer wake;
@@ -33,6 +33,7 @@ public final class JobQueue {
     private @Nullable CapacityMatcher matcher;
     private @Nullable QueueView published;
     private int lowestArrival = Integer.MAX_VALUE;
+    private long idleRowCount;
 
     /**
      * {@code wake} receives the id of each blocked evaluation that is to be planned, and calls {@link #woken};
@@ -54,10 +55,10 @@ public final class JobQueue {
     public void onView(StateView after) {
         StateView before = Objects.requireNonNull(view);
         view = after;
-        if (matcher == null) {
-            return;
-        }
-        if (changesRules(before, after) || FreedNodes.isRenumbered(before, after)) {
+        idleRowCount = matcher != null && waiters.isEmpty()
+                ? idleRowCount + after.journal().rowCount()
+                : 0;
+        if (matcher == null || isIdle(after) || changesRules(before, after) || FreedNodes.isRenumbered(before, after)) {
             matcher = null;
         } else {
             matcher.onView(before, after);
@@ -97,7 +98,7 @@ public final class JobQueue {
     /** The job waits no longer. */
     public void remove(JobKey job) {
         Waiter waiter = waiters.remove(job);
-        if (waiters.isEmpty()) {
+        if (matcher != null && isIdle(Objects.requireNonNull(view))) {
             matcher = null;
         } else if (waiter != null && matcher != null) {
             matcher.leave(waiter);
@@ -148,6 +149,11 @@ public final class JobQueue {
             published = new QueueView(current, matcher.claims(nowMs));
         }
         return published;
+    }
+
+    /** Reading a node costs about as much as following 16 rows, and 64 nodes are read at no noticeable cost. */
+    private boolean isIdle(StateView current) {
+        return waiters.isEmpty() && idleRowCount >= 16L * (current.nodeCount() - 64);
     }
 
     private static boolean changesRules(StateView before, StateView after) {
