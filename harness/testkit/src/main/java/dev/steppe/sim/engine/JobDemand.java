@@ -161,8 +161,7 @@ final class JobDemand {
         }
         long firstOfRun = BatchRun.firstVersion(view, job);
         // An allocation that has reconnected still names the replacement that it has outlasted.
-        boolean isDone = row.status().client() == ClientStatus.COMPLETE
-                && !row.isServerTerminal()
+        boolean isCompleteInRun = row.status().client() == ClientStatus.COMPLETE
                 && row.origin().jobCreateIndex() == job.indexes().createIndex()
                 && row.origin().jobVersion() >= firstOfRun;
         boolean isDrained = history.transition().migrateDisablePlacement()
@@ -170,8 +169,13 @@ final class JobDemand {
                 && !row.status().description().equals(Plan.StopReason.LOST.text()) // No drain has stopped lost work.
                 && history.next() == null
                 && !(row.isServerTerminal() && MemberLoss.of(job.spec()) == MemberLoss.RESTART);
+        // Earlier releases took drained work for done if it was reported complete, and an upgrade starts nothing.
+        boolean staysDrained =
+                isDrained && (row.origin().isOf(job) || (isCompleteInRun && firstOfRun == BatchRun.UNRECORDED));
         return (row.slot().ordinal() < group.count() || firstOfRun == BatchRun.UNRECORDED)
-                && (isDone || (row.origin().isOf(job) && (isDrained || hasFailedForGood)));
+                && ((isCompleteInRun && !row.isServerTerminal())
+                        || staysDrained
+                        || (row.origin().isOf(job) && hasFailedForGood));
     }
 
     /** A node on which an allocation would fit that is due at log time {@code nowMs}; null if there is none. */
