@@ -4,6 +4,7 @@ import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
@@ -14,11 +15,10 @@ import dev.steppe.reconcile.Reconciler;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.PlanPlacements;
-import java.util.HashSet;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,21 +53,36 @@ public record Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota
         return of(job, wanted, null, blocked.failures(), view);
     }
 
-    /** The nodes on which a system or sysbatch job does not lack the group; none for other jobs. For look-ups. */
-    public static Set<String> servedNodes(JobVersion job, TaskGroup group, StateView view) {
+    /** The nodes on which a system or sysbatch job does not lack the group; none for other jobs. */
+    public static BitSet servedNodes(JobVersion job, TaskGroup group, StateView view) {
         JobType type = job.spec().type();
+        BitSet nodes = new BitSet();
         if (!type.isOnEveryNode()) {
-            return Set.of();
+            return nodes;
         }
-        Set<String> nodeIds = new HashSet<>();
+        int[] countsByNode = new int[view.nodeCount()];
         for (AllocationCursor row = view.cursorOfJob(job.key()); row.next(); ) {
             boolean hasRun = type.runsToCompletion() && row.status().client() == ClientStatus.COMPLETE;
             boolean counts = !row.isTerminal() || (hasRun && !row.isServerTerminal());
-            if (counts && row.group().equals(group.name()) && row.origin().isOf(job)) {
-                nodeIds.add(row.nodeId());
+            NodeRow node = counts ? view.node(row.nodeId()) : null;
+            if (node != null && row.group().equals(group.name()) && row.origin().isOf(job)) {
+                nodes.set(node.ordinal(), ++countsByNode[node.ordinal()] >= group.count());
             }
         }
-        return nodeIds;
+        return nodes;
+    }
+
+    /** How many live allocations of the group a system or sysbatch job lacks on one node. */
+    public static int missingCountOn(int ordinal, JobVersion job, TaskGroup group, StateView view) {
+        int count = group.count();
+        for (AllocationCursor live = view.liveCursorOn(ordinal); live.next(); ) {
+            if (live.job().equals(job.key())
+                    && live.group().equals(group.name())
+                    && live.origin().isOf(job)) {
+                count--;
+            }
+        }
+        return count;
     }
 
     /** The difference between {@code wanted} and {@code placed}, which is null if nothing was placed. */

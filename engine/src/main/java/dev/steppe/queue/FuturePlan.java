@@ -15,6 +15,7 @@ import dev.steppe.state.StateView;
 import dev.steppe.state.table.NodeColumns;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -220,11 +221,10 @@ final class FuturePlan {
             }
         }
         Arrays.sort(keys, 0, keyCount);
-        Set<String> served = Shortfall.servedNodes(needs.version(), needs.group(), view);
+        BitSet served = Shortfall.servedNodes(needs.version(), needs.group(), view);
         return Arrays.stream(keys, 0, keyCount)
                 .mapToObj(key -> (int) key)
-                .filter(ordinal -> !served.contains(view.nodeAt(ordinal).node().id()))
-                .filter(ordinal -> feasibility.reason(ordinal) == null)
+                .filter(ordinal -> !served.get(ordinal) && feasibility.reason(ordinal) == null)
                 .limit(limit)
                 .toList();
     }

@@ -6,6 +6,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.Shortfall;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import dev.steppe.state.table.NodeColumns;
@@ -151,18 +152,15 @@ final class NodeOffering {
     }
 
     private boolean acceptsSibling(Demand demand, Demand.Needs needs) {
-        if (claims.grantsOn(ordinal).stream().anyMatch(grant -> grant.demand.equals(demand))) {
-            return false;
+        int grantedCount = 0;
+        for (ClaimTable.Grant grant : claims.grantsOn(ordinal)) {
+            grantedCount += grant.demand.equals(demand) ? Math.max(1, grant.count) : 0;
         }
         if (demand.isOnEveryNode()) {
-            return !view.liveCursorOn(ordinal)
-                    .hasLive(live -> live.job().equals(needs.version().key())
-                            && live.group().equals(needs.group().name())
-                            && live.origin().isOf(needs.version()));
+            return grantedCount < Shortfall.missingCountOn(ordinal, needs.version(), needs.group(), view);
         }
         // Which volume an allocation mounts, and which sibling it replaces, only the reconciler knows.
-        return needs.mountsVolumes()
-                || demand.waiter.replaces()
-                || feasibility(needs).reason(ordinal) == null;
+        boolean isUnknown = needs.mountsVolumes() || demand.waiter.replaces();
+        return grantedCount == 0 && (isUnknown || feasibility(needs).reason(ordinal) == null);
     }
 }

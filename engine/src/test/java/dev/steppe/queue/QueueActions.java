@@ -150,14 +150,14 @@ final class QueueActions {
                 .as(QueueActions::submit);
     }
 
-    /** The id decides the type. Only a batch job has a time limit, and a system job has counts of 1. */
+    /** The id decides the type. Only a batch job has a time limit, and a system job has counts up to 2. */
     static Transformer<QueueWorld> submit(
             String namespace, String id, int priority, boolean allAtOnce, long limitMs, Group... groups) {
         JobType type =
                 id.equals("system") ? JobType.SYSTEM : id.startsWith("service") ? JobType.SERVICE : JobType.BATCH;
         TaskGroup[] named = IntStream.range(0, groups.length)
                 .mapToObj(i -> groups[i].named("g" + (groups.length - i)))
-                .map(group -> type == JobType.SYSTEM ? group.withCount(1) : group)
+                .map(group -> type == JobType.SYSTEM ? group.withCount(Math.min(2, group.count())) : group)
                 .toArray(TaskGroup[]::new);
         Job job = Job.of(id, named).withType(type).toBuilder()
                 .key(new JobKey(namespace, id))

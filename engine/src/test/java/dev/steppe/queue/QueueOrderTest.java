@@ -11,6 +11,7 @@ import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -275,6 +276,35 @@ final class QueueOrderTest {
         matcher.match(Integer.MAX_VALUE, 0);
 
         return matcher.visitedCount();
+    }
+
+    @Test
+    void aSystemJobGetsTheRestOfItsCountOnANodeThatRunsAPart() {
+        world.register(node("n", 3));
+        world.run(batch("other", 1, 2), batch("system", 3, 1).withType(JobType.SYSTEM), batch("later", 1, 1));
+        assertEquals(1, world.live("system").size());
+
+        world.finish("other");
+
+        assertEquals(3, world.live("system").size());
+        assertEquals(0, world.repairCount());
+    }
+
+    @Test
+    void theQueueOfALargeFleetServesJobsAgainAfterItWasEmpty() {
+        IntStream.range(0, 100).forEach(number -> world.register(node("n" + number, 1)));
+        world.run(batch("job-0", 100, 1));
+        for (int round = 1; round < 8; round++) {
+            world.run(batch("job-" + round, 100, 1));
+            assertEquals(1, world.blocked().size());
+            world.live("job-" + (round - 1)).forEach(world::end);
+            world.settle();
+            assertEquals(100, world.live("job-" + round).size());
+            for (int update = 0; update < round; update++) { // In the last rounds, the queue stops following.
+                world.run(batch("job-" + round, 100, 1).withPriority(51 + update));
+            }
+        }
+        assertEquals(0, world.repairCount());
     }
 
     private static CapacityMatcher matcherOf(QueueWorld world, List<String> woken) {

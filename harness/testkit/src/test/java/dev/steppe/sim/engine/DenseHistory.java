@@ -57,12 +57,14 @@ final class DenseHistory implements ServerWatch, AutoCloseable {
 
     private final SteppedRegion region;
     private final JobType type;
+    private final int countPerNode; // of a system or sysbatch job
     private final boolean isGang;
     private final List<String> steps = new ArrayList<>();
     private @Nullable String violation;
 
     DenseHistory(long seed, Consumer<StateView> onView) throws OperatingFault {
         region = SteppedRegion.builder().watch(this).views(onView::accept).open();
+        countPerNode = seed % 5 == 0 ? 2 : 1;
         SeededRandom random = new SeededRandom(seed);
         type = random.of(TYPES);
         isGang = type == JobType.BATCH && random.hits(400);
@@ -135,10 +137,11 @@ final class DenseHistory implements ServerWatch, AutoCloseable {
             update = update.withCanary((int) random.between(10, 100), false);
         }
         GroupPolicies policies = jobs.policies(type);
-        TaskGroup group = TaskGroup.of("g", type.isOnEveryNode() ? 1 : 1 + random.below(3), task(random)).toBuilder()
-                .update(update)
-                .policies(random.hits(600) ? policies.withDisconnect(jobs.disconnect(type)) : policies)
-                .build();
+        TaskGroup group =
+                TaskGroup.of("g", type.isOnEveryNode() ? countPerNode : 1 + random.below(3), task(random)).toBuilder()
+                        .update(update)
+                        .policies(random.hits(600) ? policies.withDisconnect(jobs.disconnect(type)) : policies)
+                        .build();
         Job job =
                 Job.of(KEY.id(), group).toBuilder().type(type).allAtOnce(isGang).build();
         return isGang && random.hits(500)
@@ -176,7 +179,11 @@ final class DenseHistory implements ServerWatch, AutoCloseable {
             case 2 -> write(new Command.EvaluateJob(KEY, random.hits(500)));
             case 3, 4 ->
                 write(new Command.ScaleGroup(
-                        KEY, "g", random.below(type.isOnEveryNode() ? 2 : 4), Command.ANY_INDEX, 0));
+                        KEY,
+                        "g",
+                        type.isOnEveryNode() ? countPerNode * random.below(2) : random.below(4),
+                        Command.ANY_INDEX,
+                        0));
             case 5 -> submit(spec.withPriority(40 + random.below(20)));
             case 6, 7, 8 -> submit(spec.withGroups(List.of(spec.groups().get(0).withTasks(List.of(task(random))))));
             case 9 ->
