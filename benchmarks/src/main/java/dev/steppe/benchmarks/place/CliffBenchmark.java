@@ -41,7 +41,9 @@ public class CliffBenchmark {
         PINNED,
         MUST_WAIT,
         EVICTION,
-        JOIN
+        JOIN,
+        FIRST_TO_WAIT,
+        QUOTA_EVICTION
     }
 
     @Param
@@ -62,6 +64,8 @@ public class CliffBenchmark {
             case MUST_WAIT -> scenes.of(RegionScenes.Event.BLOCKED_JOB);
             case EVICTION -> scenes.of(RegionScenes.Event.EVICTING_JOB);
             case JOIN -> scenes.of(RegionScenes.Event.JOIN_WITH_SYSTEM_JOBS);
+            case FIRST_TO_WAIT -> scenes.of(RegionScenes.Event.FIRST_BLOCKED_JOB);
+            case QUOTA_EVICTION -> scenes.of(RegionScenes.Event.EVICTING_FOR_QUOTA);
             default -> scenes.submissions(JobShape.valueOf(cliff.name()), JOB_SIZE, JOB_COUNT);
         };
     }

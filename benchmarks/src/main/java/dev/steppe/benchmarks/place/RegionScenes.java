@@ -4,9 +4,14 @@ import dev.steppe.bench.place.Fleet;
 import dev.steppe.bench.place.JobShape;
 import dev.steppe.benchmarks.fixture.ClientRegion;
 import dev.steppe.command.Command;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.condition.Constraint;
+import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.GroupNeeds;
@@ -16,6 +21,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,7 +30,9 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -41,13 +49,25 @@ public final class RegionScenes {
         BLOCKED_JOB,
         /** A job of three allocations that has to evict others from a full fleet. */
         EVICTING_JOB,
+        /** The same where all others have one priority. */
+        EVICTING_AMONG_EQUALS,
+        /** The same on a fleet with room, under a quota that is used up. */
+        EVICTING_FOR_QUOTA,
+        /** A job that fits no node, while no other waits. Namespaces have weights, and 60 % of the CPU is allocated. */
+        FIRST_BLOCKED_JOB,
+        /** A job of three large allocations that reserves nodes of a fleet full of batch work. */
+        RESERVING_JOB,
         /** A job that runs on every node. */
         SYSTEM_JOB,
         /** A node joins an empty fleet. */
         JOIN,
         /** A node joins a fleet with five system jobs. */
         JOIN_WITH_SYSTEM_JOBS,
-        /** A node of that fleet goes down. */
+        /** The same while they wait for a node that is too small. */
+        JOIN_WITH_WAITING_SYSTEM_JOBS,
+        /** A node joins the fleet of {@link #FIRST_BLOCKED_JOB}, while jobs wait. */
+        JOIN_WITH_WEIGHTS,
+        /** A node of a fleet with five system jobs goes down. */
         LOSS_WITH_SYSTEM_JOBS,
         /** A tenth of the nodes goes down, with 60 % of the CPU allocated. Includes the reports of the clients. */
         LOSS_OF_A_TENTH,
@@ -103,7 +123,23 @@ public final class RegionScenes {
                 region.submit(List.of(tooLarge())); // An empty queue does not follow the fleet.
                 yield submissions(this::tooLarge, 1, this::requireWaiting);
             }
-            case EVICTING_JOB -> evictions();
+            case EVICTING_JOB -> evictions(UnaryOperator.identity());
+            case EVICTING_AMONG_EQUALS -> evictions(job -> job.withPriority(50));
+            case EVICTING_FOR_QUOTA -> evictionsForQuota();
+            case FIRST_BLOCKED_JOB -> {
+                fillWithWeights();
+                yield submissions(this::tooLarge, 1, this::requireWaiting);
+            }
+            case RESERVING_JOB -> reservations();
+            case JOIN_WITH_WEIGHTS -> {
+                fillWithWeights();
+                region.submit(List.of(holderOf(fleet.nodes().get(0))));
+                yield oneNode(0, true);
+            }
+            case JOIN_WITH_WAITING_SYSTEM_JOBS -> {
+                region.write(new Command.RegisterNodes(List.of(Node.of("small", "dc1", new Resources(10, 10, 10)))));
+                yield oneNode(SYSTEM_JOBS, true);
+            }
             case SYSTEM_JOB ->
                 submissions(
                         this::systemJob,
@@ -126,8 +162,40 @@ public final class RegionScenes {
     }
 
     /** The services request all of the CPU, so those that wait fill every gap that a measured job would fit. */
-    private Scene evictions() {
-        fill(100, 2_000);
+    private Scene evictions(UnaryOperator<Job> form) {
+        fill(100, 2_000, form);
+        return evictors(this::hasEvicted);
+    }
+
+    private Scene evictionsForQuota() {
+        fill(60, 2_000, UnaryOperator.identity());
+        store(Quota.TABLE.put("all", Quota.of(QuotaLimit.NONE), Command.ANY_INDEX));
+        store(Quota.ASSIGNMENTS.put("default", "all", Command.ANY_INDEX));
+        int usedMhz = Math.toIntExact(region.view().quotaUsage("all").cpuMhz());
+        store(Quota.TABLE.put("all", Quota.of(QuotaLimit.of(usedMhz, 0)), Command.ANY_INDEX));
+        return evictors(job -> region.view().quotaUsage("all").cpuMhz() <= usedMhz);
+    }
+
+    private Scene reservations() {
+        store(QueueSettings.OF_REGION.put("", ReservationConfig.BY_PRIORITY, Command.ANY_INDEX));
+        fill(100, 2_000, job -> job.withType(JobType.BATCH));
+        return submissions(() -> job(3, 12_000, 256).withType(JobType.BATCH).withPriority(70), 1, this::requireWaiting);
+    }
+
+    private void fillWithWeights() {
+        store(QueueSettings.OF_REGION.put("", ReservationConfig.BY_PRIORITY, Command.ANY_INDEX));
+        store(QueueSettings.WEIGHTS.put("default", 3, Command.ANY_INDEX));
+        fill(60, 2_000, job -> job.withType(JobType.BATCH));
+    }
+
+    /** Needs the whole node twice, and so waits for it. */
+    private Job holderOf(Node node) {
+        return job(2, node.capacity().cpuMhz(), 256).withType(JobType.BATCH).toBuilder()
+                .constraints(List.of(new Constraint("${node.unique.id}", "=", node.id())))
+                .build();
+    }
+
+    private Scene evictors(Predicate<Job> hasEvicted) {
         SchedulerConfig.Preemption ofBatchJobs = new SchedulerConfig.Preemption(true, true, true, false);
         region.write(new Command.SetSchedulerConfig(
                 new SchedulerConfig(SchedulerConfig.DEFAULT.algorithm(), ofBatchJobs, false, false, false)));
@@ -136,7 +204,7 @@ public final class RegionScenes {
                         .withType(JobType.BATCH)
                         .withPriority(70),
                 1,
-                job -> require(job, "placed by eviction", region.liveCount(job) == 3 && hasEvicted(job)));
+                job -> require(job, "placed by eviction", region.liveCount(job) == 3 && hasEvicted.test(job)));
     }
 
     private boolean hasEvicted(Job job) {
@@ -175,7 +243,7 @@ public final class RegionScenes {
 
     /** Each round takes the next tenth of the nodes, which then return empty. */
     private Scene tenth(Function<List<String>, Command> departure) {
-        List<Job> services = fill(60, 1_000);
+        List<Job> services = fill(60, 1_000, UnaryOperator.identity());
         List<Node> nodes = fleet.nodes();
         List<List<Node>> tenths = new ArrayList<>();
         for (int first = 0; first < Math.min(10, nodes.size()); first++) {
@@ -239,8 +307,11 @@ public final class RegionScenes {
         return scene;
     }
 
-    /** Runs services with tasks of about {@code cpuMhz} that request this share of the fleet's CPU. */
-    private List<Job> fill(int percent, int cpuMhz) {
+    /**
+     * Runs services, or their {@code form}, with tasks of about {@code cpuMhz} that request this share of the fleet's
+     * CPU.
+     */
+    private List<Job> fill(int percent, int cpuMhz, UnaryOperator<Job> form) {
         long wantedMhz = fleet.nodes().stream()
                         .mapToLong(node -> node.capacity().cpuMhz())
                         .sum()
@@ -249,12 +320,16 @@ public final class RegionScenes {
         List<Job> services = new ArrayList<>();
         for (long requestedMhz = 0; requestedMhz < wantedMhz; ) {
             int ownMhz = cpuMhz / 2 + random.nextInt(cpuMhz);
-            services.add(job(FILLING_JOB_SIZE, ownMhz, ownMhz / 2).withPriority(random.nextInt(10, 30)));
+            services.add(form.apply(job(FILLING_JOB_SIZE, ownMhz, ownMhz / 2).withPriority(random.nextInt(10, 30))));
             region.submit(services.subList(services.size() - 1, services.size()));
             requestedMhz += (long) FILLING_JOB_SIZE * ownMhz;
         }
         region.report();
         return services;
+    }
+
+    private void store(Command.WriteKeyValues.Write setting) {
+        region.write(new Command.WriteKeyValues(List.of(setting)));
     }
 
     private Job systemJob() {
