@@ -87,7 +87,7 @@ class MixedSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"QM1, PL16", "QM2, PL17", "QM3, PL18", "QM4, PL13"})
+    @CsvSource({"QM1, PL16", "QM2, PL17", "QM3, PL18", "QM4, PL23"})
     @Tag("extended")
     void findsKnownMistakes(String mutant, String rule) throws Exception {
         assertEquals(rule, Mutants.violatedRule(mutant, MixedSimulationTest.class, "100"));
