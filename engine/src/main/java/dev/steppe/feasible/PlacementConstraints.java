@@ -38,6 +38,13 @@ public final class PlacementConstraints {
         return has(job, group, Operator.DISTINCT_HOSTS) || hasDistinctProperty(job, group);
     }
 
+    /** Whether the end of an allocation of the job may make another node feasible. */
+    public static boolean linksNodes(Job job) {
+        return job.groups().stream()
+                .anyMatch(group -> hasDistinctProperty(job, group)
+                        || group.needs().volumes().stream().anyMatch(volume -> volume.kind() != VolumeAsk.Kind.HOST));
+    }
+
     /** Whether the group has {@code distinct_property}, by which an allocation excludes nodes other than its own. */
     public static boolean hasDistinctProperty(Job job, TaskGroup group) {
         return has(job, group, Operator.DISTINCT_PROPERTY);

@@ -2,6 +2,7 @@ package dev.steppe.fsm;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -172,15 +173,21 @@ final class ReportCommands {
 
     /**
      * Whether no evaluation is needed: the allocation completed as intended, or its job runs on every node and does not
-     * reschedule. The end of an outdated allocation changes an update that is held up.
+     * reschedule.
      */
     private boolean isDone(AllocationCursor row) {
         JobVersion job = entry.state().job(row.job());
         return job != null
-                && (row.origin().isOf(job) || !entry.state().follows(ApplyRule.LEADERS_SWEEP_JOBS))
+                && (!affectsOthers(row, job) || !entry.state().follows(ApplyRule.LEADERS_SWEEP_JOBS))
                 && (job.spec().type().isOnEveryNode()
                         || (row.status().client() == ClientStatus.COMPLETE
                                 && job.spec().type().runsToCompletion()));
+    }
+
+    /** Whether its end changes an update that is held up, or lets a system job run where it could not. */
+    private static boolean affectsOthers(AllocationCursor row, JobVersion job) {
+        return !row.origin().isOf(job)
+                || (job.spec().type() == JobType.SYSTEM && PlacementConstraints.linksNodes(job.spec()));
     }
 
     /** Cancels the evaluation for the disconnect timeout, unless other allocations still need it. */

@@ -1,11 +1,9 @@
 package dev.steppe.planner;
 
 import dev.steppe.feasible.PlacementConstraints;
-import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
@@ -40,7 +38,10 @@ import org.jspecify.annotations.Nullable;
 record ChangedNodes(List<NodeRow> nodes, List<Allocation> allocations, List<Evaluation> requests) {
     /** Null if the job has to be reconciled wholly. */
     static @Nullable ChangedNodes of(Evaluation evaluation, JobVersion job, StateView view) {
-        if (job.spec().type() != JobType.SYSTEM || job.stopped() || linksNodes(job.spec()) || !isDeployed(job, view)) {
+        if (job.spec().type() != JobType.SYSTEM
+                || job.stopped()
+                || PlacementConstraints.linksNodes(job.spec())
+                || !isDeployed(job, view)) {
             return null;
         }
         if (view.blockedEvaluationOf(job.key()) != null) {
@@ -75,13 +76,6 @@ record ChangedNodes(List<NodeRow> nodes, List<Allocation> allocations, List<Eval
             case NODE_UPDATE, NODE_DRAIN -> view.node(evaluation.nodeId());
             default -> null;
         };
-    }
-
-    /** Whether the end of an allocation may make another node feasible. */
-    private static boolean linksNodes(Job job) {
-        return job.groups().stream()
-                .anyMatch(group -> PlacementConstraints.hasDistinctProperty(job, group)
-                        || group.needs().volumes().stream().anyMatch(volume -> volume.kind() != VolumeAsk.Kind.HOST));
     }
 
     private static boolean isDeployed(JobVersion job, StateView view) {

@@ -17,7 +17,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
@@ -234,6 +237,22 @@ final class QueuePropertyTest {
                 submit("b", "system", 50, false, 0, plain(1, 2), plain(1, 3)),
                 REST,
                 setEligible("n0", false));
+    }
+
+    @Example
+    void movesASystemJobWithinItsRackWhenItsAllocationEnds() {
+        QueueWorld world = play(register("n0", 3, "r0", 0));
+        // A deployment would evaluate the job for its own reasons.
+        world.run(Job.of(
+                        "system",
+                        new Group(1, 1, 0, Need.DISTINCT_RACKS).named("g").withUpdate(Update.NONE))
+                .withType(JobType.SYSTEM));
+        register("n1", 3, "r0", 0).apply(world).settle();
+
+        world.finish("system");
+
+        assertEquals(
+                List.of("n1"), world.live().stream().map(Allocation::nodeId).toList());
     }
 
     /** Plays the history, and checks the queue at rest. */

@@ -254,8 +254,9 @@ public enum ApplyRule {
     /**
      * The leader creates the evaluations that jobs lack, and the state records which jobs are older than this rule.
      * Before, an evaluation has no such trigger, the start of an allocation never evaluates its job, and the end of an
-     * outdated one does so only like any other end. A stopped allocation may begin to shut down on a node that was
-     * removed and has registered again, where nothing evaluates its loss.
+     * outdated one, or of one that kept a system job from other nodes, does so only like any other end. A stopped
+     * allocation may begin to shut down on a node that was removed and has registered again, where nothing evaluates
+     * its loss.
      */
     LEADERS_SWEEP_JOBS(3),
 

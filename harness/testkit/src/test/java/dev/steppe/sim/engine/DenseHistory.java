@@ -179,11 +179,7 @@ final class DenseHistory implements ServerWatch, AutoCloseable {
             case 2 -> write(new Command.EvaluateJob(KEY, random.hits(500)));
             case 3, 4 ->
                 write(new Command.ScaleGroup(
-                        KEY,
-                        "g",
-                        type.isOnEveryNode() ? countPerNode * random.below(2) : random.below(4),
-                        Command.ANY_INDEX,
-                        0));
+                        KEY, "g", random.below(type.isOnEveryNode() ? 2 : 4), Command.ANY_INDEX, 0));
             case 5 -> submit(spec.withPriority(40 + random.below(20)));
             case 6, 7, 8 -> submit(spec.withGroups(List.of(spec.groups().get(0).withTasks(List.of(task(random))))));
             case 9 ->
