@@ -47,7 +47,7 @@ final class KeptFields {
         }
         try {
             if (JsonText.parseWithoutPlaces(kept.bytes(), JsonText.JOB_MAX_BYTES) instanceof Json.Obj object) {
-                SortedMap<String, Json> fields = new TreeMap<>();
+                TreeMap<String, Json> fields = new TreeMap<>();
                 object.fields().forEach(fields::put);
                 return fields;
             }
