@@ -8,11 +8,10 @@ final class ArchitectureTest extends ArchitectureContract {
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
                 agent.config agent.process applier archive bench bench.place bench.raft client codec command console
-                feasible fsm gate gate.fork gateway jobspec load meter model.condition model.config model.job
-                model.job.need model.job.policy model.node model.placement model.retention planner raft.api
-                raft.api.machine raft.log
-                raft.snapshot raft.storage raft.storage.file replay runtime server server.planning state state.page
-                state.table transport transport.tcp transport.tls workload
+                feasible fsm gate gate.fork gateway jobspec keyvalue load meter model.condition model.config model.job
+                model.job.need model.job.policy model.node model.placement model.quota model.retention planner raft.api
+                raft.api.machine raft.log raft.snapshot raft.storage raft.storage.file replay runtime server
+                server.planning state state.page state.table transport transport.tcp transport.tls workload
                 """).packages("""
                 benchmarks.fixture  | IO |
                 benchmarks.api      | IO | benchmarks.fixture
