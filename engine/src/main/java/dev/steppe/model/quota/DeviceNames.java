@@ -27,6 +27,11 @@ public final class DeviceNames {
         return sum;
     }
 
+    /** Whether a device that {@code request} asks for may be one that {@code name} covers. */
+    static boolean mayCount(Usage request, String name) {
+        return request.devices().keySet().stream().anyMatch(device -> covers(name, device) || covers(device, name));
+    }
+
     static boolean isValid(String name) {
         return !partsOf(name).contains("");
     }

@@ -5,6 +5,8 @@ import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
 import java.math.BigDecimal;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,8 +63,12 @@ public final class QuotaBudget {
                 claimed.memoryMb(),
                 claimed.memoryMaxMb(),
                 0,
-                need.devices().isEmpty() ? need.devices() : claimed.devices());
-        return new QuotaBudget(quota, limit, live).shortage(contended) == null;
+                claimed.devices());
+        SortedMap<String, Integer> devices = new TreeMap<>(limit.devices());
+        devices.keySet().removeIf(name -> !DeviceNames.mayCount(need, name));
+        QuotaLimit shared =
+                new QuotaLimit(limit.cpuMhz(), limit.coreCount(), limit.memoryMb(), limit.memoryMaxMb(), devices);
+        return new QuotaBudget(quota, shared, live).shortage(contended) == null;
     }
 
     /** The plan stops a lost allocation. Its replacement needs room if jobs ahead have counted on its end. */

@@ -1,0 +1,44 @@
+package dev.steppe.model.quota;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.model.placement.Usage;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class QuotaBudgetTest {
+    private static final String GPU = "nvidia/gpu/t4";
+    private static final String FPGA = "xilinx/fpga/u50";
+    private static final QuotaLimit LIMIT = new QuotaLimit(0, 1, 0, 0, new TreeMap<>(Map.of("gpu", 1, "fpga", 1)));
+
+    private final QuotaBudget full =
+            new QuotaBudget("q", LIMIT, cores(1).plus(device(GPU)).plus(device(FPGA)));
+
+    @Test
+    void leavesCoresToTheJobsAheadThatLackThem() {
+        QuotaBudget budget = full.behind(cores(1), true);
+
+        assertFalse(budget.mayEvictFor(cores(1)));
+        assertTrue(budget.mayEvictFor(cores(0)));
+    }
+
+    @Test
+    void evictsForAnotherTypeOfDeviceThanTheJobsAheadLack() {
+        QuotaBudget budget = full.behind(device(GPU), true);
+
+        assertFalse(budget.mayEvictFor(device("gpu")));
+        assertFalse(budget.mayEvictFor(device("nvidia/gpu/a100")));
+        assertTrue(budget.mayEvictFor(device(FPGA)));
+        assertTrue(budget.mayEvictFor(cores(0)));
+    }
+
+    private static Usage cores(int count) {
+        return new Usage(100, count, 100, 100, 0, new TreeMap<>());
+    }
+
+    private static Usage device(String name) {
+        return new Usage(100, 0, 100, 100, 0, new TreeMap<>(Map.of(name, (long) Usage.WHOLE_DEVICE)));
+    }
+}
