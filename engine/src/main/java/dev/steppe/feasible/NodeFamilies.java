@@ -19,11 +19,14 @@ import org.jspecify.annotations.Nullable;
  * {@link FeasibilityMemo}.
  */
 final class NodeFamilies {
+    private static final int EXAMPLES_MAX = 256;
+
     private final Map<Traits, Integer> numbers = new HashMap<>(); // look-up only, never iterated
     private final @Nullable List<NodeTarget> targets;
     private @Nullable Node[] seen = new Node[0];
     // By node ordinal, in turn: its family, and the number of the newest fleet in which it was checked.
     private int[] checked = new int[0];
+    private final @Nullable Example[] examples = new Example[EXAMPLES_MAX];
     private long nodeHash;
     private int fleet;
 
@@ -36,6 +39,9 @@ final class NodeFamilies {
             SortedMap<String, Boolean> drivers,
             List<DeviceModel> devices,
             List<NodeNetwork> networks) {}
+
+    /** The latest node of a computed class whose traits were read. */
+    private record Example(int nodeClass, Node node, int family) {}
 
     private record DeviceModel(String id, SortedMap<String, String> attributes, long healthyCount) {}
 
@@ -80,11 +86,45 @@ final class NodeFamilies {
             seen = Arrays.copyOf(seen, length);
             checked = Arrays.copyOf(checked, 2 * length);
         }
-        int next = numbers.size();
-        int family = numbers.computeIfAbsent(traitsOf(nodeClass, node), unused -> next);
+        int family = find(nodeClass, node);
         seen[ordinal] = node;
         checked[2 * ordinal] = family;
         return family;
+    }
+
+    private int find(int nodeClass, Node node) {
+        Example example = examples[nodeClass % EXAMPLES_MAX];
+        if (example == null || example.nodeClass != nodeClass || !areEquippedAlike(example.node, node)) {
+            int next = numbers.size();
+            example = new Example(nodeClass, node, numbers.computeIfAbsent(traitsOf(nodeClass, node), unused -> next));
+            examples[nodeClass % EXAMPLES_MAX] = example;
+        }
+        return example.family;
+    }
+
+    /** Whether the traits that the computed class leaves open are certainly equal. */
+    private static boolean areEquippedAlike(Node left, Node right) {
+        List<NodeNetwork> networks = left.equipment().networks();
+        List<NodeNetwork> others = right.equipment().networks();
+        boolean areAlike = networks.size() == others.size()
+                && left.equipment().drivers().equals(right.equipment().drivers())
+                && left.equipment().devices().equals(right.equipment().devices());
+        for (int i = 0; areAlike && i < networks.size(); i++) {
+            areAlike = areAlike(networks.get(i), others.get(i));
+        }
+        return areAlike;
+    }
+
+    private static boolean areAlike(NodeNetwork left, NodeNetwork right) {
+        boolean areAlike = left.mode().equals(right.mode())
+                && left.addresses().size() == right.addresses().size();
+        for (int i = 0; areAlike && i < left.addresses().size(); i++) {
+            areAlike = left.addresses()
+                    .get(i)
+                    .alias()
+                    .equals(right.addresses().get(i).alias());
+        }
+        return areAlike;
     }
 
     private Traits traitsOf(int nodeClass, Node node) {

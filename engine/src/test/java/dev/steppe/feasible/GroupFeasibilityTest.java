@@ -212,6 +212,18 @@ final class GroupFeasibilityTest {
                 .refusal(node("n", Map.of("net", "public"), equipment));
     }
 
+    @Test
+    void tellsNodesOfOneClassApartByTheirNetworks() {
+        NodeFamilies families = new NodeFamilies(List.of());
+        List<NodeNetwork> networks = List.of(NodeNetwork.HOST, BRIDGE, NodeNetwork.HOST, PUBLIC, PUBLIC);
+        List<Integer> numbers = new ArrayList<>();
+        for (int i = 0; i < networks.size(); i++) {
+            Equipment equipment = equipment(Map.of(), List.of(), List.of(networks.get(i)));
+            numbers.add(families.of(i, 0, node("n" + i, Map.of(), equipment)));
+        }
+        assertEquals(List.of(0, 1, 0, 2, 2), numbers);
+    }
+
     /** An unhealthy driver on one node must not make its class infeasible. */
     @Test
     void doesNotExcludeAClassForAnUnhealthyDriver() {

@@ -105,9 +105,14 @@ public final class NodeRules {
     }
 
     private static String wellFormed(String field, String text) {
-        return StandardCharsets.UTF_8.newEncoder().canEncode(text)
-                ? ""
-                : field + " has half of a surrogate pair; it must be well-formed Unicode";
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) { // Rare, and an encoder costs far more than this loop.
+                return StandardCharsets.UTF_8.newEncoder().canEncode(text)
+                        ? ""
+                        : field + " has half of a surrogate pair; it must be well-formed Unicode";
+            }
+        }
+        return "";
     }
 
     private static String volume(Node node) {

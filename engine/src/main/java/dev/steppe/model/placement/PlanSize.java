@@ -40,12 +40,17 @@ public final class PlanSize {
         return bytes + ofPlaces(PlaceColumns.of(plan.places()), plan.basis().jobVersion());
     }
 
+    @SuppressWarnings("ReferenceEquality") // An equal id that is another object is only measured again.
     private static long ofPlaces(PlaceColumns places, long jobVersion) {
         long bytes = 0;
         String group = "";
+        long nodeIdBytes = 0;
         for (int row = 0; row < places.size(); row++) {
+            if (row == 0 || places.nodeId(row) != places.nodeId(row - 1)) {
+                nodeIdBytes = ofNodeId(places.nodeId(row));
+            }
             boolean isException = places.previous(row) != null || places.jobVersion(row) != jobVersion;
-            bytes += ofPlace(places.nodeId(row), places.held(row), isException);
+            bytes += nodeIdBytes + ofPlace(places.held(row), isException);
             if (!places.group(row).equals(group)) {
                 group = places.group(row);
                 bytes += ofGroup(group);
@@ -68,21 +73,16 @@ public final class PlanSize {
         return bytes;
     }
 
-    /**
-     * The most bytes of a placement on this node, without the name of its group.
-     *
-     * @param isException whether it replaces an allocation, or runs another version than that of the plan
-     */
-    public static long ofPlace(String nodeId, Held held, boolean isException) {
-        return ofNodeId(nodeId) + ofPlace(held, isException);
-    }
-
     /** The bytes of the id of a placement's node. */
     public static long ofNodeId(String nodeId) {
         return text(nodeId);
     }
 
-    /** The most bytes of a placement without the id of its node and the name of its group. */
+    /**
+     * The most bytes of a placement without the id of its node and the name of its group.
+     *
+     * @param isException whether it replaces an allocation, or runs another version than that of the plan
+     */
     public static long ofPlace(Held held, boolean isException) {
         long bytes = (long) PLACE_BYTES + FLAG_BYTES + (isException ? EXCEPTION_BYTES : 0);
         return held.isNone() ? bytes : bytes + ofHeld(held);

@@ -18,6 +18,12 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     private static final int DISK = 2;
     private static final int AMOUNTS = 3;
 
+    /** Chunks are smaller than in other pages, since a plan writes to scattered nodes; an int has a bit for each. */
+    private static final int USAGE_SHIFT = 3;
+
+    private static final int USAGE_ROWS = 1 << USAGE_SHIFT;
+    private static final int USAGE_CHUNKS = ROWS / USAGE_ROWS;
+
     /** By chunk: the free CPU, memory and disk of each node, side by side. */
     private final int[][] free;
 
@@ -38,8 +44,8 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
 
     NodePage(long batch) {
         super(batch);
-        free = new int[CHUNKS][CHUNK_ROWS * AMOUNTS];
-        live = new OrdinalRun[CHUNKS][CHUNK_ROWS];
+        free = new int[USAGE_CHUNKS][USAGE_ROWS * AMOUNTS];
+        live = new OrdinalRun[USAGE_CHUNKS][USAGE_ROWS];
         offers = new NodeOffers();
         for (OrdinalRun[] chunk : live) {
             Arrays.fill(chunk, OrdinalRun.EMPTY);
@@ -50,8 +56,8 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         super(batch);
         free = from.free.clone();
         live = from.live.clone();
-        sharedChunks = (1 << CHUNKS) - 1;
-        noteCopied(2 * CHUNKS * Integer.BYTES);
+        sharedChunks = -1;
+        noteCopied(2 * USAGE_CHUNKS * Integer.BYTES);
         shuttingDownCount = from.shuttingDownCount;
         shuttingDown = from.shuttingDown == null || shuttingDownCount == 0 ? null : from.shuttingDown.clone();
         offers = from.offers;
@@ -64,21 +70,21 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     }
 
     private int free(int place, int amount) {
-        return free[place >> CHUNK_SHIFT][(place & (CHUNK_ROWS - 1)) * AMOUNTS + amount];
+        return free[place >> USAGE_SHIFT][(place & (USAGE_ROWS - 1)) * AMOUNTS + amount];
     }
 
     private void setUsage(int place, int freeCpuMhz, int freeMemoryMb, int freeDiskMb, OrdinalRun allocations) {
         int[] amounts = free[ownChunkOf(place)];
-        int row = place & (CHUNK_ROWS - 1);
+        int row = place & (USAGE_ROWS - 1);
         amounts[row * AMOUNTS + CPU] = freeCpuMhz;
         amounts[row * AMOUNTS + MEMORY] = freeMemoryMb;
         amounts[row * AMOUNTS + DISK] = freeDiskMb;
-        live[place >> CHUNK_SHIFT][row] = allocations;
+        live[place >> USAGE_SHIFT][row] = allocations;
     }
 
     /** The chunk of {@code place}, which may then be written. */
     private int ownChunkOf(int place) {
-        int chunk = place >> CHUNK_SHIFT;
+        int chunk = place >> USAGE_SHIFT;
         if ((sharedChunks & 1 << chunk) != 0) {
             copyChunk(chunk);
         }
@@ -92,7 +98,7 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         sharedChunks &= ~(1 << chunk);
         free[chunk] = free[chunk].clone();
         live[chunk] = live[chunk].clone();
-        noteCopied(CHUNK_ROWS * (AMOUNTS + 1) * Integer.BYTES);
+        noteCopied(USAGE_ROWS * (AMOUNTS + 1) * Integer.BYTES);
     }
 
     @Override
@@ -184,7 +190,7 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     /** Row numbers of the live allocations, ascending. */
     @Override
     public OrdinalRun live(int place) {
-        return live[place >> CHUNK_SHIFT][place & (CHUNK_ROWS - 1)];
+        return live[place >> USAGE_SHIFT][place & (USAGE_ROWS - 1)];
     }
 
     /** Row numbers of the allocations that are shutting down, ascending. */
@@ -259,7 +265,7 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     /** Takes {@code amount} for each of the {@code count} allocations from row {@code first} on. */
     void take(int place, Resources amount, int first, int count) {
         int chunk = ownChunkOf(place);
-        int row = place & (CHUNK_ROWS - 1);
+        int row = place & (USAGE_ROWS - 1);
         take(free[chunk], row * AMOUNTS + CPU, amount.cpuMhz(), count);
         take(free[chunk], row * AMOUNTS + MEMORY, amount.memoryMb(), count);
         take(free[chunk], row * AMOUNTS + DISK, amount.diskMb(), count);
