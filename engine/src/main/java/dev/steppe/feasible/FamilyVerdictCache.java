@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Cached results of the node requirements of one group for each family of nodes, kept across evaluations. Owned by one
@@ -26,7 +25,6 @@ final class FamilyVerdictCache {
     private final BitSet refusedClasses = new BitSet();
     private final List<List<String>> equations = new ArrayList<>(0);
     private int[] firstUnmet = new int[0];
-    private @Nullable FleetFeasibility survey;
 
     /** {@code families} are those for the {@link GroupConditions#sharedTargets} of the conditions. */
     FamilyVerdictCache(GroupConditions conditions, NodeFamilies families) {
@@ -61,14 +59,9 @@ final class FamilyVerdictCache {
         return equations;
     }
 
-    /** The survey for the view of {@code group}. */
-    FleetFeasibility survey(GroupFeasibility group) {
-        FleetFeasibility known = survey;
-        if (known == null || !known.isOf(group.view())) {
-            known = new FleetFeasibility(group);
-            survey = known;
-        }
-        return known;
+    /** Position of the first unique requirement; {@link #MET} if there is none. */
+    int firstUnique() {
+        return unique.length == 0 ? MET : unique[0];
     }
 
     /** Whether every node of the class is known to be infeasible. Checked first, because it does not read the node. */

@@ -2,95 +2,111 @@ package dev.steppe.feasible;
 
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The candidates that a group's requirements exclude, by reason and class, and the remaining ones. Immutable; callers
- * must not write the arrays.
+ * The candidates that a group's requirements exclude, by reason and class, and the remaining ones. Never changed once
+ * its survey has filled it.
  */
 public final class FilteredNodes {
     private static final int REASONS_MAX = 100;
     private static final String OTHERS = "other reasons";
 
-    private final @Nullable String[] reasons;
-    private final int[] admitted;
-    private final String[] admittedClasses;
-    private final boolean hasClasses;
-    private final SortedMap<String, Integer> byReason;
-    private final SortedMap<String, Integer> byClass;
+    private final FleetCensus.Cohorts cohorts;
+    private final SortedMap<String, Integer> byReason = new TreeMap<>();
+    private final SortedMap<String, Integer> byClass = new TreeMap<>();
+    private @Nullable String[] furtherReasons = {}; // by ordinal
+    private int[] admitted = {};
+    private int count;
 
-    /**
-     * Splits {@code candidates} by their reasons.
-     *
-     * @param reasons for each candidate why it is infeasible, or null
-     * @param nodeClasses for each candidate its node class; empty = none
-     */
-    FilteredNodes(int[] candidates, @Nullable String[] reasons, String[] nodeClasses) {
-        this.reasons = reasons;
-        int[] left = new int[candidates.length];
-        String[] leftClasses = new String[candidates.length];
-        Map<String, Integer> reasonCounts = new HashMap<>();
-        Map<String, Integer> classCounts = new HashMap<>();
+    FilteredNodes(FleetCensus.Cohorts cohorts) {
+        this.cohorts = cohorts;
+    }
+
+    void admit(int[] ordinals) {
+        admitted = ordinals;
+    }
+
+    /** Counts {@code nodeCount} infeasible candidates of the cohort of the node at {@code ordinal}. */
+    void exclude(int ordinal, int nodeCount, String reason) {
+        // The reasons must fit one log entry, and a check may return a different reason for each node.
+        boolean isOneTooMany = byReason.size() >= REASONS_MAX && !byReason.containsKey(reason);
+        byReason.merge(isOneTooMany ? OTHERS : reason, nodeCount, Integer::sum);
+        add(byClass, cohorts.byNode()[ordinal], nodeCount);
+        count += nodeCount;
+    }
+
+    private void add(SortedMap<String, Integer> counts, int cohort, int nodeCount) {
+        String nodeClass = cohorts.all().get(cohort).nodeClass;
+        if (nodeCount > 0 && !nodeClass.isEmpty()) {
+            counts.merge(nodeClass, nodeCount, Integer::sum);
+        }
+    }
+
+    /** A copy that also excludes the nodes for whose ordinals {@code reasons} has one. */
+    FilteredNodes narrowedBy(IntFunction<@Nullable String> reasons) {
+        FilteredNodes narrowed = new FilteredNodes(cohorts);
+        narrowed.byReason.putAll(byReason);
+        narrowed.byClass.putAll(byClass);
+        narrowed.count = count;
+        narrowed.furtherReasons = new String[cohorts.byNode().length];
+        int[] left = new int[admitted.length];
         int leftCount = 0;
-        boolean isAnyNamed = false;
-        for (int i = 0; i < candidates.length; i++) {
-            String reason = reasons[i];
+        for (int ordinal : admitted) {
+            String reason = reasons.apply(ordinal);
             if (reason == null) {
-                left[leftCount] = candidates[i];
-                leftClasses[leftCount++] = nodeClasses[i];
-                isAnyNamed |= !nodeClasses[i].isEmpty();
+                left[leftCount++] = ordinal;
             } else {
-                // Bounds the number of reasons, because they must fit one log entry and a check may return a different
-                // reason for each node.
-                boolean isOneTooMany = reasonCounts.size() >= REASONS_MAX && !reasonCounts.containsKey(reason);
-                reasonCounts.merge(isOneTooMany ? OTHERS : reason, 1, Integer::sum);
-                classCounts.merge(nodeClasses[i], 1, Integer::sum);
+                narrowed.furtherReasons[ordinal] = reason;
+                narrowed.exclude(ordinal, 1, reason);
             }
         }
-        classCounts.remove("");
-        admitted = Arrays.copyOf(left, leftCount);
-        admittedClasses = Arrays.copyOf(leftClasses, leftCount);
-        hasClasses = isAnyNamed;
-        byReason = Collections.unmodifiableSortedMap(new TreeMap<>(reasonCounts));
-        byClass = Collections.unmodifiableSortedMap(new TreeMap<>(classCounts));
+        narrowed.admit(Arrays.copyOf(left, leftCount));
+        return narrowed;
     }
 
-    /** For each candidate the first reason why it is infeasible, or null. */
-    public @Nullable String[] reasons() {
-        return reasons;
+    /** Why volumes or distinct constraints excluded a node that meets the requirements; else null. */
+    public @Nullable String furtherReason(int ordinal) {
+        return ordinal < furtherReasons.length ? furtherReasons[ordinal] : null;
     }
 
-    /** Ordinals of the feasible candidates, ascending. */
+    /** Ordinals of the feasible candidates, ascending. Read-only. */
     public int[] admitted() {
         return admitted;
     }
 
-    /** The node class of each of {@link #admitted}; empty if it has none. */
-    public String[] admittedClasses() {
-        return admittedClasses;
-    }
-
-    /** Whether any of {@link #admittedClasses} is not empty. */
-    public boolean hasClasses() {
-        return hasClasses;
+    /** Counts by node class the nodes whose positions in {@link #admitted} are {@code counted}. */
+    public SortedMap<String, Integer> admittedByClass(IntPredicate counted) {
+        SortedMap<String, Integer> counts = new TreeMap<>();
+        if (cohorts.all().stream().allMatch(cohort -> cohort.nodeClass.isEmpty())) {
+            return counts;
+        }
+        int[] byCohort = new int[cohorts.all().size()];
+        for (int i = 0; i < admitted.length; i++) {
+            byCohort[cohorts.byNode()[admitted[i]]] += counted.test(i) ? 1 : 0;
+        }
+        for (int cohort = 0; cohort < byCohort.length; cohort++) {
+            add(counts, cohort, byCohort[cohort]);
+        }
+        return counts;
     }
 
     /** Number of infeasible candidates. */
     public int count() {
-        return reasons.length - admitted.length;
+        return count;
     }
 
     /** Number of infeasible candidates by reason; beyond a hundred different reasons the rest are counted together. */
     public SortedMap<String, Integer> byReason() {
-        return byReason;
+        return Collections.unmodifiableSortedMap(byReason);
     }
 
     /** Number of infeasible candidates by node class; nodes without a class are not counted. */
     public SortedMap<String, Integer> byClass() {
-        return byClass;
+        return Collections.unmodifiableSortedMap(byClass);
     }
 }

@@ -1,59 +1,99 @@
 package dev.steppe.feasible;
 
 import dev.steppe.model.node.NodeRow;
-import dev.steppe.state.StateView;
 import java.util.BitSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The results of a group's node requirements for all ready nodes of a region, without volumes and distinct constraints.
- * Valid for every view with the same nodes, so that many unplaceable groups scan the nodes only once. Immutable.
+ * Checks one node of each cohort of the {@link FleetCensus}, unless a requirement tells single nodes apart. Valid for
+ * every view with the same nodes. Immutable.
  */
 public final class FleetFeasibility {
-    private final long nodeHash;
-    private final int poolNodeCount;
-    private final int[] candidates;
     private final FilteredNodes filteredNodes;
-    private final String[] nodeClasses;
     private final SortedMap<String, Integer> availableIn = new TreeMap<>();
     private final BitSet seenByJob = new BitSet();
     private final BitSet metForJob = new BitSet();
     private final BitSet seenByGroup = new BitSet();
     private final BitSet metForGroup = new BitSet();
+    private final @Nullable String[] constraintTexts; // by position of the requirement
+    private int poolNodeCount;
 
-    FleetFeasibility(GroupFeasibility group) {
-        StateView view = group.view();
-        nodeHash = view.nodeHash();
-        NodeRow[] rows = new NodeRow[view.nodes().nodeCount()];
-        int[] unmets = new int[rows.length];
-        int inPool = 0;
-        int count = 0;
-        for (int ordinal = 0; ordinal < rows.length; ordinal++) {
-            NodeRow row = view.nodeAt(ordinal);
-            if (row.isReady()) {
-                int unmet = group.unmet(row);
-                inPool += group.isInPool(row.node()) ? 1 : 0;
-                rows[count] = row;
-                unmets[count] = unmet;
-                count += GroupConditions.isOfCandidates(unmet) ? 0 : 1;
+    FleetFeasibility(GroupFeasibility group, FleetCensus.Cohorts cohorts) {
+        filteredNodes = new FilteredNodes(cohorts);
+        constraintTexts = new String[group.conditions().requirements().size()];
+        int[] singles = group.exceptions();
+        int[] leftCounts =
+                cohorts.all().stream().mapToInt(cohort -> cohort.nodeCount).toArray();
+        IntArrayList admitted = new IntArrayList();
+        for (int i = 0; i < (singles == null ? cohorts.byNode().length : singles.length); i++) {
+            int ordinal = singles == null ? i : singles[i];
+            if (cohorts.byNode()[ordinal] != FleetCensus.NONE) {
+                leftCounts[cohorts.byNode()[ordinal]]--;
+                addNode(group, group.view().nodeAt(ordinal), admitted);
             }
         }
-        poolNodeCount = inPool;
-        candidates = new int[count];
-        @Nullable String[] reasons = new String[count];
-        nodeClasses = new String[count];
-        for (int i = 0; i < count; i++) {
-            NodeRow row = rows[i];
-            int unmet = unmets[i];
-            candidates[i] = row.ordinal();
-            nodeClasses[i] = row.node().nodeClass();
-            reasons[i] = unmet == FamilyVerdictCache.MET ? null : group.reason(unmet, row);
-            availableIn.merge(row.node().datacenter(), 1, Integer::sum);
-            count(GroupFeasibility.classOf(view, row.ordinal()), unmet, group.conditions());
+        int wholeCount = 0;
+        for (FleetCensus.Cohort cohort : cohorts.all()) {
+            if (leftCounts[cohort.number] > 0 && !addCohort(group, cohort, leftCounts[cohort.number])) {
+                leftCounts[cohort.number] = 0;
+            }
+            wholeCount += leftCounts[cohort.number];
         }
-        filteredNodes = new FilteredNodes(candidates, reasons, nodeClasses);
+        // Where there are exceptions, no other node is feasible.
+        filteredNodes.admit(
+                wholeCount == 0 ? admitted.toIntArray() : members(cohorts.byNode(), leftCounts, wholeCount));
+    }
+
+    /** The {@code total} nodes of the cohorts that have a count. */
+    private static int[] members(int[] cohortByNode, int[] counts, int total) {
+        int[] ordinals = new int[total];
+        for (int ordinal = 0, count = 0; count < total; ordinal++) {
+            if (cohortByNode[ordinal] != FleetCensus.NONE && counts[cohortByNode[ordinal]] > 0) {
+                ordinals[count++] = ordinal;
+            }
+        }
+        return ordinals;
+    }
+
+    private void addNode(GroupFeasibility group, NodeRow row, IntArrayList admitted) {
+        int unmet = group.unmet(row);
+        if (add(group, row, unmet, 1)) {
+            count(GroupFeasibility.classOf(group.view(), row.ordinal()), unmet, group.conditions());
+        }
+        if (unmet == FamilyVerdictCache.MET) {
+            admitted.addInt(row.ordinal());
+        }
+    }
+
+    /** Adds the nodes of the cohort that are no exceptions; returns whether they are feasible. */
+    private boolean addCohort(GroupFeasibility group, FleetCensus.Cohort cohort, int nodeCount) {
+        NodeRow first = group.view().nodeAt(cohort.firstOrdinal);
+        int unmet = group.unmetInFamily(first);
+        if (add(group, first, unmet, nodeCount)) {
+            cohort.lowestClasses.forEachInt(nodeClass -> count(nodeClass, unmet, group.conditions()));
+        }
+        return unmet == FamilyVerdictCache.MET;
+    }
+
+    /** Counts so many nodes like that of {@code row}; returns whether they are candidates. */
+    private boolean add(GroupFeasibility group, NodeRow row, int unmet, int nodeCount) {
+        poolNodeCount += group.isInPool(row.node()) ? nodeCount : 0;
+        if (GroupConditions.isOfCandidates(unmet)) {
+            return false;
+        }
+        availableIn.merge(row.node().datacenter(), nodeCount, Integer::sum);
+        if (unmet != FamilyVerdictCache.MET) {
+            NodeRequirement requirement = group.conditions().requirements().get(unmet);
+            String known = constraintTexts[unmet];
+            String reason = known == null ? requirement.reason(row.node()) : known;
+            constraintTexts[unmet] = requirement instanceof NodeRequirement.Condition ? reason : null;
+            filteredNodes.exclude(row.ordinal(), nodeCount, reason);
+        }
+        return true;
     }
 
     /** Requirements on properties that differ within a class do not decide about classes. */
@@ -69,23 +109,14 @@ public final class FleetFeasibility {
         }
     }
 
-    boolean isOf(StateView view) {
-        return nodeHash == view.nodeHash();
+    /** Number of ready nodes in the job's datacenters and pool. */
+    public int candidateCount() {
+        return filteredNodes.count() + filteredNodes.admitted().length;
     }
 
-    /** Ordinals of the ready nodes in the job's datacenters and pool, ascending. Read-only. */
-    public int[] candidates() {
-        return candidates;
-    }
-
-    /** The {@link #candidates} that the requirements exclude. */
+    /** The candidates that the requirements exclude. */
     FilteredNodes refusals() {
         return filteredNodes;
-    }
-
-    /** The node class of each of {@link #candidates}. Read-only. */
-    String[] nodeClasses() {
-        return nodeClasses;
     }
 
     /** Number of ready nodes in the job's pool, in any datacenter. */
@@ -98,7 +129,7 @@ public final class FleetFeasibility {
         return availableIn;
     }
 
-    /** Numbers of the classes for which the job's own constraints are decided. */
+    /** Numbers of at least the lowest classes for which the job's own constraints are decided. */
     BitSet seenByJob() {
         return seenByJob;
     }
@@ -108,7 +139,7 @@ public final class FleetFeasibility {
         return metForJob;
     }
 
-    /** Numbers of the classes for which the group's requirements are decided. */
+    /** The same for the group's requirements. */
     BitSet seenByGroup() {
         return seenByGroup;
     }

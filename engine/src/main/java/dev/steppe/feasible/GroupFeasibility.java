@@ -9,6 +9,7 @@ import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
 import dev.steppe.state.table.NodeColumns;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -100,15 +101,15 @@ public final class GroupFeasibility {
             hasSoughtOnlyNodes = true;
             List<List<String>> equations = cache.equations();
             for (int i = 0; onlyNodes == null && i < equations.size(); i++) {
-                List<String> equation = equations.get(i);
-                onlyNodes = nodesWith(equation.subList(1, 2), partitions.by(equation.subList(0, 1), view));
+                onlyNodes = nodesWith(equations.get(i));
             }
         }
         return onlyNodes;
     }
 
-    private static int @Nullable [] nodesWith(List<String> value, NodePartition partition) {
-        int part = partition.partWith(value);
+    private int @Nullable [] nodesWith(List<String> equation) {
+        NodePartition partition = partitions.by(equation.subList(0, 1), view);
+        int part = partition.partWith(equation.subList(1, 2));
         int count = part == NodePartition.NONE ? 0 : partition.sizeOf(part);
         if (count > ONLY_NODES_MAX) {
             return null;
@@ -144,30 +145,17 @@ public final class GroupFeasibility {
         return reasons;
     }
 
-    /** The reason for {@code unmet}, a result of {@link #unmet} other than {@link FamilyVerdictCache#MET}. */
-    String reason(int unmet, NodeRow row) {
-        return cache.conditions().requirements().get(unmet).reason(row.node());
-    }
-
-    /** The results for all ready nodes, without volumes and distinct constraints. Cached while no node changes. */
+    /** The results for all ready nodes, without volumes and distinct constraints. The latest are cached. */
     public FleetFeasibility survey() {
-        return cache.survey(this);
+        return families.census().survey(this, cache, fleet);
     }
 
     /**
      * The infeasible candidates of the survey. Checks each candidate if the group has volumes or distinct constraints.
      */
     public FilteredNodes refusals() {
-        FleetFeasibility fleet = survey();
-        if (placementConstraints.isEmpty()) {
-            return fleet.refusals();
-        }
-        int[] candidates = fleet.candidates();
-        @Nullable String[] reasons = fleet.refusals().reasons().clone();
-        for (int i = 0; i < reasons.length; i++) {
-            reasons[i] = reasons[i] == null ? reason(candidates[i]) : reasons[i];
-        }
-        return new FilteredNodes(candidates, reasons, fleet.nodeClasses());
+        FilteredNodes filtered = survey().refusals();
+        return placementConstraints.isEmpty() ? filtered : filtered.narrowedBy(this::reason);
     }
 
     /**
@@ -211,9 +199,33 @@ public final class GroupFeasibility {
         return cache.all(shared(row), row.node());
     }
 
+    /**
+     * The nodes whose results or reasons may differ from {@link #unmetInFamily}, ascending: those that the group is
+     * pinned to. Null = any node.
+     */
+    int @Nullable [] exceptions() {
+        if (conditions().sharedTargets() == null) {
+            return null;
+        }
+        if (cache.firstUnique() == FamilyVerdictCache.MET) {
+            return new int[0];
+        }
+        List<String> equation =
+                conditions().requirements().get(cache.firstUnique()) instanceof NodeRequirement.Condition first
+                        ? first.condition().equation()
+                        : List.of();
+        int[] named = equation.isEmpty() ? null : nodesWith(equation);
+        return named == null ? null : Arrays.stream(named).sorted().toArray();
+    }
+
+    /** The same as {@link #unmet} for the nodes of the row's family that are no {@link #exceptions}. */
+    int unmetInFamily(NodeRow row) {
+        return Math.min(shared(row), cache.firstUnique());
+    }
+
     private int shared(NodeRow row) {
         int nodeClass = classOf(view, row.ordinal());
-        return cache.shared(families.of(row.ordinal(), nodeClass, row.node()), nodeClass, row.node());
+        return cache.shared(families.of(row.ordinal(), nodeClass, row.node(), fleet), nodeClass, row.node());
     }
 
     static int classOf(StateReads view, int nodeOrdinal) {

@@ -1,9 +1,12 @@
 package dev.steppe.feasible;
 
+import static dev.steppe.state.table.NodeColumns.PAGE_ROWS;
+
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeNetwork;
 import dev.steppe.state.StateView;
+import dev.steppe.state.table.NodeColumns;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -27,6 +30,9 @@ final class NodeFamilies {
     // By node ordinal, in turn: its family, and the number of the newest fleet in which it was checked.
     private int[] checked = new int[0];
     private final @Nullable Example[] examples = new Example[EXAMPLES_MAX];
+    // By page, its column of classes, which is copied whenever a registration in the page changes.
+    private int[][] registrations = {};
+    private final FleetCensus census = new FleetCensus(this);
     private long nodeHash;
     private int fleet;
 
@@ -51,13 +57,32 @@ final class NodeFamilies {
                 targets == null ? null : targets.stream().map(NodeTarget::of).toList();
     }
 
+    FleetCensus census() {
+        return census;
+    }
+
     /** Number of the view's set of nodes, 1 and up; changes whenever a node is added, removed or changed. */
     int fleetIn(StateView view) {
         if (fleet == 0 || nodeHash != view.nodeHash()) {
             nodeHash = view.nodeHash();
-            fleet++;
+            carryOver(view.nodes(), fleet++);
         }
         return fleet;
+    }
+
+    /** What was checked in the {@code former} fleet still holds in the pages in which no registration has changed. */
+    private void carryOver(NodeColumns nodes, int former) {
+        registrations = Arrays.copyOf(registrations, (nodes.nodeCount() + PAGE_ROWS - 1) / PAGE_ROWS);
+        for (int page = 0; page < registrations.length; page++) {
+            int[] classes = nodes.page(page).nodeClass();
+            int end = classes == registrations[page] ? Math.min(seen.length, (page + 1) * PAGE_ROWS) : 0;
+            for (int ordinal = page * PAGE_ROWS; ordinal < end; ordinal++) {
+                if (checked[2 * ordinal + 1] == former) {
+                    checked[2 * ordinal + 1] = fleet;
+                }
+            }
+            registrations[page] = classes;
+        }
     }
 
     /** The family of the node at {@code ordinal} if it is known for this fleet, else -1. Does not read the node. */

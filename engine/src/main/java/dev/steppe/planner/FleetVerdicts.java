@@ -13,10 +13,9 @@ import dev.steppe.rank.Wish;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -51,10 +50,7 @@ final class FleetVerdicts {
         fleet = terms.feasibility().survey();
     }
 
-    /**
-     * Checks the constraints on every ready node, and the free capacity of the feasible ones. Costs a visit to every
-     * node.
-     */
+    /** Surveys the ready nodes, and compares the request with the free capacity of each feasible one. */
     static FleetVerdicts of(StateView view, GroupContext terms, Wish wanted, PlacementSearch search) {
         FilteredNodes refusals = terms.feasibility().refusals();
         if (wanted.where().only().isEmpty()) {
@@ -83,16 +79,18 @@ final class FleetVerdicts {
 
     /** The verdict of each candidate node with all reasons, in the order of ordinals. */
     List<NodeVerdict> verdicts() {
-        @Nullable String[] reasons = filteredNodes.reasons();
-        List<NodeVerdict> verdicts = new ArrayList<>(reasons.length);
+        List<NodeVerdict> verdicts = new ArrayList<>(fleet.candidateCount());
+        int[] admitted = filteredNodes.admitted();
         int admittedCount = 0;
-        for (int i = 0; i < reasons.length; i++) {
-            int ordinal = fleet.candidates()[i];
+        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+            if (!view.nodeAt(ordinal).isReady() || !groupContext.feasibility().isCandidate(ordinal)) {
+                continue;
+            }
             String id = view.nodeAt(ordinal).node().id();
             Resources requested = search.requestedOn(request, ordinal);
             Resources free = search.free(ordinal);
-            String first = reasons[i];
-            if (first != null) {
+            if (admittedCount == admitted.length || admitted[admittedCount] != ordinal) {
+                String first = firstReason(ordinal);
                 List<String> all = all(first, groupContext.feasibility().reasons(ordinal));
                 verdicts.add(new NodeVerdict(id, NodeVerdict.Kind.FILTERED, first, all, requested, free));
                 continue;
@@ -110,6 +108,14 @@ final class FleetVerdicts {
                                     free));
         }
         return verdicts;
+    }
+
+    /** Empty if a check of an embedder has changed its mind. */
+    private String firstReason(int ordinal) {
+        String further = filteredNodes.furtherReason(ordinal);
+        return further != null
+                ? further
+                : Objects.requireNonNullElse(groupContext.feasibility().reason(ordinal), "");
     }
 
     /** The plan has changed since the first reason was found, so {@code others} may lack it. */
@@ -139,23 +145,15 @@ final class FleetVerdicts {
         return new GroupFailure(
                 groupContext.group().name(),
                 unplacedCount,
-                fleet.candidates().length,
+                fleet.candidateCount(),
                 filteredNodes.count(),
                 exhaustedBy.values().stream().mapToInt(count -> count).sum(),
                 filteredNodes.byReason(),
                 exhaustedBy,
                 new GroupFailure.Detail(
-                        fleet.poolNodeCount(), fleet.availableIn(), filteredNodes.byClass(), classExhausted()));
-    }
-
-    private SortedMap<String, Integer> classExhausted() {
-        Map<String, Integer> counts = new HashMap<>();
-        String[] classes = filteredNodes.admittedClasses();
-        for (int i = 0; filteredNodes.hasClasses() && i < classes.length; i++) {
-            if (!shortages.hasCapacity(i) && !classes[i].isEmpty()) {
-                counts.merge(classes[i], 1, Integer::sum);
-            }
-        }
-        return new TreeMap<>(counts);
+                        fleet.poolNodeCount(),
+                        fleet.availableIn(),
+                        filteredNodes.byClass(),
+                        filteredNodes.admittedByClass(place -> !shortages.hasCapacity(place))));
     }
 }

@@ -43,7 +43,8 @@ public class CliffBenchmark {
         EVICTION,
         JOIN,
         FIRST_TO_WAIT,
-        QUOTA_EVICTION
+        QUOTA_EVICTION,
+        PINNED_MUST_WAIT
     }
 
     @Param
@@ -66,6 +67,7 @@ public class CliffBenchmark {
             case JOIN -> scenes.of(RegionScenes.Event.JOIN_WITH_SYSTEM_JOBS);
             case FIRST_TO_WAIT -> scenes.of(RegionScenes.Event.FIRST_BLOCKED_JOB);
             case QUOTA_EVICTION -> scenes.of(RegionScenes.Event.EVICTING_FOR_QUOTA);
+            case PINNED_MUST_WAIT -> scenes.of(RegionScenes.Event.BLOCKED_PINNED_JOB);
             default -> scenes.submissions(JobShape.valueOf(cliff.name()), JOB_SIZE, JOB_COUNT);
         };
     }

@@ -47,6 +47,10 @@ public final class RegionScenes {
     public enum Event {
         /** A job that fits no node, while another waits. */
         BLOCKED_JOB,
+        /** The same with the constraints of {@link JobShape#CONSTRAINT}. */
+        BLOCKED_JOB_WITH_CONSTRAINTS,
+        /** The same, pinned to a node. */
+        BLOCKED_PINNED_JOB,
         /** A job of three allocations that has to evict others from a full fleet. */
         EVICTING_JOB,
         /** The same where all others have one priority. */
@@ -119,10 +123,9 @@ public final class RegionScenes {
 
     Scene of(Event event) {
         return switch (event) {
-            case BLOCKED_JOB -> {
-                region.submit(List.of(tooLarge())); // An empty queue does not follow the fleet.
-                yield submissions(this::tooLarge, 1, this::requireWaiting);
-            }
+            case BLOCKED_JOB -> blocked(JobShape.SIZES);
+            case BLOCKED_JOB_WITH_CONSTRAINTS -> blocked(JobShape.CONSTRAINT);
+            case BLOCKED_PINNED_JOB -> blocked(JobShape.PINNED);
             case EVICTING_JOB -> evictions(UnaryOperator.identity());
             case EVICTING_AMONG_EQUALS -> evictions(job -> job.withPriority(50));
             case EVICTING_FOR_QUOTA -> evictionsForQuota();
@@ -151,6 +154,17 @@ public final class RegionScenes {
             case LOSS_OF_A_TENTH -> tenth(ids -> new Command.SetNodeStatus(ids, NodeStatus.DOWN));
             case DRAIN_OF_A_TENTH -> tenth(ids -> new Command.DrainNodes(ids, DrainSpec.withoutDeadline()));
         };
+    }
+
+    private Scene blocked(JobShape shape) {
+        region.submit(List.of(tooLarge())); // An empty queue does not follow the fleet.
+        Supplier<Job> shaped = shape.jobs(fleet, 1);
+        return submissions(
+                () -> tooLarge().toBuilder()
+                        .constraints(shaped.get().groups().get(0).constraints())
+                        .build(),
+                1,
+                this::requireWaiting);
     }
 
     Job tooLarge() {
