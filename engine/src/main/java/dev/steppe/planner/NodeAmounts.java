@@ -9,6 +9,7 @@ import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.ProposedState;
+import dev.steppe.state.table.NodeColumns;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
@@ -173,5 +174,24 @@ public record NodeAmounts(
                 : Stream.concat(staticPorts.stream(), other.staticPorts.stream())
                         .distinct()
                         .toList();
+    }
+
+    /** The largest part of an amount that is not free, in millionths; -1 if the node is not ready or too small. */
+    public long lackOn(int ordinal, StateView view) {
+        NodeColumns.Page page = view.nodes().page(ordinal >>> NodeColumns.PAGE_SHIFT);
+        int row = ordinal & (NodeColumns.PAGE_ROWS - 1);
+        if (page.eligible()[row] == 0
+                || page.capacityCpuMhz()[row] < cpuMhz()
+                || page.capacityMemoryMb()[row] < memoryMb()
+                || page.capacityDiskMb()[row] < diskMb()) {
+            return -1;
+        }
+        long cpu = lack(cpuMhz(), page.freeCpuMhz(row));
+        long memory = lack(memoryMb(), page.freeMemoryMb(row));
+        return Math.max(Math.max(cpu, memory), lack(diskMb(), page.freeDiskMb(row)));
+    }
+
+    private static long lack(long amount, int free) {
+        return amount <= Math.max(0, free) ? 0 : 1_000_000 * (amount - Math.max(0, free)) / amount;
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -19,6 +20,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,8 +55,15 @@ public record Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota
         return of(job, wanted, null, blocked.failures(), view);
     }
 
-    /** The nodes on which a system or sysbatch job does not lack the group; none for other jobs. */
-    public static BitSet servedNodes(JobVersion job, TaskGroup group, StateView view) {
+    /** The nodes that are not ruled out at a glance: by a pin, or because they have the group of a system job. */
+    public static BitSet openNodes(JobVersion job, TaskGroup group, GroupFeasibility feasibility, StateView view) {
+        BitSet open = servedNodes(job, group, view);
+        open.flip(0, view.nodeCount());
+        int[] only = feasibility.onlyNodes();
+        return only == null ? open : IntStream.of(only).filter(open::get).collect(BitSet::new, BitSet::set, BitSet::or);
+    }
+
+    private static BitSet servedNodes(JobVersion job, TaskGroup group, StateView view) {
         JobType type = job.spec().type();
         BitSet nodes = new BitSet();
         if (!type.isOnEveryNode()) {

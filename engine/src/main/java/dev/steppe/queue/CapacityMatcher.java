@@ -10,11 +10,13 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.QueuePosition;
+import dev.steppe.planner.Shortfall;
 import dev.steppe.rank.preempt.EvictionIndex;
 import dev.steppe.rank.preempt.GangChanges;
 import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -93,7 +95,7 @@ final class CapacityMatcher {
             });
         }
         if (shares != null) {
-            shares.onView(after, haveNodesChanged);
+            shares.onView(before, after, haveNodesChanged);
         }
         quotas.onView(after);
         reservations.onView(after, haveNodesChanged);
@@ -308,15 +310,20 @@ final class CapacityMatcher {
 
     /** Its planner may have worked on an older view, or was kept from nodes whose claims have ended since. */
     private void offerNodesFor(Demand demand) {
-        Size size = demand.shape.amounts();
+        Demand.Needs needs = demand.needs;
+        if (needs == null) {
+            claims.offer(0, view.nodeCount());
+            return;
+        }
         ReclaimRule reclaim = demand.lane.reclaim();
         Predicate<AllocationCursor> isReplaced = live -> live.job().equals(reclaim.replaced());
-        GroupFeasibility feasibility = demand.needs == null ? null : reader.feasibility(demand.needs, view);
-        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
-            boolean mayFit = size.slotsOn(ordinal, view) > 0
+        GroupFeasibility feasibility = reader.feasibility(needs, view);
+        BitSet open = Shortfall.openNodes(needs.version(), needs.group(), feasibility, view);
+        for (int ordinal = open.nextSetBit(0); ordinal >= 0; ordinal = open.nextSetBit(ordinal + 1)) {
+            boolean mayFit = demand.shape.amounts().slotsOn(ordinal, view) > 0
                     || (reclaim.priority() != 0 && evictions.mayEvictOn(ordinal, reclaim.priority(), view))
                     || (reclaim.replaced() != null && view.liveCursorOn(ordinal).hasLive(isReplaced));
-            if (mayFit && (feasibility == null || feasibility.meetsRequirements(ordinal))) {
+            if (mayFit && feasibility.meetsRequirements(ordinal)) {
                 claims.offer(ordinal, ordinal + 1);
             }
         }

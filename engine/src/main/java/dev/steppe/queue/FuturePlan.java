@@ -12,9 +12,7 @@ import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.queue.NodeOutlook.Horizon;
 import dev.steppe.state.StateView;
-import dev.steppe.state.table.NodeColumns;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,8 +35,6 @@ import org.jspecify.annotations.Nullable;
 final class FuturePlan {
     /** This many nodes more than a demand has allocations are examined in detail. */
     private static final int SPARE_NODES = 64;
-
-    private static final long MILLIONTHS = 1_000_000;
 
     private final Horizon horizon;
     private final Waiter waiter;
@@ -204,47 +201,25 @@ final class FuturePlan {
     /** The feasible nodes that are large enough beside the jobs ahead: its own, then those that lack least. */
     private List<Integer> nearest(Demand.Needs needs, long limit) {
         GroupFeasibility feasibility = sources.reader().feasibility(needs, view);
-        long[] keys = new long[view.nodeCount()];
-        int keyCount = 0;
-        for (int ordinal = 0; ordinal < keys.length; ordinal++) {
-            long lack = lack(ordinal, needs.amounts());
+        BitSet open = Shortfall.openNodes(needs.version(), needs.group(), feasibility, view);
+        TreeSet<Long> keys = new TreeSet<>();
+        long keyLimit = Long.MAX_VALUE;
+        for (int ordinal = open.nextSetBit(0); ordinal >= 0; ordinal = open.nextSetBit(ordinal + 1)) {
+            long lack = needs.amounts().lackOn(ordinal, view);
             if (lack < 0 || !feasibility.meetsRequirements(ordinal)) {
                 continue;
             }
             if (!sources.claims().reservationsOn(ordinal).isEmpty()) {
                 NodeAmounts reserved = sources.claims().reservedBefore(waiter, ordinal);
                 isBehindOthers |= !reserved.equals(NodeAmounts.NONE);
-                lack = lack(ordinal, needs.amounts().plus(reserved));
+                lack = needs.amounts().plus(reserved).lackOn(ordinal, view);
             }
-            if (lack >= 0) {
-                keys[keyCount++] = (waiter.heldNodes.contains(ordinal) ? 0 : lack + 1) << Integer.SIZE | ordinal;
+            long key = (waiter.heldNodes.contains(ordinal) ? 0 : lack + 1) << Integer.SIZE | ordinal;
+            if (lack >= 0 && key < keyLimit && feasibility.reason(ordinal) == null) {
+                keys.add(key);
+                keyLimit = keys.size() > limit ? keys.pollLast() : keyLimit;
             }
         }
-        Arrays.sort(keys, 0, keyCount);
-        BitSet served = Shortfall.servedNodes(needs.version(), needs.group(), view);
-        return Arrays.stream(keys, 0, keyCount)
-                .mapToObj(key -> (int) key)
-                .filter(ordinal -> !served.get(ordinal) && feasibility.reason(ordinal) == null)
-                .limit(limit)
-                .toList();
-    }
-
-    /** The largest part of an amount that is not free, in millionths; -1 if the node is not ready or too small. */
-    private long lack(int ordinal, NodeAmounts amounts) {
-        NodeColumns.Page page = view.nodes().page(ordinal >>> NodeColumns.PAGE_SHIFT);
-        int row = ordinal & (NodeColumns.PAGE_ROWS - 1);
-        if (page.eligible()[row] == 0
-                || page.capacityCpuMhz()[row] < amounts.cpuMhz()
-                || page.capacityMemoryMb()[row] < amounts.memoryMb()
-                || page.capacityDiskMb()[row] < amounts.diskMb()) {
-            return -1;
-        }
-        long cpu = lack(amounts.cpuMhz(), page.freeCpuMhz(row));
-        long memory = lack(amounts.memoryMb(), page.freeMemoryMb(row));
-        return Math.max(Math.max(cpu, memory), lack(amounts.diskMb(), page.freeDiskMb(row)));
-    }
-
-    private static long lack(long amount, int free) {
-        return amount <= Math.max(0, free) ? 0 : MILLIONTHS * (amount - Math.max(0, free)) / amount;
+        return keys.stream().map(Long::intValue).toList();
     }
 }

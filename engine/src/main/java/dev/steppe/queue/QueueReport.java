@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Describes the queue for people, from a view. The cost grows with the number of open evaluations. Any thread. */
@@ -57,10 +58,6 @@ public final class QueueReport {
 
     /** A job that waits with the blocked evaluation {@code row}; null for a job that is only planned. */
     private record Entry(@Nullable Evaluation row, Job job, QueuePosition position) {
-        JobKey key() {
-            return job.key();
-        }
-
         String pool() {
             return job.nodePool().isEmpty() ? Job.DEFAULT_POOL : job.nodePool();
         }
@@ -138,7 +135,7 @@ public final class QueueReport {
     private Place placeOf(Entry wanted) {
         List<Entry> entries = new ArrayList<>();
         forEachEntry(entry -> {
-            if (entry.pool().equals(wanted.pool()) && !entry.key().equals(wanted.key())) {
+            if (entry.pool().equals(wanted.pool()) && !entry.job.key().equals(wanted.job.key())) {
                 entries.add(entry);
             }
         });
@@ -161,7 +158,7 @@ public final class QueueReport {
         }
         if (row != null && !counts.isEmpty() && entry.job().isGang()) {
             // The row does not count the allocations that found a node, and were dropped with the others.
-            JobVersion version = Objects.requireNonNull(view.job(entry.key()));
+            JobVersion version = Objects.requireNonNull(view.job(entry.job.key()));
             Shortfall all = Shortfall.recover(row, version, view, PluginChecks.installed());
             all.groups().forEach(each -> counts.merge(each.group().name(), each.count(), Math::max));
         }
@@ -178,22 +175,20 @@ public final class QueueReport {
         }
         shares = shares == null ? new Shares(weights, view) : shares;
         String pool = entries.get(0).pool();
-        return inTurns(
-                entries,
-                shares.arenaOf(ordinal -> pool.equals(Job.ALL_POOL)
-                        || pool.equals(view.nodeAt(ordinal).node().nodePool())));
+        IntPredicate isInPool = node -> pool.equals(view.nodeAt(node).node().nodePool()) || pool.equals(Job.ALL_POOL);
+        return inTurns(entries, shares.arenaOf(() -> isInPool));
     }
 
     /** The order if each job started whole when its turn came, and nothing ended meanwhile. */
     private List<Entry> inTurns(List<Entry> byPosition, Shares.Arena arena) {
         SortedMap<String, ArrayDeque<Entry>> byNamespace = new TreeMap<>();
         byPosition.forEach(entry -> byNamespace
-                .computeIfAbsent(entry.key().namespace(), unused -> new ArrayDeque<>())
+                .computeIfAbsent(entry.job.key().namespace(), unused -> new ArrayDeque<>())
                 .add(entry));
         PriorityQueue<ArrayDeque<Entry>> turns = new PriorityQueue<>(Comparator.comparing(
                 ArrayDeque::getFirst,
                 Comparator.comparingInt((Entry entry) -> -entry.position().priority())
-                        .thenComparing(entry -> entry.key().namespace(), arena::compare)
+                        .thenComparing(entry -> entry.job.key().namespace(), arena::compare)
                         .thenComparing(Entry::position)));
         turns.addAll(byNamespace.values());
         List<Entry> ordered = new ArrayList<>(byPosition.size());
@@ -203,7 +198,8 @@ public final class QueueReport {
             ordered.add(entry);
             groupsOf(entry)
                     .forEach(waiting -> arena.assume(
-                            entry.key().namespace(), Usage.of(waiting.group()).times(waiting.count())));
+                            entry.job.key().namespace(),
+                            Usage.of(waiting.group()).times(waiting.count())));
             if (!next.isEmpty()) {
                 turns.add(next);
             }
@@ -279,8 +275,7 @@ public final class QueueReport {
         SortedMap<JobKey, SortedMap<String, Long>> startsMs = new TreeMap<>();
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             NodeClaim claim = leaders.claims().on(ordinal);
-            for (NodeClaim.Reservation reservation :
-                    claim == null ? List.<NodeClaim.Reservation>of() : claim.reservations()) {
+            for (var reservation : claim == null ? List.<NodeClaim.Reservation>of() : claim.reservations()) {
                 startsMs.computeIfAbsent(reservation.precedence().job(), unused -> new TreeMap<>())
                         .put(view.nodeAt(ordinal).node().id(), reservation.startMs());
             }

@@ -16,7 +16,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.agrona.collections.Int2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Dominant-resource fairness between namespaces, measured on the nodes that they compete for
@@ -33,24 +35,41 @@ final class Shares {
 
     private final SortedMap<String, Integer> weights;
     private final Map<String, Int2ObjectHashMap<long[]>> byNode = new HashMap<>(); // by namespace; only summed
-    /** By their nodes, by requirements, and by pairs of arenas. The order does not matter. */
-    private final Map<Object, Arena> arenas = new HashMap<>();
+    /** By requirements, and by pairs of arenas. The order does not matter. */
+    private final Map<Object, Choice> arenas = new HashMap<>();
 
     private final List<Arena> distinct = new ArrayList<>();
     private StateView view;
 
+    /** Rules that select the same nodes share an arena. */
+    private record Choice(Supplier<IntPredicate> rule, Arena arena) {}
+
     /** A set of nodes, and what namespaces use of it. Valid until the next view. */
     final class Arena {
+        private final Supplier<IntPredicate> rule;
         private final BitSet nodes;
         private final long[] capacity = new long[GRANTED];
-        private final Map<String, long[]> sums = new HashMap<>(); // a cache; look-up only
+        private final Map<String, long[]> sums = new HashMap<>(); // a cache; the order does not matter
 
-        private Arena(BitSet nodes) {
+        private Arena(Supplier<IntPredicate> rule, BitSet nodes) {
+            this.rule = rule;
             this.nodes = nodes;
-            nodes.stream()
-                    .forEach(ordinal -> add(
-                            capacity, 0, Usage.capacityOf(view.nodeAt(ordinal).node())));
+            nodes.stream().forEach(ordinal -> count(ordinal, view, 1));
             distinct.add(this);
+        }
+
+        private void count(int ordinal, StateView in, int sign) {
+            if (nodes.get(ordinal)) {
+                add(capacity, 0, Usage.capacityOf(in.nodeAt(ordinal).node()).times(sign));
+                sums.forEach((namespace, sum) ->
+                        addUse(sum, ordinal, nodesOf(namespace).get(ordinal), sign));
+            }
+        }
+
+        private void addUse(long[] sum, int ordinal, long @Nullable [] used, int sign) {
+            if (used != null && nodes.get(ordinal)) {
+                Arrays.setAll(sum, i -> sum[i] + sign * used[i]);
+            }
         }
 
         /** Negative if it is the turn of {@code left}. Grants count as used. */
@@ -83,11 +102,7 @@ final class Shares {
         private long[] sumsOf(String namespace) {
             return sums.computeIfAbsent(namespace, unused -> {
                 long[] sum = new long[2 * GRANTED];
-                nodesOf(namespace).forEachInt((ordinal, used) -> {
-                    if (nodes.get(ordinal)) {
-                        Arrays.setAll(sum, i -> sum[i] + used[i]);
-                    }
-                });
+                nodesOf(namespace).forEachInt((ordinal, used) -> addUse(sum, ordinal, used, 1));
                 return sum;
             });
         }
@@ -104,12 +119,27 @@ final class Shares {
         }
     }
 
-    void onView(StateView after, boolean haveNodesChanged) {
+    void onView(StateView before, StateView after, boolean haveNodesChanged) {
         view = after;
-        if (haveNodesChanged || arenas.size() > ARENAS_MAX) {
+        if (arenas.size() + distinct.size() > ARENAS_MAX) {
             arenas.clear();
             distinct.clear();
+        } else if (haveNodesChanged) {
+            after.journal().forEachNode(ordinal -> follow(ordinal, before));
         }
+    }
+
+    private void follow(int ordinal, StateView before) {
+        for (Arena arena : distinct) { // An intersection comes after its two arenas.
+            arena.count(ordinal, before, -1);
+            arena.nodes.set(ordinal, selects(arena.rule.get(), ordinal));
+            arena.count(ordinal, view, 1);
+        }
+        arenas.values().removeIf(choice -> selects(choice.rule.get(), ordinal) != choice.arena.nodes.get(ordinal));
+    }
+
+    private boolean selects(IntPredicate rule, int ordinal) {
+        return rule.test(ordinal) && view.nodeAt(ordinal).status() == NodeStatus.READY;
     }
 
     void onChange(AllocationChanges change, int ordinal) {
@@ -138,32 +168,27 @@ final class Shares {
         Demand.Needs needs = demand.needs;
         return cached(
                 Optional.ofNullable(demand.lane.requirements()),
-                () -> arenaOf(needs == null ? ordinal -> true : reader.feasibility(needs, view)::meetsRequirements));
+                () -> needs == null ? ordinal -> true : reader.feasibility(needs, view)::meetsRequirements);
     }
 
-    /** The nodes that are up and that {@code isMember} accepts. */
-    Arena arenaOf(IntPredicate isMember) {
+    /** The nodes that are up and that the {@code rule} for the current view accepts. */
+    Arena arenaOf(Supplier<IntPredicate> rule) {
+        IntPredicate isMember = rule.get();
         BitSet nodes = new BitSet();
-        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
-            nodes.set(ordinal, isMember.test(ordinal) && view.nodeAt(ordinal).status() == NodeStatus.READY);
-        }
-        return cached(nodes, () -> new Arena(nodes));
+        IntStream.range(0, view.nodeCount()).forEach(ordinal -> nodes.set(ordinal, selects(isMember, ordinal)));
+        int known = distinct.stream().map(arena -> arena.nodes).toList().indexOf(nodes);
+        return known < 0 ? new Arena(rule, nodes) : distinct.get(known);
     }
 
     /** The nodes that are in both. */
     Arena common(Arena left, Arena right) {
         return left.equals(right)
                 ? left
-                : cached(List.of(left, right), () -> arenaOf(node -> left.nodes.get(node) && right.nodes.get(node)));
+                : cached(List.of(left, right), () -> node -> left.nodes.get(node) && right.nodes.get(node));
     }
 
-    private Arena cached(Object key, Supplier<Arena> maker) {
-        Arena arena = arenas.get(key);
-        if (arena == null) {
-            arena = maker.get(); // It may add to the map.
-            arenas.put(key, arena);
-        }
-        return arena;
+    private Arena cached(Object key, Supplier<IntPredicate> rule) {
+        return arenas.computeIfAbsent(key, unused -> new Choice(rule, arenaOf(rule))).arena;
     }
 
     private Int2ObjectHashMap<long[]> nodesOf(String namespace) {
