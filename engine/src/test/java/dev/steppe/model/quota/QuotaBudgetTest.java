@@ -39,6 +39,6 @@ class QuotaBudgetTest {
     }
 
     private static Usage device(String name) {
-        return new Usage(100, 0, 100, 100, 0, new TreeMap<>(Map.of(name, (long) Usage.WHOLE_DEVICE)));
+        return new Usage(100, 0, 100, 100, 0, new TreeMap<>(Map.of(name, Usage.WHOLE_DEVICE)));
     }
 }

@@ -16,7 +16,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.buffer.BufferInternal;
@@ -322,7 +321,7 @@ final class VertxExchange implements Exchange, Stream {
                 return;
             }
             unsentBytes.addAndGet(length);
-            response.write(Buffer.buffer(piece.bytes()))
+            response.write(BufferInternal.buffer(Unpooled.wrappedBuffer(piece.bytes())))
                     .onComplete(result -> {
                         lease.release();
                         unsentBytes.addAndGet(-length);
