@@ -47,6 +47,11 @@ final class RegionUnderLoad implements AutoCloseable {
     /** Returns when a server leads. */
     void start() throws Exception {
         group.start(ServerProcess.command(program), program.endsWith("nomad"));
+        findLeader();
+    }
+
+    /** Later loops go to the server that leads now. */
+    void findLeader() throws Exception {
         address = await("a leader", group::leader);
     }
 

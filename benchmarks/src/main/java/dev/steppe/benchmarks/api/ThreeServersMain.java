@@ -199,6 +199,8 @@ public final class ThreeServersMain extends BenchmarkProgram {
     }
 
     private void otherRequests(RegionUnderLoad region) throws Exception {
+        warmUp(region, region.loop(SubmissionKind.UNIQUE, 1), 1);
+        region.findLeader(); // A full collection may last longer than an election timeout.
         SubmissionLoop services = region.loop(SubmissionKind.SERVICE, 1);
         warmUp(region, services, warmUpCount / 10);
         cost(region, services, "service");
