@@ -3,8 +3,10 @@ package dev.steppe.cli;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
@@ -16,6 +18,7 @@ import picocli.CommandLine;
  */
 final class TrainingRun {
     private static final String READY = " http=";
+    private static final String AGENT = "agent --dev --no-client --nodes 50 --http 0 --dir";
     private static final long POLL_MS = 20;
 
     private static final String JOB = """
@@ -36,10 +39,14 @@ final class TrainingRun {
      * Ends the process, with 1 if anything failed.
      *
      * @param arguments an empty directory, and a file with names of classes to load besides, in the form of
-     *     {@code -XX:SharedClassListFile}
+     *     {@code -XX:SharedClassListFile}; with a launcher as the third, only operators' commands are recorded
      */
     public static void main(String[] arguments) throws Exception {
         Path directory = Path.of(arguments[0]);
+        if (arguments.length > 2) {
+            operate(arguments[2], directory);
+            System.exit(0);
+        }
         load(Files.readAllLines(Path.of(arguments[1])));
         // Three servers with real logs and links.
         String load = "load --replicas 3 --warm-up 0 ";
@@ -67,7 +74,7 @@ final class TrainingRun {
     /** An agent with simulated nodes answers commands. */
     private static void operate(Path directory) throws Exception {
         StringWriter printed = new StringWriter();
-        String[] words = words("agent --dev --no-client --nodes 50 --http 0 --dir", directory.resolve("agent"));
+        String[] words = words(AGENT, directory.resolve("agent"));
         CommandLine command = SteppeMain.commandLineFor(words).setOut(new PrintWriter(printed, true));
         FutureTask<Integer> agent = new FutureTask<>(() -> command.execute(words));
         Thread thread = new Thread(agent, "agent");
@@ -78,14 +85,36 @@ final class TrainingRun {
             }
             Thread.sleep(POLL_MS);
         }
-        String line = printed.toString().strip();
+        runCommands(printed.toString().strip(), directory);
+        thread.interrupt();
+        thread.join();
+    }
+
+    /** The same with an agent in another process. */
+    private static void operate(String launcher, Path directory) throws Exception {
+        List<String> command = new ArrayList<>(List.of(launcher));
+        command.addAll(List.of(words(AGENT, directory.resolve("agent"))));
+        Process agent = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try {
+            String line = agent.inputReader(StandardCharsets.UTF_8).readLine();
+            if (line == null) {
+                throw new IOException("the agent ended with " + agent.waitFor());
+            }
+            runCommands(line, directory);
+        } finally {
+            agent.destroyForcibly().waitFor();
+        }
+    }
+
+    /** {@code line} is what the agent prints when it is ready. */
+    private static void runCommands(String line, Path directory) throws IOException {
         String address = line.substring(line.indexOf(READY) + READY.length());
         run("job run --address " + address, Files.writeString(directory.resolve("training.nomad.hcl"), JOB));
         run("job status training --address", address);
         run("node status --address", address);
         run("job stop training --address", address);
-        thread.interrupt();
-        thread.join();
     }
 
     /** The words of {@code line}, and {@code last}, which may have spaces. */
