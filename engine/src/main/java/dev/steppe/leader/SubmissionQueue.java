@@ -24,7 +24,10 @@ import java.util.function.Consumer;
 final class SubmissionQueue {
     /** Jobs of one entry. */
     private static final int JOBS_MAX = 256;
-    /** Entries on their way before jobs wait: with fewer, clients with few open requests would wait for each other. */
+    /**
+     * Entries on their way before jobs wait: with fewer, clients with few open requests would wait for each other.
+     * Neither a single entry nor a pause of 5 ms between entries saves processor time under load.
+     */
     private static final int ENTRIES_MAX = 4;
 
     private final Proposals proposals;
