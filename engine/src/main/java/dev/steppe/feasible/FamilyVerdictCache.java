@@ -115,7 +115,7 @@ final class FamilyVerdictCache {
     private int check(int family, Node node) {
         int first = MET;
         for (int i = 0; i < requirements.length && first == MET; i++) {
-            if (!requirements[i].isUnique() && !requirements[i].isMetBy(node)) {
+            if (Arrays.binarySearch(unique, i) < 0 && !requirements[i].isMetBy(node)) {
                 first = i;
             }
         }

@@ -16,6 +16,7 @@ import dev.steppe.model.placement.JobState.Reason;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Waiting;
 import dev.steppe.reconcile.ReconcileResult;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,7 @@ public final class JobInspection {
         if (retry != null) {
             return waits.only(Reason.PLANNING_RETRY, retry.waitUntilMs());
         }
-        if (isNeverEvaluated()) {
+        if (isNeverEvaluated() || isNewlyPlaced()) {
             return waits.state(List.of(), null);
         }
         ReconcileResult wanted;
@@ -89,6 +90,27 @@ public final class JobInspection {
             return waits.only(Reason.EVALUATION, 0);
         }
         return view.config().pausesPlanning() ? waits.only(Reason.PLANNING_PAUSED, 0) : JobState.PLANNING;
+    }
+
+    /**
+     * Whether the job's first plan has placed all of it, and nothing has happened since. That is how a submitter mostly
+     * finds it, and a reconciliation would cost about as much as the plan did.
+     */
+    private boolean isNewlyPlaced() {
+        if (job.version() != 0 || job.stopped() || job.spec().type().isOnEveryNode() || evaluations.size() != 1) {
+            return false;
+        }
+        Evaluation only = evaluations.get(0);
+        int count = job.spec().totalCount();
+        return only.status() == Evaluation.Status.COMPLETE
+                && only.createIndex() == job.indexes().createIndex()
+                && count > 0
+                && view.allocationCountOf(job.key()) == count
+                && view.countOfJob(job.key(), row -> isUnchangedSince(row, only.modifyIndex())) == count;
+    }
+
+    private static boolean isUnchangedSince(AllocationCursor row, long placedIndex) {
+        return row.createIndex() == placedIndex && row.modifyIndex() == placedIndex && !row.isTerminal();
     }
 
     /** An evaluation that lost its races keeps its trigger if it finds no node later, and then waits in the queue. */
