@@ -47,7 +47,7 @@ public final class FilteredNodes {
         }
     }
 
-    /** A copy that also excludes the nodes for whose ordinals {@code reasons} has one. */
+    /** A copy that also excludes each node for whose ordinal {@code reasons} is not null. */
     FilteredNodes narrowedBy(IntFunction<@Nullable String> reasons) {
         FilteredNodes narrowed = new FilteredNodes(cohorts);
         narrowed.byReason.putAll(byReason);

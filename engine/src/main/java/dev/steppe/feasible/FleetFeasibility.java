@@ -139,7 +139,7 @@ public final class FleetFeasibility {
         return metForJob;
     }
 
-    /** The same for the group's requirements. */
+    /** Numbers of at least the lowest classes for which the group's requirements are decided. */
     BitSet seenByGroup() {
         return seenByGroup;
     }

@@ -110,7 +110,7 @@ final class FleetVerdicts {
         return verdicts;
     }
 
-    /** Empty if a check of an embedder has changed its mind. */
+    /** Empty if a check of an embedder now accepts the node that the survey refused. */
     private String firstReason(int ordinal) {
         String further = filteredNodes.furtherReason(ordinal);
         return further != null

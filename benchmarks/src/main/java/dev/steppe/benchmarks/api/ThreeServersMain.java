@@ -199,7 +199,7 @@ public final class ThreeServersMain extends BenchmarkProgram {
     }
 
     private void otherRequests(RegionUnderLoad region) throws Exception {
-        warmUp(region, region.loop(SubmissionKind.UNIQUE, 1), 1);
+        warmUp(region, region.loop(SubmissionKind.UNIQUE, 1), 1); // Waits out an election.
         region.findLeader(); // A full collection may last longer than an election timeout.
         SubmissionLoop services = region.loop(SubmissionKind.SERVICE, 1);
         warmUp(region, services, warmUpCount / 10);
