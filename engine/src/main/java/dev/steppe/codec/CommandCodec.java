@@ -6,6 +6,7 @@ import dev.steppe.command.sbe.CompactPlansDecoder;
 import dev.steppe.command.sbe.SubmitJobsDecoder;
 import dev.steppe.model.job.Job;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -21,6 +22,19 @@ public final class CommandCodec {
     private final CommandWriter writer = new CommandWriter(encoder, plans, compactPlans, submissions);
     private final WireCursor cursor = new WireCursor();
     private final JobCodec jobs = new JobCodec();
+    private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer();
+    private final WireWriter scratchWriter = new WireWriter(scratch);
+
+    /** The binary form of a job without its key and name; equal for jobs that are {@linkplain Job#isLike alike}. */
+    public byte[] bodyOf(Job job) {
+        encoder.putRest(job, scratchWriter.begin(scratch, 0));
+        return scratchWriter.writtenSince(0);
+    }
+
+    /** The next submission of this very object is encoded with a copy of {@code body}, a result of {@link #bodyOf}. */
+    public void keep(Job job, byte[] body) {
+        encoder.keep(job, body);
+    }
 
     /**
      * Writes {@code command} at {@code offset}; returns the number of bytes. {@code buffer} must be large enough or

@@ -3,10 +3,28 @@ package dev.steppe.codec;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.TemplateCache;
+import java.util.IdentityHashMap;
 
-/** Writes jobs as {@link JobCodecs#JOB} does, but encodes the groups of a template once. Owned by one thread. */
+/**
+ * Writes jobs as {@link JobCodecs#JOB} does, but encodes the groups of a template once, and no job whose bytes were
+ * {@linkplain #keep kept}. Owned by one thread.
+ */
 final class JobEncoder {
+    /** Bounds what stays of jobs that never reach the log. */
+    private static final int KEPT_MAX_BYTES = 1 << 20;
+
     private final TemplateCache<byte[]> encodedGroups = new TemplateCache<>();
+    private final IdentityHashMap<Job, byte[]> kept = new IdentityHashMap<>(); // look-up only
+    private int keptBytes;
+
+    /** The next {@link #putRest} of this very object copies {@code rest}. */
+    void keep(Job job, byte[] rest) {
+        if (keptBytes > KEPT_MAX_BYTES) {
+            kept.clear();
+            keptBytes = 0;
+        }
+        keptBytes += kept.put(job, rest) == null ? rest.length : 0;
+    }
 
     /** Writes the whole job. */
     void put(Job job, WireWriter out) {
@@ -16,6 +34,12 @@ final class JobEncoder {
 
     /** Writes what follows key and name. */
     void putRest(Job job, WireWriter out) {
+        byte[] rest = kept.isEmpty() ? null : kept.remove(job);
+        if (rest != null) {
+            keptBytes -= rest.length;
+            out.append(rest);
+            return;
+        }
         JobCodecs.putBeforeGroups(job, out);
         TaskGroup first = job.groups().isEmpty() ? null : job.groups().get(0);
         byte[] known = first == null ? null : encodedGroups.get(job, first);

@@ -228,6 +228,7 @@ final class RequestHandler {
         if (admitted == null) {
             return;
         }
+        validator.keepBytes(submit.job());
         if (ApplyRule.SUBMISSIONS_SHARE_ENTRIES.holdsAt(level)) {
             boolean isCarried = ApplyRule.COMMANDS_COMMIT_TOGETHER.holdsAt(level) && fits(submit.source(), 1);
             Opaque source = isCarried ? submit.source() : Opaque.NONE;

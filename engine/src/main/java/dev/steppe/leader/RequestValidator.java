@@ -34,9 +34,10 @@ final class RequestValidator {
 
     private final int maxEntryBytes;
     private int checkedBytes;
+    private byte[] checkedBody = {};
 
     /**
-     * @param codec that of the {@link Proposals}, which then keeps the bytes of a job's groups for its entry
+     * @param codec that of the {@link Proposals}, which then keeps the bytes of a job for its entry
      * @param maxEntryBytes longest command that the log accepts
      */
     RequestValidator(CommandCodec codec, int maxEntryBytes) {
@@ -47,6 +48,11 @@ final class RequestValidator {
     /** The length of the last command that was not refused. */
     int checkedBytes() {
         return checkedBytes;
+    }
+
+    /** The job that was validated last will be proposed, and is not encoded again for that. */
+    void keepBytes(Job job) {
+        codec.keep(job, checkedBody);
     }
 
     /** Longest command that the log accepts. */
@@ -90,9 +96,16 @@ final class RequestValidator {
     private @Nullable Refusal encodingRefusal(Command command) {
         Job job = command instanceof Command.SubmitJob submit ? submit.job() : null;
         Decoded sibling = job == null ? null : decoded.get(job, job.groups().get(0));
-        checkedBytes = job != null && sibling != null && job.isLike(sibling.job)
-                ? sibling.restBytes + namesBytes(job)
-                : codec.encode(command, scratch, 0);
+        if (job != null && sibling != null && job.isLike(sibling.job)) {
+            checkedBody = sibling.body;
+            checkedBytes = sibling.restBytes + namesBytes(job);
+        } else {
+            if (job != null) {
+                checkedBody = codec.bodyOf(job);
+                keepBytes(job);
+            }
+            checkedBytes = codec.encode(command, scratch, 0);
+        }
         if (checkedBytes > maxEntryBytes) {
             return Refusal.of(RefusalCode.COMMAND_TOO_LARGE, checkedBytes, maxEntryBytes);
         }
@@ -102,7 +115,7 @@ final class RequestValidator {
         try {
             codec.decode(scratch, 0, checkedBytes);
             if (job != null) {
-                decoded.put(job, job.groups().get(0), new Decoded(job, checkedBytes - namesBytes(job)));
+                decoded.put(job, job.groups().get(0), new Decoded(job, checkedBody, checkedBytes - namesBytes(job)));
             }
             return null;
         } catch (MalformedBytes e) {
@@ -118,8 +131,9 @@ final class RequestValidator {
                 .offset();
     }
 
-    /** A job that was decoded, and the length of its submission without key and name. */
-    private record Decoded(Job job, int restBytes) {}
+    /** A job that was decoded, its bytes, and the length of its submission without key and name. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Decoded(Job job, byte[] body, int restBytes) {}
 
     private record LeaderContext(StateView view, PendingRegistrations registrations, ValidJobs validJobs)
             implements ValidationContext {

@@ -36,8 +36,10 @@ import org.jspecify.annotations.Nullable;
  * @param requests the evaluations by which an operator may have asked to replace ended allocations
  */
 record ChangedNodes(List<NodeRow> nodes, List<Allocation> allocations, List<Evaluation> requests) {
+
     /** Null if the job has to be reconciled wholly. */
-    static @Nullable ChangedNodes of(Evaluation evaluation, JobVersion job, StateView view) {
+    static @Nullable ChangedNodes of(
+            Evaluation evaluation, JobVersion job, StateView view, UnsettledNodes.Cache waiting) {
         if (job.spec().type() != JobType.SYSTEM
                 || job.stopped()
                 || PlacementConstraints.linksNodes(job.spec())
@@ -45,7 +47,7 @@ record ChangedNodes(List<NodeRow> nodes, List<Allocation> allocations, List<Eval
             return null;
         }
         if (view.blockedEvaluationOf(job.key()) != null) {
-            return UnsettledNodes.of(job, view);
+            return waiting.of(job.key()).toReconcile(job, view);
         }
         return nodeOf(evaluation, view) == null ? null : named(evaluation, job, view);
     }

@@ -40,11 +40,8 @@ import dev.steppe.state.StateView;
 import dev.steppe.state.proposal.PlanPlacements;
 import dev.steppe.state.proposal.ProposedState;
 import dev.steppe.state.proposal.RecordCache;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +70,7 @@ public final class Planner {
     private long copiedBefore;
     private final PlansInFlight inFlight = new PlansInFlight();
     private final EndedAllocationsCache endedCache = new EndedAllocationsCache();
+    private final UnsettledNodes.Cache waitingSystemJobs = new UnsettledNodes.Cache();
     private @Nullable ProposedState latest; // the state under the plan of the last attempt
     private @Nullable PlanPlacements latestPlacements; // of that plan
     private @Nullable ProposedState context; // the view plus all plans in flight, as known to the search
@@ -275,12 +273,10 @@ public final class Planner {
         private final Evaluation evaluation;
         private final StateView view;
         private ProposedState proposal;
-        private SortedMap<String, List<NodeVerdict>> nodes = Collections.emptySortedMap();
-        private SortedMap<String, Remedy> remedies = Collections.emptySortedMap();
         private Counts counts = Counts.NONE;
         private long nowMs;
         private boolean isAccount; // whether to count the changes of each group
-        private boolean explains; // whether to collect the verdicts of the nodes as well
+        private @Nullable NodeExplanations explanations; // null unless the verdicts of the nodes are wanted too
         private @Nullable JobVersion submitted; // takes the place of the current version
         private Claims allClaims = Claims.NONE;
         private QueuePosition position = QueuePosition.LAST;
@@ -317,16 +313,15 @@ public final class Planner {
         }
 
         private Explanation explanation() {
-            explains = true;
-            nodes = new TreeMap<>();
-            remedies = new TreeMap<>();
+            explanations = new NodeExplanations();
             return account();
         }
 
         private Explanation account() {
             isAccount = true;
             PlanAttempt attempt = answer();
-            return new Explanation(attempt, counts, nodes, remedies);
+            return Objects.requireNonNullElseGet(explanations, NodeExplanations::new)
+                    .of(attempt, counts);
         }
 
         private PlanAttempt answer() {
@@ -357,7 +352,7 @@ public final class Planner {
 
         /** The reconciler needs to know which nodes have capacity: {@code engine/docs/jobs/system-jobs.md}. */
         private SystemReconcileResult onEveryNode(@Nullable JobVersion job) {
-            changed = job == null || isAccount ? null : ChangedNodes.of(evaluation, job, view);
+            changed = job == null || isAccount ? null : ChangedNodes.of(evaluation, job, view, waitingSystemJobs);
             JobKey key = evaluation.job();
             return SystemReconciler.reconcile(
                     reconcileInput(
@@ -405,12 +400,13 @@ public final class Planner {
             PlanLimits limits = allAtOnce && !wanted.placements().isEmpty()
                     ? PlanLimits.NONE
                     : new PlanLimits(config.rowsMax(), bytesMax);
-            PlanDraft draft = new PlanDraft(proposal, search(), this, limits, !explains && inFlight.rowCount() > 0);
+            PlanDraft draft =
+                    new PlanDraft(proposal, search(), this, limits, explanations == null && inFlight.rowCount() > 0);
             draft.stop(wanted.stops(), quota);
             List<Plan.InPlace> updates = draft.update(pinned(wanted.updates()));
             List<Plan.Mark> marks = draft.mark(wanted.marks());
-            if (explains && job != null) {
-                checkNodes(job);
+            if (explanations != null && job != null) {
+                explanations.checkNodes(job, this, view, search());
             }
             before.accept(draft);
             int rowsLeft = limits.rowsMax() - draft.stops().size() - updates.size();
@@ -422,8 +418,8 @@ public final class Planner {
             if (groupOrder != null && groupOrder.tryAgain(draft, view, claims)) {
                 return planAgain(job, wanted);
             }
-            if (explains) {
-                explainFailures(draft);
+            if (explanations != null) {
+                explanations.explainFailures(draft, proposal, search(), memo);
             }
             Plan.DeploymentChange change = wanted.deployment();
             if (allAtOnce && !draft.failures().isEmpty()) {
@@ -497,32 +493,6 @@ public final class Planner {
             boolean isBlocked = evaluation.status() == Evaluation.Status.BLOCKED;
             return new Waiting(
                     BlockedReasons.of(draft, view), nodeId, isBlocked ? null : Evaluation.Trigger.QUEUED_ALLOCS);
-        }
-
-        /** Collects the verdicts of the nodes before anything is placed. */
-        private void checkNodes(JobVersion job) {
-            for (TaskGroup group : job.spec().groups()) {
-                GroupContext groupContext = terms(job, group.name());
-                Wish request = groupContext.request(0, Wish.Where.ANYWHERE, false);
-                nodes.put(
-                        group.name(),
-                        FleetVerdicts.of(view, groupContext, request, search()).verdicts());
-            }
-        }
-
-        private void explainFailures(PlanDraft draft) {
-            draft.failedTerms().forEach((group, groupContext) -> {
-                List<NodeVerdict> verdicts = draft.verdicts(group);
-                nodes.put(group, verdicts);
-                // No smaller request helps on a node that is kept for another job.
-                List<NodeVerdict> unclaimed = verdicts.stream()
-                        .filter(verdict -> verdict.reasons().stream().noneMatch(Claims::isReason))
-                        .toList();
-                Remedy remedy = new RemedySearch(proposal, search(), memo, groupContext).find(unclaimed);
-                if (remedy != null && !draft.lacksQuota(group)) {
-                    remedies.put(group, remedy);
-                }
-            });
         }
 
         private ReconcileInput reconcileInput(@Nullable JobVersion job, AllocationCursor allocations) {

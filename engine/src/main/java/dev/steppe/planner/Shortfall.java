@@ -56,16 +56,23 @@ public record Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota
     }
 
     /** The nodes that are not ruled out at a glance: by a pin, or because they have the group of a system job. */
-    public static BitSet openNodes(JobVersion job, TaskGroup group, GroupFeasibility feasibility, StateView view) {
-        BitSet open = servedNodes(job, group, view);
-        open.flip(0, view.nodeCount());
+    public static BitSet openNodes(
+            JobVersion job,
+            TaskGroup group,
+            GroupFeasibility feasibility,
+            UnsettledNodes.Cache unsettled,
+            StateView view) {
+        BitSet open = job.spec().type() == JobType.SYSTEM
+                ? unsettled.of(job.key()).lacking(job, group, view)
+                : unservedNodes(job, group, view);
         int[] only = feasibility.onlyNodes();
         return only == null ? open : IntStream.of(only).filter(open::get).collect(BitSet::new, BitSet::set, BitSet::or);
     }
 
-    private static BitSet servedNodes(JobVersion job, TaskGroup group, StateView view) {
+    private static BitSet unservedNodes(JobVersion job, TaskGroup group, StateView view) {
         JobType type = job.spec().type();
         BitSet nodes = new BitSet();
+        nodes.set(0, view.nodeCount());
         if (!type.isOnEveryNode()) {
             return nodes;
         }
@@ -75,7 +82,7 @@ public record Shortfall(List<Group> groups, boolean replaces, boolean lacksQuota
             boolean counts = !row.isTerminal() || (hasRun && !row.isServerTerminal());
             NodeRow node = counts ? view.node(row.nodeId()) : null;
             if (node != null && row.group().equals(group.name()) && row.origin().isOf(job)) {
-                nodes.set(node.ordinal(), ++countsByNode[node.ordinal()] >= group.count());
+                nodes.set(node.ordinal(), ++countsByNode[node.ordinal()] < group.count());
             }
         }
         return nodes;

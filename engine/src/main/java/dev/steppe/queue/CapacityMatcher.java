@@ -10,7 +10,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.QueuePosition;
-import dev.steppe.planner.Shortfall;
+import dev.steppe.planner.UnsettledNodes;
 import dev.steppe.rank.preempt.EvictionIndex;
 import dev.steppe.rank.preempt.GangChanges;
 import dev.steppe.state.AllocationChanges;
@@ -37,7 +37,7 @@ final class CapacityMatcher {
     private final Map<JobKey, Waiter> waiters;
     private final LongConsumer wake;
     private final WaiterIndex index = new WaiterIndex();
-    private final EvictionIndex evictions = new EvictionIndex();
+    private final EvictionIndex evictions;
     private final ClaimTable claims;
     private final DemandReader reader;
     private final ReservationTracker reservations;
@@ -58,15 +58,24 @@ final class CapacityMatcher {
     private StateView view;
     private boolean hasPreemptor;
 
+    /** What follows any view of the same history, and so outlasts a matcher. */
+    record Indexes(EvictionIndex evictions, UnsettledNodes.Cache unsettled) {
+        Indexes() {
+            this(new EvictionIndex(), new UnsettledNodes.Cache());
+        }
+    }
+
     /** {@code waiters} is read only; the owner reports each change of it. */
-    CapacityMatcher(StateView view, Map<JobKey, Waiter> waiters, LongConsumer wake, PluginChecks checks) {
+    CapacityMatcher(
+            StateView view, Map<JobKey, Waiter> waiters, LongConsumer wake, PluginChecks checks, Indexes indexes) {
+        evictions = indexes.evictions();
         this.view = view;
         this.waiters = waiters;
         this.wake = wake;
         QueueSettings settings = QueueSettings.of(view);
         boolean hasShares = !settings.weights().isEmpty();
         claims = new ClaimTable(view.index());
-        reader = new DemandReader(view, hasShares, checks);
+        reader = new DemandReader(view, hasShares, checks, indexes.unsettled());
         shares = hasShares ? new Shares(settings.weights(), view) : null;
         quotas = new QuotaHeadroom(view, hasShares, evictions);
         reservations = new ReservationTracker(settings, new FuturePlan.Sources(claims, quotas, reader, shares), view);
@@ -318,7 +327,7 @@ final class CapacityMatcher {
         ReclaimRule reclaim = demand.lane.reclaim();
         Predicate<AllocationCursor> isReplaced = live -> live.job().equals(reclaim.replaced());
         GroupFeasibility feasibility = reader.feasibility(needs, view);
-        BitSet open = Shortfall.openNodes(needs.version(), needs.group(), feasibility, view);
+        BitSet open = reader.openNodes(needs, feasibility, view);
         for (int ordinal = open.nextSetBit(0); ordinal >= 0; ordinal = open.nextSetBit(ordinal + 1)) {
             boolean mayFit = demand.shape.amounts().slotsOn(ordinal, view) > 0
                     || (reclaim.priority() != 0 && evictions.mayEvictOn(ordinal, reclaim.priority(), view))

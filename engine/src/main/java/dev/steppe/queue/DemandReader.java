@@ -21,9 +21,11 @@ import dev.steppe.planner.NodeAmounts;
 import dev.steppe.planner.Planner;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.planner.Shortfall;
+import dev.steppe.planner.UnsettledNodes;
 import dev.steppe.rank.score.GroupRequest;
 import dev.steppe.rank.score.GroupRequestCache;
 import dev.steppe.state.StateView;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -40,13 +42,15 @@ final class DemandReader {
     private final GroupRequestCache requests;
     private final boolean hasShares;
     private final PluginChecks checks;
+    private final UnsettledNodes.Cache unsettled;
     private @Nullable Planner planner;
 
     /** What is equal between two all-at-once jobs of which either both or none can be placed. */
     private record GangMember(FeasibilityMemo.Requirements requirements, GroupResources resources, int count) {}
 
     /** A reader for views at the level of {@code view}. */
-    DemandReader(StateView view, boolean hasShares, PluginChecks checks) {
+    DemandReader(StateView view, boolean hasShares, PluginChecks checks, UnsettledNodes.Cache unsettled) {
+        this.unsettled = unsettled;
         memo = new FeasibilityMemo(REQUIREMENT_SETS_MAX, checks);
         requests = new GroupRequestCache(new FeasibleNodeReader(ConditionParser.in(view::follows)));
         this.hasShares = hasShares;
@@ -73,6 +77,11 @@ final class DemandReader {
 
     GroupFeasibility feasibility(Demand.Needs needs, StateView view) {
         return memo.of(needs.job(), needs.group(), view);
+    }
+
+    /** See {@link Shortfall#openNodes}. */
+    BitSet openNodes(Demand.Needs needs, GroupFeasibility feasibility, StateView view) {
+        return Shortfall.openNodes(needs.version(), needs.group(), feasibility, unsettled, view);
     }
 
     /** What a planner would place for the waiter in a later state of {@code view}. */

@@ -9,7 +9,6 @@ import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.planner.FutureView;
 import dev.steppe.planner.NodeAmounts;
-import dev.steppe.planner.Shortfall;
 import dev.steppe.queue.NodeOutlook.Horizon;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
@@ -201,7 +200,7 @@ final class FuturePlan {
     /** The feasible nodes that are large enough beside the jobs ahead: its own, then those that lack least. */
     private List<Integer> nearest(Demand.Needs needs, long limit) {
         GroupFeasibility feasibility = sources.reader().feasibility(needs, view);
-        BitSet open = Shortfall.openNodes(needs.version(), needs.group(), feasibility, view);
+        BitSet open = sources.reader().openNodes(needs, feasibility, view);
         TreeSet<Long> keys = new TreeSet<>();
         long keyLimit = Long.MAX_VALUE;
         for (int ordinal = open.nextSetBit(0); ordinal >= 0; ordinal = open.nextSetBit(ordinal + 1)) {

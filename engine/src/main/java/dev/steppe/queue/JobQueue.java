@@ -31,6 +31,7 @@ public final class JobQueue {
     private final Map<JobKey, Waiter> waiters = new LinkedHashMap<>();
     private @Nullable StateView view;
     private @Nullable CapacityMatcher matcher;
+    private CapacityMatcher.@Nullable Indexes indexes;
     private @Nullable QueueView published;
     private int lowestArrival = Integer.MAX_VALUE;
     private long idleRowCount;
@@ -48,6 +49,7 @@ public final class JobQueue {
     public void reset(@Nullable StateView newView) {
         waiters.clear();
         view = newView;
+        indexes = null;
         matcher = null;
     }
 
@@ -135,13 +137,15 @@ public final class JobQueue {
     /** Hands out what has become free, and wakes the jobs that get it. Returns what planners must use from now on. */
     public @Nullable QueueView dispatch(long nowMs) {
         if (waiters.isEmpty()) {
+            indexes = matcher == null ? null : indexes;
             lowestArrival = Integer.MAX_VALUE;
             published = null;
             return null;
         }
         StateView current = Objects.requireNonNull(view);
         if (matcher == null) {
-            matcher = new CapacityMatcher(current, waiters, wake, checks);
+            indexes = indexes == null ? new CapacityMatcher.Indexes() : indexes;
+            matcher = new CapacityMatcher(current, waiters, wake, checks, indexes);
             published = null;
         }
         matcher.match(lowestArrival, nowMs);

@@ -89,6 +89,19 @@ public interface AllocationCursor {
     /** Whether it holds a port with this number, on any address. */
     boolean holdsPort(int number);
 
+    /**
+     * Moves to the next allocation that holds a port with one of these numbers, which may be equal; false if there is
+     * none.
+     */
+    default boolean nextWithPort(int number, int other) {
+        while (next()) {
+            if (holdsPort(number) || holdsPort(other)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Allocates. */
     History history();
 

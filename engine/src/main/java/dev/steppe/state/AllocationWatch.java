@@ -4,6 +4,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.state.page.OrdinalRun;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,25 @@ public final class AllocationWatch {
             lastId = row.id();
         }
         return isSame;
+    }
+
+    /**
+     * Moves on to {@code view}, and returns the positions of the allocations that are new or changed; null if those of
+     * the previous view have not kept their positions.
+     */
+    public @Nullable BitSet written(StateView view) {
+        AllocationCursor row = view.cursorOfJob(job);
+        BitSet positions = new BitSet();
+        positions.set(Math.min(lastPosition + 1, row.count()), row.count());
+        long sinceIndex = seenIndex;
+        boolean isInOrder = advance(view, position -> {
+            row.moveTo(position);
+            if (row.modifyIndex() > sinceIndex) {
+                positions.set(position);
+            }
+            return false;
+        });
+        return isInOrder ? positions : null;
     }
 
     /** Returns whether the page had another mark. */

@@ -41,6 +41,19 @@ class StoredCursor extends AllocationRow implements AllocationCursor {
     }
 
     @Override
+    public boolean nextWithPort(int number, int other) {
+        for (int next = position + 1; next < ordinals.rowCount(); next++) {
+            if (mayHoldPortAt(ordinals.at(next), number, other)) {
+                moveTo(next);
+                if (holdsPort(number) || holdsPort(other)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    @Override
     public void moveTo(int newPosition) {
         position = newPosition;
         seek(ordinals.at(newPosition));

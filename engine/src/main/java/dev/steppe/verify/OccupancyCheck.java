@@ -112,10 +112,13 @@ final class OccupancyCheck {
                 areUnused &= positionOf(number, places.held(other).ports()) < 0;
             }
         }
-        return areUnused
-                && (ports.isEmpty()
-                        || (!holdsAny(context.view().liveCursorOn(node.ordinal()), ports)
-                                && !holdsAny(context.view().shuttingDownCursorOn(node.ordinal()), ports)));
+        for (int i = 0; areUnused && i < ports.size(); i += 2) {
+            int number = ports.get(i).number();
+            int other = ports.get(Math.min(i + 1, ports.size() - 1)).number();
+            areUnused = !holdsAny(context.view().liveCursorOn(node.ordinal()), number, other)
+                    && !holdsAny(context.view().shuttingDownCursorOn(node.ordinal()), number, other);
+        }
+        return areUnused;
     }
 
     /** The first position of a port with this number; negative if there is none. */
@@ -129,12 +132,10 @@ final class OccupancyCheck {
     }
 
     /** A replacement often gets the ports of its predecessor, which is gone. */
-    private boolean holdsAny(AllocationCursor rows, List<Held.Port> ports) {
-        while (rows.next()) {
-            for (int i = 0; i < ports.size(); i++) {
-                if (rows.holdsPort(ports.get(i).number()) && (rows.isTerminal() || !isGone(rows.id()))) {
-                    return true;
-                }
+    private boolean holdsAny(AllocationCursor rows, int number, int other) {
+        while (rows.nextWithPort(number, other)) {
+            if (rows.isTerminal() || !isGone(rows.id())) {
+                return true;
             }
         }
         return false;

@@ -1,9 +1,11 @@
 package dev.steppe.leader;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.codec.CommandCodec;
+import dev.steppe.codec.MalformedBytes;
 import dev.steppe.command.Command;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.model.condition.Constraint;
@@ -20,6 +22,8 @@ import dev.steppe.server.ServerFixture;
 import dev.steppe.state.StateStore;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.ExpandableArrayBuffer;
@@ -54,6 +58,27 @@ final class RequestValidatorTest {
             assertEquals("", refusal(command));
             assertEquals(new CommandCodec().encode(command, new ExpandableArrayBuffer(), 0), validator.checkedBytes());
         }
+    }
+
+    @Test
+    void keepsTheBytesOfEachJobUntilItsEntry() throws MalformedBytes {
+        CommandCodec codec = new CommandCodec();
+        RequestValidator keeping = new RequestValidator(codec, 1 << 20);
+        Job first = ServerFixture.job(JobKey.of("web"), 1);
+        List<Command.SubmitJob> jobs = Stream.of(
+                        first,
+                        first.instance(JobKey.of("meta"), "meta", new TreeMap<>(Map.of("a", "b"))),
+                        first.named(JobKey.of("alike"), "alike"),
+                        ServerFixture.job(JobKey.of("other"), 2))
+                .map(job -> new Command.SubmitJob(job, Command.ANY_INDEX, 0))
+                .toList();
+        for (Command.SubmitJob job : jobs) {
+            assertNull(keeping.refusal(job, store.view(), new PendingRegistrations()));
+            keeping.keepBytes(job.job());
+        }
+        ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
+        Command all = new Command.SubmitJobs(jobs);
+        assertEquals(all, new CommandCodec().decode(entry, 0, codec.encode(all, entry, 0)));
     }
 
     private static Command reports(String nodeId, int count) {

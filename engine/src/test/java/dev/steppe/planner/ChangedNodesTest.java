@@ -7,6 +7,7 @@ import dev.steppe.command.Command;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
@@ -15,6 +16,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +27,7 @@ final class ChangedNodesTest {
 
     private final EngineWorld world = new EngineWorld();
     private final Planner planner = new Planner(PlannerConfig.DEFAULT);
+    private final UnsettledNodes.Cache waiting = new UnsettledNodes.Cache();
 
     @BeforeEach
     void run() {
@@ -55,7 +58,8 @@ final class ChangedNodesTest {
     private List<String> visited(Evaluation evaluation) {
         StateView view = world.view();
         assertEquals(planner.account(evaluation, view).attempt(), planner.attempt(evaluation, view));
-        ChangedNodes changed = ChangedNodes.of(evaluation, Objects.requireNonNull(view.job(AGENT.key())), view);
+        ChangedNodes changed =
+                ChangedNodes.of(evaluation, Objects.requireNonNull(view.job(AGENT.key())), view, waiting);
         return changed == null
                 ? null
                 : changed.nodes().stream().map(row -> row.node().id()).toList();
@@ -96,6 +100,32 @@ final class ChangedNodesTest {
         assertEquals(List.of("old-1", "old-3", "small", "new"), visited(world.requestEvaluation(AGENT.key())));
 
         assertNull(visited(world.submit(AGENT.withPriority(60))));
+    }
+
+    @Test
+    void readsOnlyTheChangedRowsOfAWaitingJob() {
+        world.nodes(IntStream.range(0, 300).mapToObj(i -> node("more-" + i)).toArray(Node[]::new));
+        conclude(newest());
+        world.heal(AGENT.key());
+        assertEquals(List.of("old-1"), unsettled());
+        long readCount = waiting.of(AGENT.key()).readCount();
+        world.nodes(node("new"));
+        conclude(newest());
+        assertEquals(List.of("old-1", "new"), unsettled());
+        world.status(NodeStatus.DOWN, "more-7");
+        conclude(newest());
+        assertEquals(List.of("old-1", "more-7", "new"), unsettled());
+        world.apply(new Command.PurgeNode("more-7"));
+        assertEquals(List.of("old-1", "new"), unsettled());
+        assertEquals(6, waiting.of(AGENT.key()).readCount() - readCount);
+    }
+
+    /** Compares what was followed with what is read anew. */
+    private List<String> unsettled() {
+        JobVersion job = world.view().job(AGENT.key());
+        ChangedNodes followed = waiting.of(AGENT.key()).toReconcile(job, world.view());
+        assertEquals(new UnsettledNodes.Cache().of(AGENT.key()).toReconcile(job, world.view()), followed);
+        return followed.nodes().stream().map(row -> row.node().id()).toList();
     }
 
     @Test

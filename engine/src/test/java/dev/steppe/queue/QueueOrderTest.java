@@ -314,7 +314,8 @@ final class QueueOrderTest {
                 world.view(),
                 waiters,
                 id -> woken.add(world.view().evaluation(id).job().id()),
-                PluginChecks.installed());
+                PluginChecks.installed(),
+                new CapacityMatcher.Indexes());
         matcher.match(Integer.MAX_VALUE, 0);
         return matcher;
     }

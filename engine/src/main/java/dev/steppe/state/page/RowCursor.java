@@ -76,6 +76,13 @@ public abstract class RowCursor<T> {
         return columns.number(placeInChunk, column);
     }
 
+    /** A number of another row, which must exist. Loads neither its object nor its id from memory. */
+    protected final long numberAt(int ordinal, int column) {
+        RowPage<T> page = Objects.requireNonNull(rows.pageWith(ordinal));
+        int slot = page.slotOf(Page.placeOf(ordinal));
+        return page.columnsOf(slot).number(RowPage.placeInChunk(slot), column);
+    }
+
     /** A text that the row has. */
     protected final String text(int column) {
         return Objects.requireNonNull(columns.text(placeInChunk, column));

@@ -202,13 +202,11 @@ public final class ProposedState implements ProposedRows {
 
     /** False if no allocation of {@link #liveOn} or {@link #shuttingDownOn} holds this port number on any address. */
     public boolean mayHoldPort(int nodeOrdinal, int number) {
-        for (AllocationCursor cursor = view.shuttingDownCursorOn(nodeOrdinal); cursor.next(); ) {
-            if (cursor.holdsPort(number)) {
-                return true;
-            }
+        if (view.shuttingDownCursorOn(nodeOrdinal).nextWithPort(number, number)) {
+            return true;
         }
-        for (AllocationCursor cursor = view.liveCursorOn(nodeOrdinal); cursor.next(); ) {
-            if (cursor.holdsPort(number) && !isStopped(cursor)) {
+        for (AllocationCursor cursor = view.liveCursorOn(nodeOrdinal); cursor.nextWithPort(number, number); ) {
+            if (!isStopped(cursor)) {
                 return true;
             }
         }

@@ -145,10 +145,21 @@ public class AllocationRow extends RowCursor<AllocationShape> {
         if (numbers == 0 || number == 0) {
             return (numbers == 0 ? object().held : held()).hasPort(number);
         }
-        while (numbers != 0 && (numbers & PORT_MASK) != number) { // spares the shape, which is seldom in the cache
-            numbers >>>= PORT_BITS;
+        return hasPort(numbers, number); // spares the shape, which is seldom in the cache
+    }
+
+    /** False only if the row at {@code ordinal} holds neither port. Does not move. */
+    protected final boolean mayHoldPortAt(int ordinal, int number, int other) {
+        long numbers = numberAt(ordinal, PORTS);
+        return numbers == 0 || number == 0 || other == 0 || hasPort(numbers, number) || hasPort(numbers, other);
+    }
+
+    private static boolean hasPort(long numbers, int number) {
+        long left = numbers;
+        while (left != 0 && (left & PORT_MASK) != number) {
+            left >>>= PORT_BITS;
         }
-        return numbers != 0;
+        return left != 0;
     }
 
     private int portNumber(int position) {
