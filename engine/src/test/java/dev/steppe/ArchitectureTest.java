@@ -30,7 +30,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 model.config     | DETERMINISTIC | model.job
                 model.node       | DETERMINISTIC | model.job
                 model.placement  | DETERMINISTIC | model.job model.job.policy model.job.need model.node
-                model.quota      | DETERMINISTIC | model.placement
+                model.quota      | DETERMINISTIC | model.placement model.job
                 model.retention  | DETERMINISTIC | model.placement
                 model.rollout    | DETERMINISTIC | model.job model.placement
                 model.refusal    | DETERMINISTIC | model.job model.placement
@@ -42,7 +42,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 capacity         | DETERMINISTIC | model.*
                 state.table      | DETERMINISTIC | model.* capacity codec state.page
                 state            | DETERMINISTIC | model.* codec raft.api.machine state.page state.table
-                keyvalue         | DETERMINISTIC | model.* command state
+                keyvalue         | DETERMINISTIC | model.* command reconcile state
                 state.proposal   | DETERMINISTIC | model.* state
                 feasible         | DETERMINISTIC | pattern model.* capacity state state.proposal state.table
                 reconcile        | DETERMINISTIC | model.* state
@@ -56,15 +56,17 @@ final class ArchitectureTest extends ArchitectureContract {
                 rank.fragment    | DETERMINISTIC | model.* capacity rank.score state state.proposal state.table
                 rank             | DETERMINISTIC | model.* capacity rank.fragment rank.score state state.proposal state.table
                 rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal state.table
-                api              | IO            | model.* feasible rank raft.api transport.tls
+                api              | IO            | model.* feasible offline rank raft.api rebalance transport.tls
                 planner          | DETERMINISTIC | model.* capacity feasible keyvalue rank rank.preempt rank.score reconcile state state.proposal state.table
                 queue            | DETERMINISTIC | model.* capacity feasible keyvalue planner rank.preempt rank.score state state.table
+                rebalance        | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank state
+                offline          | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank rank.score state
                 region.spi       | API           | model.job model.rollout
                 region           | DETERMINISTIC | model.* codec command deadline fsm keyvalue region.spi state
                 replication      | DETERMINISTIC | model.* command keyvalue region state
                 metrics          | AGENT         | applier
                 server.planning  | IO            | applier metrics model.job raft.node.flight
-                leader           | AGENT         | model.* access applier codec command deadline feasible fsm gateway keyvalue metrics planner queue raft.api raft.api.machine raft.quorum reconcile region region.spi replication runtime server.planning state state.table transport verify
+                leader           | AGENT         | model.* access applier codec command deadline feasible fsm gateway keyvalue metrics planner queue raft.api raft.api.machine raft.quorum rebalance reconcile region region.spi replication runtime server.planning state state.table transport verify
                 multiregion      | DETERMINISTIC | model.* deadline region.spi
                 server           | IO            | *
                 """);

@@ -12,12 +12,46 @@ import dev.steppe.model.placement.AllocationId;
  *     sets these
  * @param health {@code HEALTHY} or {@code UNHEALTHY}; {@code UNKNOWN} keeps the health reported before. Ignored if
  *     {@code client} is {@code COMPLETE} or {@code FAILED}
+ * @param message for people, such as the cause of a failure; empty keeps the one before. Of a longer one, the first
+ *     {@link #MESSAGE_MAX_CHARS} are kept, ending in three dots, so that the outcome is not lost with it
  */
-public record AllocationReport(AllocationId id, Allocation.ClientStatus client, Allocation.Health health) {
+public record AllocationReport(
+        AllocationId id, Allocation.ClientStatus client, Allocation.Health health, String message) {
+    /** The longest message. */
+    public static final int MESSAGE_MAX_CHARS = 4_096;
+
     /** Refuses null. */
     public AllocationReport {
         Required.value("AllocationReport.id", id);
         Required.value("AllocationReport.client", client);
         Required.value("AllocationReport.health", health);
+        if (Required.value("AllocationReport.message", message).length() > MESSAGE_MAX_CHARS) {
+            message = message.substring(0, MESSAGE_MAX_CHARS - 3) + "...";
+        }
+    }
+
+    /** Without a message. */
+    public AllocationReport(AllocationId id, Allocation.ClientStatus client, Allocation.Health health) {
+        this(id, client, health, "");
+    }
+
+    /** It has started, and is healthy. */
+    public static AllocationReport running(AllocationId id) {
+        return new AllocationReport(id, Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY);
+    }
+
+    /** It has done its work, or has ended because it was stopped. */
+    public static AllocationReport complete(AllocationId id) {
+        return new AllocationReport(id, Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN);
+    }
+
+    /** It has ended for this reason, and is rescheduled as its group says. */
+    public static AllocationReport failed(AllocationId id, String message) {
+        return new AllocationReport(id, Allocation.ClientStatus.FAILED, Allocation.Health.UNKNOWN, message);
+    }
+
+    /** The same with a message. */
+    public AllocationReport withMessage(String newMessage) {
+        return new AllocationReport(id, client, health, newMessage);
     }
 }

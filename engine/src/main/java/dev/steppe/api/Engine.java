@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * way at once. The threads end, the directory is released and may be opened again, and {@link EngineConfig#onFault()}
  * is called. Whatever was answered {@link EngineAnswer.Accepted} before is on the disk.
  */
-public interface Engine extends AutoCloseable {
+public interface Engine extends WorkControl, AutoCloseable {
     /** The refusal of an implementation that was built before a method existed. */
     String NOT_SUPPORTED = "this engine does not support the method: use a newer build of it";
 
@@ -95,7 +95,10 @@ public interface Engine extends AutoCloseable {
         throw new UnsupportedOperationException(NOT_SUPPORTED);
     }
 
-    /** Registers a node, or changes its attributes and capacity. */
+    /**
+     * Registers a node, or changes its attributes and capacity. What no longer fits is evicted, the least important
+     * first.
+     */
     CompletableFuture<EngineAnswer> register(Node node);
 
     /**
@@ -346,7 +349,8 @@ public interface Engine extends AutoCloseable {
     /**
      * Reports the state of allocations on a node; allocations that are not named keep theirs. A deployment waits for
      * the health of each allocation that it placed, or updated in place to other checks, whose health is
-     * {@code UNKNOWN} again. Without these reports, the deployment fails at its progress deadline.
+     * {@code UNKNOWN} again. Without these reports, the deployment fails at its progress deadline. Refused as a whole
+     * if an allocation is on another node.
      */
     CompletableFuture<EngineAnswer> report(String nodeId, List<AllocationReport> reports);
 

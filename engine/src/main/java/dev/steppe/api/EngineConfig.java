@@ -2,6 +2,7 @@ package dev.steppe.api;
 
 import dev.steppe.base.Required;
 import dev.steppe.feasible.FeasibilityCheck;
+import dev.steppe.feasible.NeighbourCheck;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.retention.HistoryLimits;
 import dev.steppe.model.retention.Retention;
@@ -352,6 +353,11 @@ public record EngineConfig(
         public Builder check(FeasibilityCheck check) {
             checks.add(Required.value("check", check));
             return this;
+        }
+
+        /** Adds a check that sees what else runs on the node. The engine then makes one plan at a time. */
+        public Builder neighbourCheck(NeighbourCheck check) {
+            return check(check);
         }
 
         /** Adds a scorer to those that {@link java.util.ServiceLoader} finds. All planners share the object. */

@@ -1,12 +1,16 @@
 package dev.steppe.api;
 
 import dev.steppe.model.config.NodePool;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.MoveStatus;
+import dev.steppe.model.placement.Progress;
+import dev.steppe.model.quota.LimitStatus;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.volume.Volume;
 import java.util.List;
@@ -38,6 +42,41 @@ public interface EngineView {
      * Call it again on each later view: the list may change, and for memory the end of some of them may be enough.
      */
     default List<AllocationId> startsAfter(AllocationId id) {
+        throw notSupported();
+    }
+
+    /** The allocations of a node that were stopped, and whose end its worker still has to report, ordered by id. */
+    default List<Allocation> stoppingOn(String nodeId) {
+        throw notSupported();
+    }
+
+    /**
+     * The job in the version that the allocation must run, which need not be the newest. Empty if the job was purged,
+     * or the allocation has ended and its version is no longer kept.
+     */
+    default Optional<Job> spec(Allocation allocation) {
+        throw notSupported();
+    }
+
+    /** The last {@linkplain AllocationReport#message() message} that was reported for the allocation. */
+    default Optional<String> message(AllocationId id) {
+        throw notSupported();
+    }
+
+    /** How far the job has come; empty if it does not exist. Reads all its allocations. */
+    default Optional<Progress> progress(JobKey job) {
+        throw notSupported();
+    }
+
+    /** The limits of the region with their use, ordered by name. */
+    default List<LimitStatus> limits() {
+        throw notSupported();
+    }
+
+    /**
+     * The moves of the last rebalancing and the single moves since, in order, until their allocations are collected.
+     */
+    default List<MoveStatus> moves() {
         throw notSupported();
     }
 

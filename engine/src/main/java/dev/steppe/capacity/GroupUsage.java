@@ -46,6 +46,7 @@ public record GroupUsage(GroupResources resources, Usage least) {
                 least.memoryMb(),
                 least.memoryMaxMb(),
                 least.unboundedCount(),
-                devices);
+                devices,
+                least.amounts());
     }
 }

@@ -491,6 +491,29 @@ public final class CommandFormats {
             (command, out) -> out.text(command.nodeId()),
             in -> new Command.PurgeNode(in.text()));
 
+    public static final CommandFormat<Command.ReportWithMessages> REPORT_WITH_MESSAGES = rare(
+            60,
+            Command.ReportWithMessages.class,
+            (command, out) -> {
+                REPORTS.put(
+                        command.reports().reports(), out.text(command.reports().nodeId()));
+                BasicCodecs.TEXTS.put(command.messages(), out);
+            },
+            in -> new Command.ReportWithMessages(
+                    new ReportAllocations(in.text(), REPORTS.take(in)), BasicCodecs.TEXTS.take(in)));
+
+    public static final CommandFormat<Command.HoldJob> HOLD_JOB =
+            rare(61, Command.HoldJob.class, WorkCodecs.HOLD::put, WorkCodecs.HOLD::take);
+
+    public static final CommandFormat<Command.SettleDependencies> SETTLE_DEPENDENCIES =
+            rare(62, Command.SettleDependencies.class, WorkCodecs.SETTLE::put, WorkCodecs.SETTLE::take);
+
+    public static final CommandFormat<Command.AdoptJobs> ADOPT_JOBS =
+            rare(63, Command.AdoptJobs.class, WorkCodecs.ADOPT::put, WorkCodecs.ADOPT::take);
+
+    public static final CommandFormat<Command.ChangeMoves> CHANGE_MOVES =
+            rare(64, Command.ChangeMoves.class, WorkCodecs.MOVES::put, WorkCodecs.MOVES::take);
+
     private CommandFormats() {}
 
     /** The format of {@code command}. */

@@ -1,6 +1,7 @@
 package dev.steppe.codec;
 
 import dev.steppe.base.Invariant;
+import dev.steppe.command.Command.ChangeMoves;
 import dev.steppe.command.Command.ChangeVariable;
 import dev.steppe.command.Command.WriteKeyValues;
 import dev.steppe.model.condition.Constraint;
@@ -204,6 +205,11 @@ public final class EnumCodec<E extends Enum<E>> implements ValueCodec<E> {
             ChangeVariable.Operation.ACQUIRE_AND_PUT,
             ChangeVariable.Operation.RENEW,
             ChangeVariable.Operation.RELEASE));
+    static final EnumCodec<ChangeMoves.Operation> MOVE_OPERATION = new EnumCodec<>(List.of(
+            ChangeMoves.Operation.QUEUE,
+            ChangeMoves.Operation.FORCE,
+            ChangeMoves.Operation.BEGIN,
+            ChangeMoves.Operation.SKIP));
     static final EnumCodec<Volume.Kind> VOLUME_KIND = new EnumCodec<>(List.of(Volume.Kind.HOST, Volume.Kind.CSI));
 
     private final List<E> byCode;

@@ -1,5 +1,7 @@
 package dev.steppe.codec;
 
+import dev.steppe.model.job.AmountMeta;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
@@ -32,15 +34,26 @@ public final class PlacementCodecs {
                     in -> new Held.Device(in.text(), in.text(), BasicCodecs.TEXTS.take(in), in.number()))
             .rows();
 
+    /** Stands before the number of ports if named amounts come first. */
+    private static final int HAS_AMOUNTS = -1;
+
+    private static final ValueCodec<SortedMap<String, Long>> AMOUNTS = ValueCodec.<Long>of(
+                    (amount, out) -> out.var(amount), WireReader::var)
+            .byName();
+
     /** Ports, cores and devices of an allocation; one byte if there are none. */
     public static final ValueCodec<Held> HELD = ValueCodec.<Held>of(
                     (held, out) -> {
+                        if (held.hasAmounts()) {
+                            AMOUNTS.put(held.amounts().toMap(), out.var(HAS_AMOUNTS));
+                            AMOUNTS.put(held.limits().toMap(), out);
+                        }
                         PORTS.put(held.ports(), out);
                         CORE_IDS.put(held.cores(), out);
                         DEVICES.put(held.devices(), out);
                         out.var(held.memoryMaxMb());
                     },
-                    in -> new Held(PORTS.take(in), CORE_IDS.take(in), DEVICES.take(in), in.number()))
+                    PlacementCodecs::takeHeld)
             .unless(Held.NONE);
 
     private static final ValueCodec<GroupFailure.Detail> DETAIL = ValueCodec.<GroupFailure.Detail>of(
@@ -211,5 +224,26 @@ public final class PlacementCodecs {
                 in.constant(EnumCodec.JOB_TYPE),
                 in.text(),
                 BLOCKAGE.take(in));
+    }
+
+    private static Held takeHeld(WireReader in) throws MalformedBytes {
+        int startOffset = in.offset();
+        if (in.var() != HAS_AMOUNTS) {
+            return new Held(PORTS.take(in.moveTo(startOffset)), CORE_IDS.take(in), DEVICES.take(in), in.number());
+        }
+        NamedAmounts amounts = takeAmounts(in);
+        NamedAmounts limits = takeAmounts(in);
+        if (amounts.isEmpty() && limits.isEmpty()) {
+            throw new MalformedBytes("named amounts are announced and missing before byte " + in.offset());
+        }
+        return new Held(PORTS.take(in), CORE_IDS.take(in), DEVICES.take(in), in.number(), amounts, limits);
+    }
+
+    private static NamedAmounts takeAmounts(WireReader in) throws MalformedBytes {
+        SortedMap<String, Long> amounts = AMOUNTS.take(in);
+        if (amounts.size() > AmountMeta.NAMES_MAX || amounts.containsValue(0L)) {
+            throw new MalformedBytes("named amounts are too many or 0 before byte " + in.offset());
+        }
+        return NamedAmounts.of(amounts);
     }
 }

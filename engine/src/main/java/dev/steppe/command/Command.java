@@ -17,6 +17,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Waiting;
@@ -747,6 +748,51 @@ public sealed interface Command {
             public static Write check(String key, long ifIndex) {
                 return new Write(key, Kind.CHECK, Opaque.NONE, ifIndex);
             }
+        }
+    }
+
+    /** Reports with a message each, in the same order; an empty message keeps the one before. */
+    @Internal
+    record ReportWithMessages(ReportAllocations reports, List<String> messages) implements OfOperator {}
+
+    /** Keeps a job from starting allocations, or lets it again. */
+    @Internal
+    record HoldJob(JobKey job, boolean isHeld) implements OfClient {}
+
+    /** Removes the dependencies of these jobs that are met, and cancels the jobs of which one has failed. */
+    @Internal
+    record SettleDependencies(List<JobKey> jobs) implements Command {}
+
+    /** Creates jobs together with allocations that run already: all of them, or none. */
+    @Internal
+    record AdoptJobs(List<Adopted> jobs, long submitTimeMs) implements OfOperator {
+        /** A job that the region does not have. */
+        @Internal
+        public record Adopted(Job job, List<Running> allocations) {}
+
+        /** One of its allocations. */
+        @Internal
+        public record Running(String group, int ordinal, String nodeId, Held held) {}
+    }
+
+    /** Changes the moves of these allocations. */
+    @Internal
+    record ChangeMoves(Operation operation, List<Change> changes) implements OfOperator {
+        /** {@code text} is the node to move to, or the reason to skip. */
+        @Internal
+        public record Change(AllocationId id, String text) {}
+
+        /** What happens to each of the moves. */
+        @Internal
+        public enum Operation {
+            /** They replace the earlier moves, of which none may be waiting. */
+            QUEUE,
+            /** They are added, and begin at once. */
+            FORCE,
+            /** Waiting moves begin, as far as their groups can spare the allocations. */
+            BEGIN,
+            /** Waiting moves are given up. */
+            SKIP
         }
     }
 }

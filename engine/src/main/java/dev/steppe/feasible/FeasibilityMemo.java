@@ -27,6 +27,7 @@ public final class FeasibilityMemo {
     private final NodePartitions partitions = new NodePartitions(target -> NodeTarget.of(target)::valueOn);
     private final int setsMax;
     private final List<FeasibilityCheck> checks;
+    private final List<NeighbourCheck> neighbourChecks;
     private @Nullable ConditionParser conditionParser;
     private @Nullable PlacementConstraints noConstraints; // shared by all groups that have none
 
@@ -50,6 +51,7 @@ public final class FeasibilityMemo {
     FeasibilityMemo(int setsMax, List<FeasibilityCheck> checks) {
         this.setsMax = setsMax;
         this.checks = checks;
+        neighbourChecks = PluginChecks.ofNeighbours(checks);
     }
 
     /** Feasibility of the nodes of {@code view} for {@code group} of this version. */
@@ -64,8 +66,8 @@ public final class FeasibilityMemo {
     }
 
     private PlacementConstraints constraintsOf(Job job, TaskGroup group, StateView view) {
-        if (PlacementConstraints.matter(job, group)) {
-            PlacementConstraints own = new PlacementConstraints(job, group);
+        if (PlacementConstraints.matter(job, group) || !neighbourChecks.isEmpty()) {
+            PlacementConstraints own = new PlacementConstraints(job, group, neighbourChecks);
             own.use(new ProposedState(view), 0);
             return own;
         }

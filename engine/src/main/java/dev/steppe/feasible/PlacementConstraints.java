@@ -10,6 +10,8 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.state.proposal.ProposedRows;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,9 +22,17 @@ import org.jspecify.annotations.Nullable;
 public final class PlacementConstraints {
     private final VolumeRequirements volumes;
     private final DistinctRules distinctRules;
+    private final @Nullable NeighbourRules neighbourRules;
+    private @Nullable ProposedRows proposal;
 
     /** The requirements of {@code group} of {@code job}, with the volumes of the view in use. */
     public PlacementConstraints(Job job, TaskGroup group) {
+        this(job, group, List.of());
+    }
+
+    /** The same with checks of the embedder, which only planners run. */
+    PlacementConstraints(Job job, TaskGroup group, List<NeighbourCheck> checks) {
+        neighbourRules = checks.isEmpty() ? null : new NeighbourRules(checks, job, group);
         volumes = new VolumeRequirements(job.key(), group);
         distinctRules = new DistinctRules(job, group);
     }
@@ -67,6 +77,7 @@ public final class PlacementConstraints {
     public void use(ProposedRows rows, int ordinal) {
         volumes.use(rows, ordinal);
         distinctRules.use(rows);
+        proposal = rows;
     }
 
     /**
@@ -84,18 +95,25 @@ public final class PlacementConstraints {
 
     /** Whether the group has no such requirement. */
     boolean isEmpty() {
-        return volumes.isEmpty() && distinctRules.isEmpty();
+        return volumes.isEmpty() && distinctRules.isEmpty() && neighbourRules == null;
     }
 
     /** Whether the node is feasible. Allocates nothing unless the group has volumes. */
     boolean admit(NodeRow node) {
-        return (volumes.isEmpty() || volumes.refusal(node) == null) && distinctRules.admit(node);
+        return (volumes.isEmpty() || volumes.refusal(node) == null)
+                && distinctRules.admit(node)
+                && ofNeighbours(node) == null;
+    }
+
+    private @Nullable String ofNeighbours(NodeRow node) {
+        return neighbourRules == null ? null : neighbourRules.refusal(node, Objects.requireNonNull(proposal));
     }
 
     /** The first reason why the node is infeasible, or null. */
     public @Nullable String refusal(NodeRow node) {
         String reason = volumes.refusal(node);
-        return reason == null ? distinctRules.refusal(node) : reason;
+        reason = reason == null ? distinctRules.refusal(node) : reason;
+        return reason == null ? ofNeighbours(node) : reason;
     }
 
     /** All reasons why the node is infeasible, but only the first one for volumes. */
@@ -106,6 +124,7 @@ public final class PlacementConstraints {
             reasons.add(ofVolumes);
         }
         reasons.addAll(distinctRules.refusals(node));
+        Optional.ofNullable(ofNeighbours(node)).ifPresent(reasons::add);
         return reasons;
     }
 

@@ -38,6 +38,20 @@ public record PluginChecks(List<FeasibilityCheck> all) {
         return all.isEmpty();
     }
 
+    /** Whether a check depends on the allocations of other jobs. */
+    public boolean seeNeighbours() {
+        return !ofNeighbours(all).isEmpty();
+    }
+
+    static List<NeighbourCheck> ofNeighbours(List<FeasibilityCheck> checks) {
+        return checks.isEmpty()
+                ? List.of()
+                : checks.stream()
+                        .filter(NeighbourCheck.class::isInstance)
+                        .map(NeighbourCheck.class::cast)
+                        .toList();
+    }
+
     /** The first reason against this very node; null if there is none. */
     public @Nullable String refusal(Node node, Job job, TaskGroup group) {
         for (FeasibilityCheck check : all) {
@@ -82,7 +96,8 @@ public record PluginChecks(List<FeasibilityCheck> all) {
 
     /** The same checks as one that runs for each node, whatever they declare. */
     public PluginChecks forEachNode() {
-        return new PluginChecks(List.of(new ForEachNode(this)));
+        return new PluginChecks(Stream.concat(Stream.of(new ForEachNode(this)), ofNeighbours(all).stream())
+                .toList());
     }
 
     private record ForEachNode(PluginChecks checks) implements FeasibilityCheck {

@@ -2,6 +2,7 @@ package dev.steppe.feasible;
 
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.VolumeAsk;
@@ -130,9 +131,10 @@ public final class StartOrder {
         boolean isConnected = node != null
                 && node.createIndex() <= row.createIndex()
                 && (node.status() == NodeStatus.READY || node.status() == NodeStatus.INITIALIZING);
-        return isConnected
-                && (!row.history().tasks().equals(History.Tasks.UNHEARD)
-                        || overdueMs(row, view, view.logTimeMs()) <= UNHEARD_WAIT_MS);
+        return !row.held().limits().isEmpty() // Its successor may have been placed beyond the limit.
+                || (isConnected
+                        && (!row.history().tasks().equals(History.Tasks.UNHEARD)
+                                || overdueMs(row, view, view.logTimeMs()) <= UNHEARD_WAIT_MS));
     }
 
     /**
@@ -198,7 +200,7 @@ public final class StartOrder {
         return shutdowns;
     }
 
-    /** The new allocations whose memory or share of a device does not fit beside {@code awaited}. */
+    /** The new allocations whose memory, named amounts or share of a device do not fit beside {@code awaited}. */
     private Set<AllocationId> lacking(int ordinal, List<Allocation> awaited) {
         ToLongFunction<Allocation> memoryMb = row -> row.resources().memoryMb();
         long spareMb = view.freeMemoryMb(ordinal) - sum(awaited, memoryMb);
@@ -208,7 +210,12 @@ public final class StartOrder {
                 .map(device -> new SharedDevice(device.group(), device.instances()))
                 .distinct()
                 .toList();
-        if (awaited.isEmpty() || (spareMb >= 0 && devices.isEmpty())) {
+        NamedAmounts amounts =
+                awaited.stream().map(row -> row.held().amounts()).reduce(NamedAmounts.NONE, NamedAmounts::plus);
+        if (awaited.isEmpty()
+                || (spareMb >= 0
+                        && devices.isEmpty()
+                        && view.freeAmounts(ordinal).covers(amounts))) {
             return Set.of();
         }
         List<Allocation> live = view.liveAllocationsOn(ordinal);
@@ -216,6 +223,13 @@ public final class StartOrder {
                 live.stream().filter(row -> !row.isReported()).toList();
         Set<AllocationId> lacking = new HashSet<>(); // look-up only
         addLacking(unstarted, awaited, memoryMb, spareMb, lacking);
+        amounts.toMap()
+                .forEach((name, held) -> addLacking(
+                        unstarted,
+                        awaited,
+                        row -> row.held().amounts().get(name),
+                        view.freeAmounts(ordinal).get(name) - held,
+                        lacking));
         for (SharedDevice device : devices) {
             long spare = WHOLE_DEVICE - sum(live, device::shareOf) - sum(awaited, device::shareOf);
             addLacking(unstarted, awaited, device::shareOf, spare, lacking);

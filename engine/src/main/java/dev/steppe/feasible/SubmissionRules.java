@@ -8,6 +8,7 @@ import dev.steppe.model.job.JobProblem;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.MemberLoss;
+import dev.steppe.model.job.SchedulingMeta;
 import dev.steppe.model.job.StrategyFields;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -50,6 +51,10 @@ public final class SubmissionRules {
 
     /** The rules that an otherwise valid job violates by the options in its meta. */
     public static List<JobProblem> checkMeta(Job job) {
+        JobProblem problem = SchedulingMeta.check(job);
+        if (problem != null) {
+            return List.of(problem);
+        }
         String violation = memberLossViolation(job);
         return violation.isEmpty()
                 ? checkStrategy(job)

@@ -49,7 +49,8 @@ public final class Admission {
             return Refusal.of(
                     RefusalCode.JOB_POOL_MISSING, job.nodePool(), job.key().id());
         }
-        return refusal;
+        boolean isNewSpec = request == Request.SUBMIT || request == Request.STAGE || request == Request.REVERT;
+        return refusal == null && isNewSpec ? JobReferences.check(state, job) : refusal;
     }
 
     /**

@@ -11,6 +11,7 @@ import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.table.AllocationDraft;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the allocations that one entry stops, disconnects or reconnects
@@ -62,8 +63,8 @@ final class AllocationRows {
         write(entry, row);
     }
 
-    /** Evicts a live allocation for the placement {@code by}. */
-    static void evict(EntryTx entry, AllocationEdit row, AllocationId by, String description) {
+    /** Evicts a live allocation for the placement {@code by}; null if its node has shrunk. */
+    static void evict(EntryTx entry, AllocationEdit row, @Nullable AllocationId by, String description) {
         History history = row.history();
         row.draft(entry.index())
                 .history(history.withSuccessor(history.next(), by))

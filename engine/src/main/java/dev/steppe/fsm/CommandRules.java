@@ -3,10 +3,12 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues;
 import dev.steppe.feasible.SubmissionRules;
+import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
+import dev.steppe.model.job.SchedulingMeta;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRules;
 import dev.steppe.model.placement.AllocationId;
@@ -50,6 +52,28 @@ public final class CommandRules {
                 SubmissionRules.refusal(command.job(), current == null ? null : current.spec(), context.validJobs()));
     }
 
+    /** Refuses the meta of a submission, or a limit, that a region of this level would store without effect. */
+    public static @Nullable Refusal levelOf(Command command, int level) {
+        if (ApplyRule.AMOUNTS_HAVE_NAMES.holdsAt(level)) {
+            return null;
+        }
+        Command inner = command instanceof Command.SubmitWithPriority submit
+                ? submit.submission().submission()
+                : command;
+        boolean isUsed = (inner instanceof Command.SubmitJob plain && SchedulingMeta.isUsedBy(plain.job()))
+                || (inner instanceof WriteKeyValues rows
+                        && rows.writes().stream().anyMatch(write -> RegionLimits.TABLE.keyOf(write.key()) != null));
+        return isUsed ? Refusal.of(RefusalCode.LEVEL_TOO_LOW, "use named amounts, limits or dependencies") : null;
+    }
+
+    static @Nullable Refusal adoption(Command.AdoptJobs command, ValidationContext context) {
+        Refusal refusal = rows("jobs", command.jobs().size());
+        for (int i = 0; refusal == null && i < command.jobs().size(); i++) {
+            refusal = submission(new Command.SubmitJob(command.jobs().get(i).job(), 0, 0), context);
+        }
+        return refusal;
+    }
+
     static @Nullable Refusal stop(Command.StopJob command, ValidationContext context) {
         Refusal refusal = name("namespace", command.job().namespace());
         return refusal != null ? refusal : name("job id", command.job().id());
@@ -72,7 +96,7 @@ public final class CommandRules {
     }
 
     static @Nullable Refusal registration(Command.RegisterNodes command, ValidationContext context) {
-        return violated(RefusalCode.NODE_INVALID, NodeRules.refusal(command.nodes()));
+        return violated(RefusalCode.NODE_INVALID, NodeRules.refusalOfNew(command.nodes()));
     }
 
     static @Nullable Refusal deregistration(Command.DeregisterJob command, ValidationContext context) {

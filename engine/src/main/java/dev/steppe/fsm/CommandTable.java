@@ -93,6 +93,17 @@ public final class CommandTable {
             row(CommandFormats.FORCE_LAUNCH, Role.OPERATOR)
                     .since(ApplyRule.JOB_COMMANDS_REFUSE_LESS, "do that")
                     .appliedWith((handlers, entry, command) -> handlers.children.force(entry, command)),
+            row(CommandFormats.HOLD_JOB, Role.JOB_OWNER)
+                    .grantedBy(Capability.SUBMIT_JOB, command -> command.job().namespace())
+                    .since(ApplyRule.JOBS_HAVE_GATES, "hold jobs")
+                    .appliedBy(GateCommands::hold),
+            row(CommandFormats.SETTLE_DEPENDENCIES, Role.LEADER)
+                    .since(ApplyRule.JOBS_HAVE_GATES, "do that")
+                    .appliedBy(GateCommands::settle),
+            row(CommandFormats.ADOPT_JOBS, Role.OPERATOR)
+                    .since(ApplyRule.ADOPTS_AND_MOVES, "adopt running work")
+                    .validatedBy(CommandRules::adoption)
+                    .appliedBy(Adoption::apply),
             // Evaluations, plans and allocations
             row(CommandFormats.CREATE_EVALUATIONS, Role.LEADER).appliedBy(EvaluationCommands::create),
             row(CommandFormats.CONCLUDE_EVALUATIONS, Role.LEADER).appliedBy(EvaluationCommands::conclude),
@@ -112,6 +123,13 @@ public final class CommandTable {
                             command -> command.transition().noShutdownDelay())
                     .validatedBy(CommandRules::marks)
                     .appliedBy(ReportCommands::mark),
+            row(CommandFormats.REPORT_WITH_MESSAGES, Role.OPERATOR)
+                    .since(ApplyRule.ADOPTS_AND_MOVES, "keep the messages of reports")
+                    .validatedBy((command, context) -> CommandRules.report(command.reports(), context))
+                    .appliedBy(ReportCommands::report),
+            row(CommandFormats.CHANGE_MOVES, Role.OPERATOR)
+                    .since(ApplyRule.ADOPTS_AND_MOVES, "move allocations")
+                    .appliedBy(MoveCommands::apply),
             // Deployments and rollouts
             row(CommandFormats.PROMOTE_DEPLOYMENT, Role.JOB_OWNER)
                     .grantedBy(TokenRules::promote)

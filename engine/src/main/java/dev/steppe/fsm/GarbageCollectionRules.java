@@ -2,6 +2,7 @@ package dev.steppe.fsm;
 
 import dev.steppe.feasible.StartOrder;
 import dev.steppe.keyvalue.BatchRun;
+import dev.steppe.keyvalue.JobGate;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -48,6 +49,8 @@ public final class GarbageCollectionRules {
     private final Map<JobKey, Long> firstOfRuns = new HashMap<>(); // look-up only, never iterated
     /** Allocations that have claimed a host volume; null until first needed. Look-up only, never iterated. */
     private @Nullable Set<AllocationId> claiming;
+
+    private @Nullable Set<JobKey> awaited; // the same
 
     /** Rules for {@code state} at log time {@code nowMs}. */
     public GarbageCollectionRules(StateReads state, Cutoffs cutoffs, long nowMs) {
@@ -194,7 +197,9 @@ public final class GarbageCollectionRules {
         if (node == null || node.status() != NodeStatus.READY || !state.follows(ApplyRule.HELD_UNTIL_ENDED)) {
             return false;
         }
-        boolean isUrgent = !row.held().isNone() && row.history().tasks().equals(History.Tasks.UNHEARD);
+        boolean isUrgent = !row.held().isNone()
+                && (row.held().limits().isEmpty() || !row.isReported())
+                && row.history().tasks().equals(History.Tasks.UNHEARD);
         return StartOrder.overdueMs(row, state, nowMs) > (isUrgent ? StartOrder.UNHEARD_WAIT_MS : SILENCE_MAX_MS);
     }
 
@@ -275,9 +280,16 @@ public final class GarbageCollectionRules {
         return current.indexes().jobModifyIndex() <= cutoffs.jobIndex()
                 && (current.stopped() || endsByItself)
                 && state.staged(key) == null
+                && !isAwaited(key)
                 && state.jobVersions(key).stream().allMatch(row -> row.tag().isEmpty())
                 && summaryOf(key).isOver()
                 && summaryOf(key).lastIndex() <= cutoffs.jobIndex();
+    }
+
+    /** A job that is gone would count as failed for the jobs behind it. */
+    private boolean isAwaited(JobKey key) {
+        awaited = awaited == null ? JobGate.awaitedIn(state) : awaited;
+        return awaited.contains(key);
     }
 
     /** Whether a node may be collected: it is down, without live allocations, and has no registered volume. */

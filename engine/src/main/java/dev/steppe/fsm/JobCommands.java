@@ -4,6 +4,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EntryTx.EvaluationRequest;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.ImpossibleConditions;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -93,7 +94,11 @@ final class JobCommands {
     CommandOutcome register(EntryTx entry, Job job, long specVersion, long submitTimeMs, Trigger trigger) {
         long hash = specHash.applyAsLong(job);
         NewJobs newJobs = entry.state().newJobs();
-        if (takesShortcuts && specVersion < 0 && !job.lineage().isParent() && newJobs.isUnknown(job.key())) {
+        if (takesShortcuts
+                && specVersion < 0
+                && !job.lineage().isParent()
+                && Dependency.allOf(job).isEmpty()
+                && newJobs.isUnknown(job.key())) {
             long evalId = entry.nextEvaluationId();
             newJobs.create(job, hash, submitTimeMs, evalId, trigger);
             return new CommandOutcome.JobRegistered(entry.index(), 0, evalId, entry.index());

@@ -3,6 +3,7 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.keyvalue.BatchRun;
+import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.JobSource;
 import dev.steppe.keyvalue.ScalingEvent;
 import dev.steppe.keyvalue.ScalingHistory;
@@ -166,7 +167,7 @@ final class JobRecords {
         }
     }
 
-    /** Stores a version whose specification becomes the current one, with its run and its scaling indexes. */
+    /** Stores a version whose specification becomes the current one, with its run, its gate and its scaling indexes. */
     static void putCurrent(EntryTx entry, JobVersion row) {
         StateTx state = entry.state();
         JobVersion before = state.follows(ApplyRule.KEEPS_SCALING_INDEXES) ? state.job(row.key()) : null;
@@ -186,6 +187,7 @@ final class JobRecords {
                     BatchRun.TABLE.storedKey(row.key()),
                     BatchRun.TABLE.values().encode(new BatchRun(firstOfRun)));
         }
+        GateCommands.put(entry, row.key(), JobGate.after(state, row));
         state.putJob(row);
     }
 

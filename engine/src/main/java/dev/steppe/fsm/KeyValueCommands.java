@@ -5,6 +5,7 @@ import dev.steppe.command.Command.WriteKeyValues.Kind;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.keyvalue.NamespacedName;
+import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.keyvalue.UnreadableRow;
 import dev.steppe.keyvalue.VariableLock;
@@ -91,6 +92,11 @@ final class KeyValueCommands {
             Refusal refusal = isStrict ? Namespaces.check(entry.state(), write) : null;
             if (refusal == null && entry.state().follows(ApplyRule.QUOTAS_LIMIT_NAMESPACES)) {
                 refusal = Quotas.check(entry.state(), write);
+            }
+            String limit = write.kind() == Kind.DELETE ? RegionLimits.TABLE.keyOf(write.key()) : null;
+            if (limit != null && entry.state().limitUsage().get(limit) > 0) {
+                refusal = Refusal.of(
+                        RefusalCode.LIMIT_IN_USE, entry.state().limitUsage().get(limit), limit);
             }
             if (refusal != null) {
                 return entry.refused(refusal);

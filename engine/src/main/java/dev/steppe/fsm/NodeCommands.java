@@ -60,6 +60,7 @@ final class NodeCommands {
         }
         loseShutdowns(entry, known, NodeStatus.READY);
         changing.forEach(node -> entry.state().putNode(node, NodeStatus.READY, entry.index()));
+        known.forEach(before -> ShrunkNode.evict(entry, before.node()));
         createEvaluation(
                 entry,
                 affected,

@@ -3,10 +3,12 @@ package dev.steppe.fsm;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.feasible.PlacementConstraints;
+import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
@@ -52,6 +54,27 @@ final class ReportCommands {
         reports.deltas.flush(entry);
         reports.createEvaluation();
         return entry.done();
+    }
+
+    /** The message of an allocation that has ended stays, like its status. */
+    static CommandOutcome report(EntryTx entry, Command.ReportWithMessages command) {
+        String nodeId = command.reports().nodeId();
+        List<Command.ReportAllocations.Report> reports = command.reports().reports();
+        int count = entry.state().node(nodeId) == null
+                ? 0
+                : Math.min(reports.size(), command.messages().size());
+        for (int i = 0; i < count; i++) {
+            AllocationCursor row = entry.state().cursorAt(reports.get(i).id());
+            String message = command.messages().get(i);
+            if (!message.isEmpty()
+                    && row != null
+                    && row.nodeId().equals(nodeId)
+                    && !row.status().client().isTerminal()) {
+                entry.state()
+                        .putKeyValue(Tables.REPORT_MESSAGES.storedKey(row.id()), Opaque.of(message), entry.index());
+            }
+        }
+        return report(entry, command.reports());
     }
 
     static CommandOutcome report(EntryTx entry, Command.ReportNodes command) {

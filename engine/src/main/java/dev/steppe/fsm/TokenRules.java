@@ -5,6 +5,7 @@ import dev.steppe.command.Command.WriteKeyValues.Kind;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Rights;
@@ -168,7 +169,8 @@ public final class TokenRules {
             return rights.allows(Capability.NODE_POOL_WRITE, pool)
                     || (write.kind() == Kind.DELETE && rights.allows(Capability.NODE_POOL_DELETE, pool));
         }
-        return (Quota.TABLE.keyOf(write.key()) != null && rights.allows(Capability.QUOTA_WRITE))
+        return (RegionLimits.TABLE.keyOf(write.key()) != null && rights.allows(Capability.OPERATOR_WRITE))
+                || (Quota.TABLE.keyOf(write.key()) != null && rights.allows(Capability.QUOTA_WRITE))
                 || (QueueSettings.OF_REGION.keyOf(write.key()) != null && rights.allows(Capability.OPERATOR_WRITE));
     }
 }

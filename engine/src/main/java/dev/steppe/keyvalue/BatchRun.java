@@ -53,22 +53,23 @@ public record BatchRun(long firstVersion) {
         if (before.equals(next)) {
             return firstVersion(state, before);
         }
-        return continues(before, next) ? Math.max(0, firstVersion(state, before)) : next.version();
+        return continues(before, next.spec()) ? Math.max(0, firstVersion(state, before)) : next.version();
     }
 
     /** The run of {@code current} as far as the stored versions tell; null if they are all one run. */
     public static @Nullable BatchRun implied(StateReads state, JobVersion current) {
         List<JobVersion> versions = hasRuns(state, current) ? state.jobVersions(current.key()) : List.of();
         for (int i = 1; i < versions.size(); i++) {
-            if (!continues(versions.get(i), versions.get(i - 1))) {
+            if (!continues(versions.get(i), versions.get(i - 1).spec())) {
                 return new BatchRun(versions.get(i - 1).version());
             }
         }
         return null;
     }
 
-    private static boolean continues(JobVersion before, JobVersion next) {
-        return !before.stopped() && work(before.spec()).equals(work(next.spec()));
+    /** Whether a version with the specification {@code next} would continue the run of {@code before}. */
+    public static boolean continues(JobVersion before, Job next) {
+        return !before.stopped() && work(before.spec()).equals(work(next));
     }
 
     private static boolean hasRuns(StateReads state, JobVersion job) {

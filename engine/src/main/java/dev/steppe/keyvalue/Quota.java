@@ -1,6 +1,7 @@
 package dev.steppe.keyvalue;
 
 import dev.steppe.base.Required;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.model.quota.QuotaLimit;
@@ -102,12 +103,15 @@ public record Quota(String description, QuotaLimit limit, SortedMap<String, Quot
     private static JsonFields fieldsOf(QuotaLimit limit) {
         JsonFields devices = new JsonFields();
         limit.devices().forEach((name, count) -> devices.put(name, count.longValue()));
-        return new JsonFields()
+        JsonFields amounts = new JsonFields();
+        limit.amounts().toMap().forEach((name, amount) -> amounts.put(name, amount.longValue()));
+        JsonFields fields = new JsonFields()
                 .put("CPU", limit.cpuMhz())
                 .put("Cores", limit.coreCount())
                 .put("MemoryMB", limit.memoryMb())
                 .put("MemoryMaxMB", limit.memoryMaxMb())
                 .put("Devices", devices);
+        return amounts.isEmpty() ? fields : fields.put("Amounts", amounts);
     }
 
     private static Quota of(JsonFields fields) {
@@ -121,11 +125,15 @@ public record Quota(String description, QuotaLimit limit, SortedMap<String, Quot
         JsonFields counts = fields.object("Devices");
         SortedMap<String, Integer> devices = new TreeMap<>();
         counts.names().forEach(name -> devices.put(name, counts.intNumber(name)));
+        JsonFields named = fields.object("Amounts");
+        SortedMap<String, Long> amounts = new TreeMap<>();
+        named.names().forEach(name -> amounts.put(name, named.number(name)));
         return new QuotaLimit(
                 fields.intNumber("CPU"),
                 fields.intNumber("Cores"),
                 fields.intNumber("MemoryMB"),
                 fields.intNumber("MemoryMaxMB"),
-                devices);
+                devices,
+                NamedAmounts.of(amounts));
     }
 }

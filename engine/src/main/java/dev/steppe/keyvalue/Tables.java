@@ -55,6 +55,10 @@ public final class Tables {
             RowCodec.TEXT,
             (state, id, row) -> state.allocation(id) == null);
 
+    /** The last message that an embedder's worker has reported for an allocation, which owns the row. */
+    public static final KeyValueTable<AllocationId, String> REPORT_MESSAGES =
+            new KeyValueTable<>("report-message/", TASK_STATES.keys(), RowCodec.TEXT, TASK_STATES.owner());
+
     /** One row without a value, whose key is the empty text: the region has declared its namespaces. */
     public static final KeyValueTable<String, Opaque> NAMESPACES_DECLARED = new KeyValueTable<>(
             "operator/namespaces-declared", KeyCodec.SINGLE, RowCodec.BYTES, KeyValueTable.Owner.none());
@@ -84,6 +88,10 @@ public final class Tables {
             ScalingHistory.TABLE,
             ScalingIndexes.TABLE,
             BatchRun.TABLE,
+            JobGate.TABLE,
+            StoredMove.TABLE,
+            RegionLimits.TABLE,
+            REPORT_MESSAGES,
             AutopilotConfig.TABLE,
             SCHEDULER_CONFIGURED,
             SWEPT_SINCE,

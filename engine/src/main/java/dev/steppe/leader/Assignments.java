@@ -13,6 +13,7 @@ import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
@@ -88,7 +89,12 @@ final class Assignments {
                 row == null ? version : row.specVersion(),
                 update.minHealthyTimeMs(),
                 update.healthyDeadlineMs(),
-                allocation.held());
+                withoutAmounts(allocation.held()));
+    }
+
+    /** A client enforces no named amount, and one of an earlier release could not read them. */
+    private static Held withoutAmounts(Held held) {
+        return held.hasAmounts() ? new Held(held.ports(), held.cores(), held.devices(), held.memoryMaxMb()) : held;
     }
 
     /** What the servers know of the allocations of a node that have not ended. */

@@ -8,6 +8,7 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Evaluation.Status;
 import dev.steppe.model.placement.Evaluation.Trigger;
 import dev.steppe.planner.Claims;
+import dev.steppe.planner.GatedJob;
 import dev.steppe.planner.Shortfall;
 import dev.steppe.queue.JobQueue;
 import dev.steppe.queue.QueueView;
@@ -332,10 +333,15 @@ public final class EvalBroker {
         job.isWakePending = false;
         Shortfall shortfall =
                 tracked.shortfall == null ? shortfalls.get(tracked.row().job()) : tracked.shortfall;
-        queue.add(tracked.row(), shortfall, tracked.failedUnder, nowMs);
+        boolean isGated = GatedJob.isWaitOf(tracked.row());
+        if (isGated) {
+            queue.remove(tracked.row().job());
+        } else {
+            queue.add(tracked.row(), shortfall, tracked.failedUnder, nowMs);
+        }
         tracked.failedUnder = null;
         tracked.shortfall = null;
-        if (tracked.row().trigger() == Trigger.MAX_PLAN_ATTEMPTS) {
+        if (!isGated && tracked.row().trigger() == Trigger.MAX_PLAN_ATTEMPTS) {
             // Its plans were rejected by races: it is retried without new capacity.
             arm(tracked, nowMs + config.retryMs());
         }

@@ -38,6 +38,7 @@ final class EvaluationDispatcher {
     private final ViewSink<AppendedView> views;
     private final List<PlannerAgent> planners;
     private final EvalBroker broker;
+    private final PluginChecks checks;
     private final ServerMeter meter;
     private final ServerWatch watch;
     private final JobSweep sweep = new JobSweep();
@@ -78,12 +79,17 @@ final class EvaluationDispatcher {
         this.proposals = proposals;
         this.views = views;
         this.planners = planners;
-        PluginChecks checks = planners.isEmpty()
+        checks = planners.isEmpty()
                 ? PluginChecks.installed()
                 : planners.get(0).planner().checks();
         broker = new EvalBroker(BrokerConfig.DEFAULT, new Requests(), meter.clock(), checks);
         meter.addBacklog("evaluations", readyCount::getOpaque);
         meter.addBacklog("leases", leaseCount::getOpaque);
+    }
+
+    /** Those of the planners. */
+    PluginChecks checks() {
+        return checks;
     }
 
     /** Collects the broker's requests, which are proposed once in each duty cycle. */

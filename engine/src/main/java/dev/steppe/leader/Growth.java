@@ -70,6 +70,10 @@ record Growth(long bytes, boolean isNewWork) {
             return ofChild(view.job(dispatch.parent()), ownBytes);
         } else if (command instanceof Command.LaunchPeriodic launch) {
             return ofChild(view.job(launch.parent()), 0);
+        } else if (command instanceof Command.AdoptJobs adopt) {
+            return adopt.jobs().stream()
+                    .map(each -> of(each.job(), Opaque.NONE, view))
+                    .reduce(NONE, Growth::plus);
         } else if (command instanceof Command.ForceLaunch forced) {
             return of(forced.launch(), view);
         }

@@ -4,6 +4,7 @@ import dev.steppe.command.Command;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.retention.Retention;
+import dev.steppe.rebalance.MoveRunner;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.SortedMap;
@@ -12,14 +13,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The tasks of a leader within its own region: runs the {@link EvaluationDispatcher}, and follows the committed views
- * to watch deployments and nodes, drain nodes, start periodic jobs and collect garbage. Owned by the leader agent; does
- * nothing while this server does not lead.
+ * to watch deployments and nodes, drain nodes, move allocations, settle dependencies, start periodic jobs and collect
+ * garbage. Owned by the leader agent; does nothing while this server does not lead.
  */
 final class LeaderTasks {
     private final Proposals proposals;
     private final EvaluationDispatcher dispatcher;
     private final DeploymentWatcher deployments;
     private final NodeDrainer drainer = new NodeDrainer();
+    private final DependencyWatcher dependencies = new DependencyWatcher();
+    private final MoveRunner moves;
     private final @Nullable HeartbeatMonitor heartbeats;
     private final PeriodicJobs periodic;
     private final GarbageCollector garbageCollector;
@@ -47,6 +50,7 @@ final class LeaderTasks {
         garbageCollector = new GarbageCollector(retention, budget::bytes);
         admission = new BudgetAdmission(budget, dispatcher::unplannedCount);
         this.dispatcher = dispatcher;
+        moves = new MoveRunner(dispatcher.checks());
     }
 
     void lead(long term, StateView newView, long newNowMs) {
@@ -67,6 +71,8 @@ final class LeaderTasks {
         }
         deployments.start(newView, nowMs, deploymentProposer);
         drainer.start(newView, nowMs, proposer);
+        dependencies.start(newView);
+        moves.start(newView);
         periodic.start(newView);
         garbageCollector.published(newView);
     }
@@ -76,6 +82,8 @@ final class LeaderTasks {
         proposals.dropOwn();
         deployments.stop();
         drainer.stop();
+        dependencies.stop();
+        moves.stop();
         periodic.stop();
         garbageCollector.stop();
         if (heartbeats != null) {
@@ -88,6 +96,8 @@ final class LeaderTasks {
         view = newView;
         deployments.published(newView, nowMs, deploymentProposer);
         drainer.published(newView, nowMs, proposer);
+        dependencies.published(newView);
+        moves.published(newView);
         periodic.published(newView);
         garbageCollector.published(newView);
         if (heartbeats != null) {
@@ -188,6 +198,10 @@ final class LeaderTasks {
         }
         if (heartbeats != null) {
             heartbeats.onCycle(nowMs);
+        }
+        if (view != null) {
+            dependencies.doWork(view, nowMs, proposer);
+            moves.doWork(view, nowMs, proposer);
         }
         periodic.doWork(launcher);
         garbageCollector.onCycle(nowMs);

@@ -219,6 +219,7 @@ final class RequestHandler {
     private void submit(GatewayMessage.Submit submit, StateView view, int level, Consumer<Answer> onResponse) {
         Command.SubmitJob command = new Command.SubmitJob(submit.job(), submit.checkIndex(), submit.submitTimeMs());
         Refusal refusal = validator.refusal(command, view, pendingRegistrations);
+        refusal = refusal == null ? CommandRules.levelOf(command, level) : refusal;
         if (refusal != null) {
             onResponse.accept(new Refused(submit.requestId(), refusal));
             return;
@@ -242,6 +243,7 @@ final class RequestHandler {
             GatewayMessage.SubmitRollout submit, String tokenHash, StateView view, Consumer<Answer> onResponse) {
         Command command = new Command.SubmitJob(submit.job(), Command.ANY_INDEX, submit.submitTimeMs());
         Refusal refusal = validator.refusal(command, view, pendingRegistrations);
+        refusal = refusal == null ? CommandRules.levelOf(command, view.level()) : refusal;
         if (refusal == null) {
             submissions.flush();
             FederationState.Submission submission = new FederationState.Submission(
@@ -274,6 +276,7 @@ final class RequestHandler {
                         register.nodes().stream().map(sender::claim).toList())
                 : propose.command();
         Refusal refusal = CommandTable.of(command).checkLevel(command, level);
+        refusal = refusal == null ? CommandRules.levelOf(command, level) : refusal;
         if (refusal == null) {
             // A report that came over a link has been decoded, and can be again.
             refusal = sender.kind() != Principal.Kind.SERVER && command instanceof Command.ReportAllocations
@@ -300,6 +303,11 @@ final class RequestHandler {
             register(requestId, register, onResponse);
         } else if (command instanceof Command.ReportAllocations report) {
             reports.add(requestId, report, onResponse);
+        } else if (command instanceof Command.ReportWithMessages report) {
+            reports.doWork(level);
+            tasks.beforeReport(report.reports());
+            propose(requestId, command, onResponse);
+            tasks.afterReport(report.reports().nodeId());
         } else if (command instanceof Command.WriteKeyValues write && TaskStateQueue.accepts(write)) {
             taskStates.add(requestId, write, onResponse);
         } else if (ApplyRule.DISPATCHES_SHARE_ENTRIES.holdsAt(level)

@@ -4,6 +4,8 @@ import dev.steppe.feasible.ClassVerdicts;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.placement.Blockage;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Waiting;
 import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.SortedMap;
@@ -47,5 +49,11 @@ final class BlockedReasons {
             least = least.min(groupContext.group().resources());
         }
         return least;
+    }
+
+    /** What the job waits for. A blocked evaluation keeps waiting; otherwise a new one is created. */
+    static Waiting waiting(Blockage blockage, String nodeId, Evaluation evaluation) {
+        boolean isBlocked = evaluation.status() == Evaluation.Status.BLOCKED;
+        return new Waiting(blockage, nodeId, isBlocked ? null : Evaluation.Trigger.QUEUED_ALLOCS);
     }
 }

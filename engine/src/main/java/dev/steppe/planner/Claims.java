@@ -1,6 +1,7 @@
 package dev.steppe.planner;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.Usage;
@@ -77,6 +78,11 @@ public final class Claims {
     /** What the jobs ahead of {@code job}, which is at {@code position}, claim of the quota. */
     public Usage onQuota(String quota, JobKey job, QueuePosition position) {
         return QuotaClaim.against(job, position, quota, quotaClaims);
+    }
+
+    /** The same for the limits of the region. */
+    public NamedAmounts onLimits(JobKey job, QueuePosition position) {
+        return onQuota(QuotaClaim.LIMITS, job, position).amounts();
     }
 
     /** Whether shares keep the job off every granted node, because it has no grant of its own. */

@@ -101,7 +101,8 @@ public final class EvaluationRun {
 
     /** Whether {@link #plan} accepts {@code view}. */
     public boolean isNewEnough(StateView view) {
-        return view.index() >= waitIndex && !(waitsForPlansInFlight && planner.rowsInFlight(view) > 0);
+        return view.index() >= waitIndex
+                && !((waitsForPlansInFlight || planner.checks().seeNeighbours()) && planner.rowsInFlight(view) > 0);
     }
 
     /**

@@ -6,7 +6,6 @@ import dev.steppe.feasible.FleetFeasibility;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.GroupFailure;
-import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Shortages;
 import dev.steppe.rank.Wish;
@@ -19,7 +18,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The verdict of every ready node on one more allocation of a group, with the reasons shown to operators; see
@@ -136,12 +134,10 @@ final class FleetVerdicts {
         return names;
     }
 
-    /** The verdicts as counts, for {@code unplacedCount} allocations. */
-    GroupFailure failure(int unplacedCount, @Nullable QuotaShortage quotaShortage) {
+    /** The verdicts as counts, for {@code unplacedCount} allocations; {@code budgets} are the reasons beyond nodes. */
+    GroupFailure failure(int unplacedCount, List<String> budgets) {
         SortedMap<String, Integer> exhaustedBy = new TreeMap<>(shortages.counts());
-        if (quotaShortage != null) {
-            exhaustedBy.put(quotaShortage.reason(), 0);
-        }
+        budgets.forEach(reason -> exhaustedBy.put(reason, 0));
         return new GroupFailure(
                 groupContext.group().name(),
                 unplacedCount,

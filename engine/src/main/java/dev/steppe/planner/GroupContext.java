@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param config the region's configuration with the overrides of the job's pool
  * @param claims null if no node is claimed
  * @param quota null if the namespace has none
+ * @param limits null if the group needs no limit of the region
  */
 record GroupContext(
         JobVersion version,
@@ -21,7 +22,8 @@ record GroupContext(
         SchedulerConfig config,
         GroupFeasibility feasibility,
         @Nullable ClaimFilter claims,
-        @Nullable QuotaFilter quota)
+        @Nullable QuotaFilter quota,
+        @Nullable LimitBudget limits)
         implements NodeFilter {
     /** Accepts the feasible nodes that no job ahead in the queue claims, and whose parts the quota allows. */
     @Override
@@ -42,7 +44,7 @@ record GroupContext(
     }
 
     GroupContext withoutQuota() {
-        return quota == null ? this : new GroupContext(version, group, config, feasibility, claims, null);
+        return quota == null ? this : new GroupContext(version, group, config, feasibility, claims, null, limits);
     }
 
     /** Why the queue keeps the group from the node; null if it does not. */

@@ -3,7 +3,9 @@ package dev.steppe.planner;
 import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.placement.QuotaShortage;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a {@link PlanDraft} notes about a group that lacked a node. */
@@ -27,6 +29,10 @@ final class GroupTally {
     @Nullable
     QuotaShortage quotaShortage;
 
+    /** The same for a limit of the region. */
+    @Nullable
+    String limitShortage;
+
     /** The terms and the verdicts of all nodes when the first allocation of the group found no node. */
     record Failure(GroupContext terms, FleetVerdicts verdicts) {}
 
@@ -35,6 +41,16 @@ final class GroupTally {
     GroupFailure report() {
         return failure == null
                 ? null
-                : failure.verdicts().failure(Math.max(unplacedCount, expectedCount), quotaShortage);
+                : failure.verdicts()
+                        .failure(
+                                Math.max(unplacedCount, expectedCount),
+                                Stream.of(quotaShortage == null ? null : quotaShortage.reason(), limitShortage)
+                                        .filter(Objects::nonNull)
+                                        .toList());
+    }
+
+    /** Whether the quota or a limit was in the way, which no other node would change. */
+    boolean lacksBudget() {
+        return quotaShortage != null || limitShortage != null;
     }
 }

@@ -2,6 +2,7 @@ package dev.steppe.planner;
 
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.feasible.PluginChecks;
+import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
@@ -83,7 +84,7 @@ public final class JobInspection {
         } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError e) {
             return waits.only(Reason.PLANNING_RETRY, 0); // A check of the embedder threw, as it does in a planner.
         }
-        if (blocked != null || wanted.isEmpty()) {
+        if (blocked != null || wanted.isEmpty() || JobGate.of(view, job.key()).isClosed()) {
             return waits.state(wanted.placements(), blocked);
         }
         if (!isSwept() && view.activeDeployment(job) == null) {

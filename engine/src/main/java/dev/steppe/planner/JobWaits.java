@@ -1,7 +1,10 @@
 package dev.steppe.planner;
 
+import dev.steppe.keyvalue.JobGate;
+import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -62,12 +65,17 @@ final class JobWaits {
             add(Reason.DEPLOYMENT_FAILED, "", 0, 0);
         }
         Map<Name, Allocation> vacant = addAllocations();
+        JobGate gate = job.stopped() ? JobGate.OPEN : JobGate.of(view, job.key());
+        if (gate.isHeld()) {
+            add(Reason.RELEASE, "", 0, 0);
+        }
+        if (gate.awaitsJobs()) {
+            add(Reason.DEPENDENCIES, "", 0, 0);
+        }
         for (Placement placement : wanted) {
-            boolean lacksQuota = blocked != null
-                    && blocked.failures().stream()
-                            .anyMatch(failure ->
-                                    failure.group().equals(placement.group()) && failure.quotaShortage() != null);
-            add(lacksQuota ? Reason.QUOTA : Reason.CAPACITY, placement.group(), placement.count(), 0);
+            if (!gate.isClosed()) {
+                add(reasonOf(placement, blocked), placement.group(), placement.count(), 0);
+            }
             for (int i = 0; i < placement.count() && !vacant.isEmpty(); i++) {
                 vacant.remove(new Name(placement.group(), placement.ordinal() + i, placement.onlyNodeId()));
             }
@@ -79,6 +87,21 @@ final class JobWaits {
         }
         vacant.values().forEach(this::addVacancy);
         return JobState.waitingFor(List.copyOf(waits.values()));
+    }
+
+    private Reason reasonOf(Placement wanted, @Nullable Evaluation blocked) {
+        NamedAmounts need = wanted.version()
+                .spec()
+                .group(wanted.group())
+                .map(TaskGroup::limits)
+                .orElse(NamedAmounts.NONE);
+        if (RegionLimits.shortage(need.times(job.spec().isGang() ? wanted.count() : 1), view) != null) {
+            return Reason.LIMIT;
+        }
+        boolean lacksQuota = blocked != null
+                && blocked.failures().stream()
+                        .anyMatch(failure -> failure.group().equals(wanted.group()) && failure.quotaShortage() != null);
+        return lacksQuota ? Reason.QUOTA : Reason.CAPACITY;
     }
 
     private void addDeployment(Deployment deployment) {

@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.NetworkAsk;
@@ -21,17 +22,24 @@ import java.util.stream.Stream;
  * @param staticPorts those that are needed; in what is left, those that are claimed
  */
 public record NodeAmounts(
-        long cpuMhz, long memoryMb, long diskMb, long coreCount, long deviceThousandths, List<Integer> staticPorts) {
+        long cpuMhz,
+        long memoryMb,
+        long diskMb,
+        long coreCount,
+        long deviceThousandths,
+        List<Integer> staticPorts,
+        NamedAmounts named) {
     public static final NodeAmounts NONE = of(0, 0, 0);
 
     private static final long PLENTY = 1L << 40;
 
-    /** More than any node has. */
-    public static final NodeAmounts ALL = new NodeAmounts(PLENTY, PLENTY, PLENTY, PLENTY, PLENTY, List.of());
+    /** More than any node has, also of every named amount. */
+    public static final NodeAmounts ALL =
+            new NodeAmounts(PLENTY, PLENTY, PLENTY, PLENTY, PLENTY, List.of(), NamedAmounts.NONE);
 
     /** Amounts without cores, devices and ports. */
     public static NodeAmounts of(long cpuMhz, long memoryMb, long diskMb) {
-        return new NodeAmounts(cpuMhz, memoryMb, diskMb, 0, 0, List.of());
+        return new NodeAmounts(cpuMhz, memoryMb, diskMb, 0, 0, List.of(), NamedAmounts.NONE);
     }
 
     /** What one allocation of the group needs, without the CPU of reserved cores: see {@link #on}. */
@@ -47,7 +55,8 @@ public record NodeAmounts(
                 group.resources().diskMb(),
                 usage.coreCount(),
                 usage.deviceThousandths(),
-                staticPorts);
+                staticPorts,
+                usage.amounts());
     }
 
     /** What comes free when an allocation with these resources and parts ends. */
@@ -64,10 +73,11 @@ public record NodeAmounts(
                 resources.diskMb(),
                 held.cores().size(),
                 thousandths,
-                List.of());
+                List.of(),
+                held.amounts());
     }
 
-    /** The cores and healthy devices of the node that are not {@code held}. */
+    /** The cores, healthy devices and named amounts of the node that are not {@code held}. */
     static NodeAmounts partsOf(Node node, List<Held> held) {
         long thousandths = 0;
         for (DeviceGroup group : node.equipment().devices()) {
@@ -76,7 +86,7 @@ public record NodeAmounts(
             }
         }
         NodeAmounts left =
-                new NodeAmounts(0, 0, 0, node.equipment().cores().ids().size(), thousandths, List.of());
+                new NodeAmounts(0, 0, 0, node.equipment().cores().ids().size(), thousandths, List.of(), node.amounts());
         for (Held parts : held) {
             left = left.minus(of(Resources.NONE, parts));
         }
@@ -104,9 +114,13 @@ public record NodeAmounts(
                         0));
     }
 
-    /** Whether it has cores or devices. */
+    /** Whether it has cores, devices or named amounts. */
     public boolean hasParts() {
-        return coreCount > 0 || deviceThousandths > 0;
+        return coreCount > 0 || deviceThousandths > 0 || !named.isEmpty();
+    }
+
+    private boolean isUnbounded() {
+        return cpuMhz > PLENTY / 2;
     }
 
     /** Whether there is enough for {@code need} in each dimension that it uses. */
@@ -114,7 +128,8 @@ public record NodeAmounts(
         return need.cpuMhz <= Math.max(0, cpuMhz)
                 && need.memoryMb <= Math.max(0, memoryMb)
                 && need.diskMb <= Math.max(0, diskMb)
-                && coversPartsOf(need);
+                && coversPartsOf(need)
+                && (isUnbounded() || named.covers(need.named));
     }
 
     /** The same for cores, devices and static ports alone. */
@@ -155,7 +170,8 @@ public record NodeAmounts(
                 Math.min(diskMb, other.diskMb),
                 Math.min(coreCount, other.coreCount),
                 Math.min(deviceThousandths, other.deviceThousandths),
-                portsWith(other));
+                portsWith(other),
+                isUnbounded() ? other.named : other.isUnbounded() ? named : named.min(other.named));
     }
 
     private NodeAmounts plus(NodeAmounts other, int factor) {
@@ -165,7 +181,8 @@ public record NodeAmounts(
                 diskMb + factor * other.diskMb,
                 coreCount + factor * other.coreCount,
                 deviceThousandths + factor * other.deviceThousandths,
-                portsWith(other));
+                portsWith(other),
+                named.plus(other.named.times(factor)));
     }
 
     private List<Integer> portsWith(NodeAmounts other) {
@@ -183,15 +200,21 @@ public record NodeAmounts(
         if (page.eligible()[row] == 0
                 || page.capacityCpuMhz()[row] < cpuMhz()
                 || page.capacityMemoryMb()[row] < memoryMb()
-                || page.capacityDiskMb()[row] < diskMb()) {
+                || page.capacityDiskMb()[row] < diskMb()
+                || (!named.isEmpty() && !view.amountsOf(ordinal).covers(named))) {
             return -1;
         }
         long cpu = lack(cpuMhz(), page.freeCpuMhz(row));
         long memory = lack(memoryMb(), page.freeMemoryMb(row));
-        return Math.max(Math.max(cpu, memory), lack(diskMb(), page.freeDiskMb(row)));
+        long most = Math.max(Math.max(cpu, memory), lack(diskMb(), page.freeDiskMb(row)));
+        for (int i = 0; i < named.size(); i++) {
+            most = Math.max(
+                    most, lack(named.amountAt(i), view.freeAmounts(ordinal).get(named.nameAt(i))));
+        }
+        return most;
     }
 
-    private static long lack(long amount, int free) {
+    private static long lack(long amount, long free) {
         return amount <= Math.max(0, free) ? 0 : 1_000_000 * (amount - Math.max(0, free)) / amount;
     }
 }

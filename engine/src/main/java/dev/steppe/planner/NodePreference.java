@@ -1,5 +1,6 @@
 package dev.steppe.planner;
 
+import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -41,9 +42,14 @@ final class NodePreference {
     }
 
     /**
-     * The node with the predecessor's data, if the group wants to keep the data and the job its datacenters and pool.
+     * The target of a move; else the node with the predecessor's data, if the group wants to keep the data and the job
+     * its datacenters and pool.
      */
     private static String preferred(Allocation previous, GroupContext now, StateView view) {
+        StoredMove move = previous.history().transition().migrate() ? StoredMove.of(view, previous.id()) : null;
+        if (move != null) {
+            return move.toNodeId();
+        }
         if (!now.group().needs().stickyDisk() && !now.group().needs().migrateDisk()) {
             return "";
         }

@@ -123,4 +123,19 @@ public record PlanAttempt(
                 && !row.hasPlainHistory()
                 && row.history().next() != null;
     }
+
+    /** What a plan has read of its job; {@code reconciled} is the active deployment that the reconciler names. */
+    static Plan.Basis basisOf(@Nullable JobVersion job, @Nullable Deployment reconciled, StateView view) {
+        if (job == null) {
+            return new Plan.Basis(0, 0, 0, 0, 0);
+        }
+        // The reconciler cancels the deployment of a stopped job; the plan has still read it.
+        Deployment active = job.stopped() ? view.activeDeployment(job) : reconciled;
+        return new Plan.Basis(
+                job.indexes().createIndex(),
+                job.version(),
+                job.indexes().placementIndex(),
+                active == null ? 0 : active.id(),
+                active == null ? 0 : active.modifyIndex());
+    }
 }

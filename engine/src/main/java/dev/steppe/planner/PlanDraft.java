@@ -17,7 +17,6 @@ import dev.steppe.model.placement.PlanSize;
 import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
-import dev.steppe.model.rollout.Deployment;
 import dev.steppe.rank.PlacementChoice;
 import dev.steppe.rank.PlacementSearch;
 import dev.steppe.rank.Wish;
@@ -190,7 +189,8 @@ final class PlanDraft {
         }
         boolean isOtherVersion = !tally.failedVersions.isEmpty()
                 && !tally.failedVersions.contains(wanted.version().version());
-        return !isOtherVersion && (wanted.stop() == null || tally.quotaShortage == null);
+        boolean mayInherit = tally.limitShortage != null && wanted.previous() != null;
+        return !isOtherVersion && !mayInherit && (wanted.stop() == null || tally.quotaShortage == null);
     }
 
     private boolean place(Placement wanted, int ordinal) {
@@ -209,13 +209,19 @@ final class PlanDraft {
                 now.request(ordinal, NodePreference.of(wanted, stopped, now, proposal.view()), false, wanted.canary());
         QuotaFilter quota = now.quota();
         PlacementChoice choice = null;
-        if (stopped == null || !hasSiblingFailed(wanted) || mayFitInPlaceOf(stopped, request, now)) {
+        String exhausted = now.limits() == null ? null : now.limits().shortage(now.group(), wanted.previous());
+        if (exhausted != null) {
+            tallyOf(wanted.group()).limitShortage = exhausted;
+        } else if (stopped == null || !hasSiblingFailed(wanted) || mayFitInPlaceOf(stopped, request, now)) {
             choice = quota == null ? choose(request, now) : chooseWithin(quota, stopped, request, now);
         }
         if (choice == null) {
             fail(wanted, now, request);
         } else if (reserveBytes(wanted, choice)) {
             take(wanted, request, now, choice);
+            if (now.limits() != null) {
+                now.limits().take(now.group(), wanted.previous());
+            }
             if (claims != null) {
                 claims.placed(choice.nodeOrdinal());
             }
@@ -298,10 +304,10 @@ final class PlanDraft {
         };
     }
 
-    /** Whether an allocation of the group exceeded the quota. */
+    /** Whether an allocation of the group exceeded the quota, or a limit of the region. */
     boolean lacksQuota(String group) {
         GroupTally tally = tallies.get(group);
-        return tally != null && tally.quotaShortage != null;
+        return tally != null && tally.lacksBudget();
     }
 
     private static Usage usageOf(@Nullable Allocation stopped) {
@@ -531,21 +537,6 @@ final class PlanDraft {
 
     boolean hasMore() {
         return hasMore;
-    }
-
-    /** What the plan has read of its job; {@code reconciled} is the active deployment that the reconciler names. */
-    Plan.Basis basis(@Nullable JobVersion job, @Nullable Deployment reconciled) {
-        if (job == null) {
-            return new Plan.Basis(0, 0, 0, 0, 0);
-        }
-        // The reconciler cancels the deployment of a stopped job; the plan has still read it.
-        Deployment active = job.stopped() ? proposal.view().activeDeployment(job) : reconciled;
-        return new Plan.Basis(
-                job.indexes().createIndex(),
-                job.version(),
-                job.indexes().placementIndex(),
-                active == null ? 0 : active.id(),
-                active == null ? 0 : active.modifyIndex());
     }
 
     /** Null if the plan places nothing. */

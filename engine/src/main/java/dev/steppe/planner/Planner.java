@@ -6,6 +6,7 @@ import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.BatchRun;
+import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.SchedulerConfig;
@@ -13,6 +14,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.MemberLoss;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -284,6 +286,8 @@ public final class Planner {
         private @Nullable GroupOrder groupOrder; // null unless the job is a gang
         private @Nullable ChangedNodes changed; // null unless only they are reconciled
         private @Nullable QuotaBudget quota;
+        private @Nullable LimitBudget regionLimits; // null until a group needs it
+
         private @Nullable GroupContext inPlaceTerms; // of the last allocation that was checked for an update in place
 
         /** {@code proposal}: the state that the search uses. */
@@ -296,6 +300,7 @@ public final class Planner {
         }
 
         private void readQuota() {
+            regionLimits = null;
             QuotaBudget budget = Quota.budgetOf(view, evaluation.job().namespace());
             quota = budget == null ? null : budget.after(inFlight.usageUnder(budget.quota(), view));
         }
@@ -337,6 +342,11 @@ public final class Planner {
             ReconcileResult wanted = job != null && !isAccount && !job.stopped() && view.isUnplaced(job.key())
                     ? Reconciler.ofNewJob(job)
                     : GangReconciler.reconcile(job, evaluation, view, rows -> reconcileInput(job, rows));
+            JobGate gate = submitted == null ? JobGate.of(view, evaluation.job()) : JobGate.after(view, submitted);
+            if (gate.isClosed()) {
+                PlanAttempt rest = plan(job, GatedJob.withoutStarts(wanted), unused -> {}, null);
+                return GatedJob.waiting(rest, wanted, gate, evaluation);
+            }
             groupOrder =
                     job != null && job.spec().isGang() ? new GroupOrder(wanted.placements(), this, packsGangs) : null;
             return plan(job, wanted, unused -> {}, null);
@@ -441,7 +451,7 @@ public final class Planner {
             Plan plan = new Plan(
                     evaluation.id(),
                     evaluation.job(),
-                    draft.basis(job, wanted.active()),
+                    PlanAttempt.basisOf(job, wanted.active(), view),
                     allAtOnce,
                     placed == null ? List.of() : placed.places(),
                     draft.stops(),
@@ -481,18 +491,13 @@ public final class Planner {
                                     && changed == null
                                     && PlanAttempt.isStepOfUpdate(job, plan, view)),
                     failures,
-                    waits ? waiting(draft, fullNodeId) : Waiting.NONE,
+                    waits
+                            ? BlockedReasons.waiting(BlockedReasons.of(draft, view), fullNodeId, evaluation)
+                            : Waiting.NONE,
                     staysBlocked ? Evaluation.Status.BLOCKED : Evaluation.Status.COMPLETE,
                     waits
                             ? Shortfall.of(job, wanted.placements(), draft.placements(), failures, view)
                             : Shortfall.NONE);
-        }
-
-        /** What the job waits for. A blocked evaluation keeps waiting; otherwise a new one is created. */
-        private Waiting waiting(PlanDraft draft, String nodeId) {
-            boolean isBlocked = evaluation.status() == Evaluation.Status.BLOCKED;
-            return new Waiting(
-                    BlockedReasons.of(draft, view), nodeId, isBlocked ? null : Evaluation.Trigger.QUEUED_ALLOCS);
         }
 
         private ReconcileInput reconcileInput(@Nullable JobVersion job, AllocationCursor allocations) {
@@ -552,9 +557,22 @@ public final class Planner {
         public int admittedByQuota(JobVersion version, TaskGroup group, int count) {
             QuotaFilter filter =
                     quota == null ? null : terms(version, group.name()).quota();
+            LimitBudget budget = limitsFor(group);
+            int most = budget == null ? count : budget.fittingCount(group, count);
             return filter == null
-                    ? count
-                    : filter.budget().fittingCount(filter.usage().least(), count);
+                    ? most
+                    : filter.budget().fittingCount(filter.usage().least(), most);
+        }
+
+        private @Nullable LimitBudget limitsFor(TaskGroup group) {
+            if (group.limits().isEmpty() || !view.follows(ApplyRule.AMOUNTS_HAVE_NAMES)) {
+                return null;
+            }
+            if (regionLimits == null) {
+                NamedAmounts claimed = allClaims.onLimits(evaluation.job(), position);
+                regionLimits = new LimitBudget(proposal, inFlight.limitUsage().plus(claimed));
+            }
+            return regionLimits;
         }
 
         @Override
@@ -564,7 +582,7 @@ public final class Planner {
             feasibility.use(proposal, 0);
             SchedulerConfig ofPool = view.config().in(view.pool(version.spec().nodePool()));
             QuotaFilter filter = quota == null ? null : new QuotaFilter(quota, GroupUsage.of(spec, ofPool), view);
-            return new GroupContext(version, spec, ofPool, feasibility, claims, filter);
+            return new GroupContext(version, spec, ofPool, feasibility, claims, filter, limitsFor(spec));
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.steppe.planner;
 
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.rank.PlacementSearch;
@@ -121,5 +122,16 @@ final class PlansInFlight {
                 }
             }
         }
+    }
+
+    /** What the plans take of the region's limits. */
+    NamedAmounts limitUsage() {
+        NamedAmounts sum = NamedAmounts.NONE;
+        for (Submitted submitted : plans) {
+            for (int row = 0; row < submitted.placed.count(); row++) {
+                sum = sum.plus(submitted.placed.held(row).limits());
+            }
+        }
+        return sum;
     }
 }

@@ -1,6 +1,7 @@
 package dev.steppe.planner;
 
 import dev.steppe.capacity.Dimension;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import java.util.List;
 
@@ -11,8 +12,14 @@ import java.util.List;
  * @param nodeId a node that would accept the allocation then
  * @param less the amounts by which to reduce the request; may be all 0
  * @param conditions the constraints to remove together, as written in the job; may be empty
+ * @param lessNamed the same as {@code less} for named amounts
  */
-public record Remedy(String nodeId, Resources less, List<String> conditions) {
+public record Remedy(String nodeId, Resources less, List<String> conditions, NamedAmounts lessNamed) {
+    /** Without a change of named amounts. */
+    public Remedy(String nodeId, Resources less, List<String> conditions) {
+        this(nodeId, less, conditions, NamedAmounts.NONE);
+    }
+
     /** Takes an ordered copy. */
     public Remedy {
         conditions = List.copyOf(conditions);
@@ -25,11 +32,12 @@ public record Remedy(String nodeId, Resources less, List<String> conditions) {
             change.append(conditions.size() == 1 ? "without the condition " : "without the conditions ")
                     .append(String.join(" and ", conditions));
         }
-        if (!less.equals(Resources.NONE)) {
+        if (!less.equals(Resources.NONE) || !lessNamed.isEmpty()) {
             StringBuilder amounts = new StringBuilder();
             for (Dimension dimension : Dimension.values()) {
                 add(amounts, dimension.of(less), dimension.unit());
             }
+            lessNamed.toMap().forEach((name, amount) -> add(amounts, amount, name));
             change.append(change.isEmpty() ? "with " : ", and with ")
                     .append(amounts)
                     .append(" less");
@@ -37,7 +45,7 @@ public record Remedy(String nodeId, Resources less, List<String> conditions) {
         return change + " it would fit on node " + nodeId;
     }
 
-    private static void add(StringBuilder amounts, int amount, String what) {
+    private static void add(StringBuilder amounts, long amount, String what) {
         if (amount > 0) {
             amounts.append(amounts.isEmpty() ? "" : " and ")
                     .append(amount)

@@ -6,6 +6,7 @@ import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.condition.Constraint.Operator;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,7 @@ final class RemedySearch {
     private final PlacementSearch search;
     private final FeasibilityMemo memo;
     private final GroupContext groupContext;
+    private final NamedAmounts amounts;
 
     /** A search for the group of {@code terms} on {@code proposal}, the state that {@code search} uses. */
     RemedySearch(ProposedState proposal, PlacementSearch search, FeasibilityMemo memo, GroupContext terms) {
@@ -42,6 +45,7 @@ final class RemedySearch {
         this.search = search;
         this.memo = memo;
         this.groupContext = terms;
+        amounts = terms.group().amounts();
     }
 
     /** The smallest change; null if no change of these kinds would help. */
@@ -52,10 +56,11 @@ final class RemedySearch {
         Resources requested = groupContext.group().resources();
         for (NodeVerdict verdict : verdicts) {
             Resources less = verdict.kind() == NodeVerdict.Kind.EXHAUSTED ? excess(requested, verdict.nodeId()) : null;
-            double part = less == null ? Double.MAX_VALUE : partOf(less, requested);
+            double part =
+                    less == null ? Double.MAX_VALUE : partOf(less, requested) + partOf(namedExcess(verdict.nodeId()));
             if (less != null && part < bestPart) {
                 bestPart = part;
-                best = new Remedy(verdict.nodeId(), less, List.of());
+                best = new Remedy(verdict.nodeId(), less, List.of(), namedExcess(verdict.nodeId()));
             }
         }
         return best != null ? best : withoutConditions(verdicts);
@@ -65,12 +70,29 @@ final class RemedySearch {
     private @Nullable Resources excess(Resources requested, String nodeId) {
         int ordinal = Objects.requireNonNull(proposal.view().node(nodeId)).ordinal();
         Wish request = groupContext.request(0, Wish.Where.ANYWHERE, false);
-        if (!AMOUNTS.contains(Objects.requireNonNullElse(search.shortage(request, ordinal), ""))) {
+        String shortage = Objects.requireNonNullElse(search.shortage(request, ordinal), "");
+        NamedAmounts named = namedExcess(nodeId);
+        if (!AMOUNTS.contains(shortage) && named.get(shortage) == 0) {
             return null;
         }
         Resources less = search.excess(request, ordinal);
-        boolean leavesSomething = less.cpuMhz() < requested.cpuMhz() && less.memoryMb() < requested.memoryMb();
-        return less.equals(Resources.NONE) || !leavesSomething ? null : less;
+        boolean leavesSomething = less.cpuMhz() < requested.cpuMhz()
+                && less.memoryMb() < requested.memoryMb()
+                && amounts.minus(named).size() == amounts.size();
+        return (less.equals(Resources.NONE) && named.isEmpty()) || !leavesSomething ? null : less;
+    }
+
+    private NamedAmounts namedExcess(String nodeId) {
+        return amounts.isEmpty()
+                ? amounts
+                : amounts.beyond(proposal.freeAmounts(
+                        Objects.requireNonNull(proposal.view().node(nodeId)).ordinal()));
+    }
+
+    private double partOf(NamedAmounts less) {
+        return IntStream.range(0, less.size())
+                .mapToDouble(i -> (double) less.amountAt(i) / amounts.get(less.nameAt(i)))
+                .sum();
     }
 
     private static double partOf(Resources less, Resources requested) {
@@ -160,7 +182,7 @@ final class RemedySearch {
                 return new Remedy(nodeId, Resources.NONE, written);
             }
             Resources less = fallback == null ? excess(group.resources(), nodeId) : null;
-            fallback = less == null ? fallback : new Remedy(nodeId, less, written);
+            fallback = less == null ? fallback : new Remedy(nodeId, less, written, namedExcess(nodeId));
         }
         return fallback;
     }

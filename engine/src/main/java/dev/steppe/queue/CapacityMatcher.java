@@ -16,7 +16,6 @@ import dev.steppe.rank.preempt.GangChanges;
 import dev.steppe.state.AllocationChanges;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
-import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,8 +24,10 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ final class CapacityMatcher {
     private final ReservationTracker reservations;
     private final @Nullable Shares shares;
     private final QuotaHeadroom quotas;
+    private final LimitHeadroom limits;
     /** Waiters that mount volumes, which become free without a change of the node that they could use. */
     private final TreeSet<Waiter> mounting = new TreeSet<>(Waiter.ORDER);
     /** Waiters that need every node at once or within a quota, and so may fit when a node is lost. */
@@ -55,6 +57,9 @@ final class CapacityMatcher {
     private final TreeSet<Waiter> updating = new TreeSet<>(Waiter.ORDER);
 
     private final TreeSet<Waiter> toWake = new TreeSet<>(Waiter.ORDER); // once their planners have answered
+    /** Whether a new allocation may make its node feasible for another job. */
+    private final boolean seesNeighbours;
+
     private StateView view;
     private boolean hasPreemptor;
 
@@ -72,12 +77,14 @@ final class CapacityMatcher {
         this.view = view;
         this.waiters = waiters;
         this.wake = wake;
+        seesNeighbours = checks.seeNeighbours();
         QueueSettings settings = QueueSettings.of(view);
         boolean hasShares = !settings.weights().isEmpty();
         claims = new ClaimTable(view.index());
         reader = new DemandReader(view, hasShares, checks, indexes.unsettled());
         shares = hasShares ? new Shares(settings.weights(), view) : null;
         quotas = new QuotaHeadroom(view, hasShares, evictions);
+        limits = new LimitHeadroom(view);
         reservations = new ReservationTracker(settings, new FuturePlan.Sources(claims, quotas, reader, shares), view);
         for (Waiter waiter : waiters.values().stream().sorted(Waiter.ORDER).toList()) {
             waiter.grants.clear();
@@ -107,6 +114,7 @@ final class CapacityMatcher {
             shares.onView(before, after, haveNodesChanged);
         }
         quotas.onView(after);
+        limits.onView(after);
         reservations.onView(after, haveNodesChanged);
         Set<Waiter> affected = new LinkedHashSet<>(haveNodesChanged ? everywhere : Set.of());
         boolean areVolumesFreed = !mounting.isEmpty()
@@ -117,6 +125,9 @@ final class CapacityMatcher {
             NodeRow node = after.node(now.nodeId());
             boolean hasFreed = FreedNodes.hasFreed(change);
             quotas.onChange(now, hasFreed, before);
+            if (hasFreed) {
+                limits.onFreed(now);
+            }
             if (node != null) {
                 onChange(change, node, now.createIndex() > before.index(), hasFreed);
             }
@@ -155,7 +166,7 @@ final class CapacityMatcher {
 
     private void onChange(AllocationChanges change, NodeRow node, boolean isNew, boolean hasFreed) {
         AllocationCursor now = change.now();
-        if (hasFreed && node.isReady()) {
+        if ((hasFreed || (isNew && seesNeighbours)) && node.isReady()) {
             claims.freed(node.ordinal(), view.index());
         }
         if (shares != null) {
@@ -177,8 +188,8 @@ final class CapacityMatcher {
         read(waiter);
         for (Demand demand : waiter.demands) {
             boolean mayUpdate = waiter.replaces() || updating.contains(waiter) || demand.isOnEveryNode();
-            if (index.add(demand) && (mayUpdate || quotas.admits(demand, null))) {
-                offerNodesFor(demand);
+            if (index.add(demand) && (mayUpdate || quotas.admits(demand, null)) && limits.admits(demand)) {
+                nodesFor(demand).forEach(ordinal -> claims.offer(ordinal, ordinal + 1));
             }
         }
     }
@@ -201,14 +212,37 @@ final class CapacityMatcher {
                 wakeUpdatesOn(ordinal);
             }
             if (isReady) {
-                offer(new NodeOffering(view, ordinal, claims, reader, quotas, nowMs));
+                offer(new NodeOffering(view, ordinal, claims, reader, quotas, limits, nowMs));
             }
+        }
+        List<Demand> refused = limits.takeRefused();
+        if (!refused.isEmpty()) {
+            refused.stream()
+                    .map(index::firstLike)
+                    .filter(Objects::nonNull)
+                    .sorted(Demand.ORDER)
+                    .toList()
+                    .forEach(demand -> offerWithinLimits(demand, nowMs));
         }
         while (!turns.isEmpty()) {
             offer(turns.poll().offering());
         }
         if (!updating.isEmpty() || !toWake.isEmpty()) { // An idle duty cycle allocates nothing.
             wakeWithoutGrants();
+        }
+    }
+
+    /** Offers nodes as long as the limits have room for a demand of this shape. */
+    private void offerWithinLimits(Demand sample, long nowMs) {
+        BooleanSupplier isWanted = () -> {
+            Demand first = index.firstLike(sample);
+            return first != null && limits.admits(first);
+        };
+        if (isWanted.getAsBoolean()) {
+            nodesFor(sample)
+                    .filter(ordinal -> view.nodeAt(ordinal).isReady())
+                    .takeWhile(ordinal -> isWanted.getAsBoolean())
+                    .forEach(ordinal -> offer(new NodeOffering(view, ordinal, claims, reader, quotas, limits, nowMs)));
         }
     }
 
@@ -242,7 +276,8 @@ final class CapacityMatcher {
     }
 
     Claims claims(long nowMs) {
-        return new Claims(view.index(), nowMs, claims.snapshot(view), shares != null, quotas.snapshot());
+        return new Claims(
+                view.index(), nowMs, claims.snapshot(view), shares != null, limits.claimsWith(quotas.snapshot()));
     }
 
     long visitedCount() {
@@ -296,6 +331,7 @@ final class CapacityMatcher {
             shares.grant(demand, ordinal, sign);
         }
         quotas.grant(demand, view.nodeAt(ordinal).node(), sign);
+        limits.grant(demand, sign);
     }
 
     /** The demand that is served next on the node; null if none can use it. */
@@ -317,25 +353,25 @@ final class CapacityMatcher {
         return (order == 0 ? Waiter.ORDER.compare(left.waiter, right.waiter) : order) < 0;
     }
 
-    /** Its planner may have worked on an older view, or was kept from nodes whose claims have ended since. */
-    private void offerNodesFor(Demand demand) {
+    /**
+     * The nodes that may suit a demand. Its planner may have worked on an older view, or was kept from nodes whose
+     * claims have ended since.
+     */
+    private IntStream nodesFor(Demand demand) {
         Demand.Needs needs = demand.needs;
         if (needs == null) {
-            claims.offer(0, view.nodeCount());
-            return;
+            return IntStream.range(0, view.nodeCount());
         }
         ReclaimRule reclaim = demand.lane.reclaim();
         Predicate<AllocationCursor> isReplaced = live -> live.job().equals(reclaim.replaced());
         GroupFeasibility feasibility = reader.feasibility(needs, view);
-        BitSet open = reader.openNodes(needs, feasibility, view);
-        for (int ordinal = open.nextSetBit(0); ordinal >= 0; ordinal = open.nextSetBit(ordinal + 1)) {
-            boolean mayFit = demand.shape.amounts().slotsOn(ordinal, view) > 0
+        return reader.openNodes(needs, feasibility, view).stream().filter(ordinal -> {
+            boolean mayFit = (demand.shape.amounts().slotsOn(ordinal, view) > 0
+                            && view.freeAmounts(ordinal).covers(needs.parts().amounts()))
                     || (reclaim.priority() != 0 && evictions.mayEvictOn(ordinal, reclaim.priority(), view))
                     || (reclaim.replaced() != null && view.liveCursorOn(ordinal).hasLive(isReplaced));
-            if (mayFit && feasibility.meetsRequirements(ordinal)) {
-                claims.offer(ordinal, ordinal + 1);
-            }
-        }
+            return mayFit && feasibility.meetsRequirements(ordinal);
+        });
     }
 
     private void read(Waiter waiter) {
@@ -375,6 +411,7 @@ final class CapacityMatcher {
         }
         claims.revokeGrants(waiter);
         quotas.revokeGrants(waiter);
+        limits.revokeGrants(waiter);
         waiter.demands.stream().filter(demand -> demand.ungrantedCount > 0).forEach(index::remove);
         mounting.remove(waiter);
         everywhere.remove(waiter);

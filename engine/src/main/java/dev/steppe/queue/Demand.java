@@ -4,6 +4,7 @@ import dev.steppe.capacity.GroupUsage;
 import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.NodeAmounts;
@@ -68,6 +69,11 @@ final class Demand {
     /** The same for all its allocations. */
     Usage usage() {
         return leastUsage().times(count);
+    }
+
+    /** What one allocation needs of the region's limits. */
+    NamedAmounts limits() {
+        return needs == null ? NamedAmounts.NONE : needs.parts().limits();
     }
 
     boolean isOnEveryNode() {

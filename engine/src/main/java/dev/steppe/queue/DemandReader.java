@@ -7,9 +7,9 @@ import dev.steppe.feasible.ConditionParser;
 import dev.steppe.feasible.FeasibilityMemo;
 import dev.steppe.feasible.GroupFeasibility;
 import dev.steppe.feasible.PluginChecks;
-import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Evaluation;
@@ -46,7 +46,11 @@ final class DemandReader {
     private @Nullable Planner planner;
 
     /** What is equal between two all-at-once jobs of which either both or none can be placed. */
-    private record GangMember(FeasibilityMemo.Requirements requirements, GroupResources resources, int count) {}
+    private record GangMember(
+            FeasibilityMemo.Requirements requirements,
+            GroupResources resources,
+            List<NamedAmounts> amounts,
+            int count) {}
 
     /** A reader for views at the level of {@code view}. */
     DemandReader(StateView view, boolean hasShares, PluginChecks checks, UnsettledNodes.Cache unsettled) {
@@ -127,7 +131,7 @@ final class DemandReader {
         Job job = unplaced.version().spec();
         TaskGroup group = unplaced.group();
         GroupUsage usage = GroupUsage.of(group, view.config().in(view.pool(job.nodePool())));
-        GroupRequest parts = requests.of(group, new GroupRequest.Rules(false, view.follows(ApplyRule.EXACT_DEVICES)));
+        GroupRequest parts = requests.of(group, GroupRequest.Rules.in(view, false));
         Demand.Needs needs = new Demand.Needs(unplaced.version(), group, NodeAmounts.of(group), parts, usage);
         feasibility(needs, view); // Parses the constraints while that is guarded.
         ReclaimRule reclaim = new ReclaimRule(
@@ -156,11 +160,16 @@ final class DemandReader {
             return List.of(job.key(), needs.group().name());
         }
         if (!job.allAtOnce()) {
-            return hasQuota ? needs.usage() : null;
+            return needs.parts().everywhere().held().hasAmounts()
+                    ? List.of(needs.usage(), needs.parts().limits())
+                    : hasQuota ? needs.usage() : null;
         }
         return shortfall.groups().stream()
                 .map(each -> new GangMember(
-                        memo.requirements(job, each.group()), GroupResources.of(each.group()), each.count()))
+                        memo.requirements(job, each.group()),
+                        GroupResources.of(each.group()),
+                        List.of(each.group().amounts(), each.group().limits()),
+                        each.count()))
                 .toList();
     }
 }

@@ -4,6 +4,7 @@ import dev.steppe.base.Invariant;
 import dev.steppe.feasible.PluginChecks;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Claims;
@@ -164,7 +165,9 @@ public final class JobQueue {
         return before.level() != after.level()
                 || !before.config().preemption().equals(after.config().preemption())
                 || after.journal().keys().stream()
-                        .anyMatch(key -> QueueSettings.isStoredUnder(key) || Quota.isStoredUnder(key))
+                        .anyMatch(key -> QueueSettings.isStoredUnder(key)
+                                || Quota.isStoredUnder(key)
+                                || RegionLimits.TABLE.keyOf(key) != null)
                 || (after.hasQuotas() && mayChangeOversubscription(before, after));
     }
 

@@ -23,6 +23,7 @@ final class NodeOffering {
     private final ClaimTable claims;
     private final DemandReader reader;
     private final QuotaHeadroom quotas;
+    private final LimitHeadroom limits;
     private final long nowMs;
     private final List<NodeClaim.Reservation> reservations;
     private final Map<ReclaimRule, NodeRoom> rooms = new LinkedHashMap<>();
@@ -32,7 +33,14 @@ final class NodeOffering {
     private NodeAmounts free;
 
     NodeOffering(
-            StateView view, int ordinal, ClaimTable claims, DemandReader reader, QuotaHeadroom quotas, long nowMs) {
+            StateView view,
+            int ordinal,
+            ClaimTable claims,
+            DemandReader reader,
+            QuotaHeadroom quotas,
+            LimitHeadroom limits,
+            long nowMs) {
+        this.limits = limits;
         this.view = view;
         this.ordinal = ordinal;
         this.claims = claims;
@@ -111,7 +119,9 @@ final class NodeOffering {
     /** Whether one more allocation of a demand whose requirements the node meets is worth a planner's attempt. */
     boolean accepts(Demand demand) {
         boolean mayRetry = !quotas.isContended(demand.waiter);
-        if (!claims.isNewTo(demand.waiter, ordinal, mayRetry) && !quotas.isNewTo(demand.waiter, mayRetry)) {
+        if (!claims.isNewTo(demand.waiter, ordinal, mayRetry)
+                && !quotas.isNewTo(demand.waiter, mayRetry)
+                && !limits.isNewTo(demand)) {
             return false;
         }
         Demand.Needs needs = demand.needs;
@@ -124,6 +134,7 @@ final class NodeOffering {
                 && spare(lane.partition(), lane.reclaim(), demand.waiter.position, runMs)
                         .covers(needs.amounts().on(ordinal, view))
                 && quotas.admits(demand, view.nodeAt(ordinal).node())
+                && limits.admits(demand)
                 && (!needs.isOnePerNode() || acceptsSibling(demand, needs))
                 && (!demand.isAllAtOnce() || !demand.waiter.grants.isEmpty() || mayAllFit(demand));
     }

@@ -1,6 +1,7 @@
 package dev.steppe.queue;
 
 import dev.steppe.capacity.Occupancy;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
@@ -26,6 +27,7 @@ final class NodeRoom {
     private long memoryMb;
     private long diskMb;
     private int allocationCount;
+    private NamedAmounts named;
 
     /** {@code gone}: allocations of the node that are live or shutting down. */
     NodeRoom(StateView view, int ordinal, List<Allocation> gone) {
@@ -37,8 +39,12 @@ final class NodeRoom {
         memoryMb = view.freeMemoryMb(ordinal);
         diskMb = view.freeDiskMb(ordinal);
         allocationCount = view.liveCountOn(ordinal);
+        named = view.freeAmounts(ordinal);
         for (Allocation allocation : gone) {
             add(allocation.resources(), allocation.isTerminal() ? 0 : 1);
+            named = allocation.isTerminal()
+                    ? named
+                    : named.plus(allocation.held().amounts());
         }
     }
 
@@ -52,6 +58,7 @@ final class NodeRoom {
         return amounts.cpuMhz() <= cpuMhz
                 && amounts.memoryMb() <= memoryMb
                 && amounts.diskMb() <= diskMb
+                && named.covers(needs.parts().amounts())
                 && hasParts(needs);
     }
 
@@ -67,6 +74,7 @@ final class NodeRoom {
             taken.add(given.held());
         }
         add(needs.usage().resources().on(node), -1);
+        named = named.minus(needs.parts().amounts());
     }
 
     private NodeOffer parts(Demand.Needs needs) {

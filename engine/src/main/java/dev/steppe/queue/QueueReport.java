@@ -2,10 +2,13 @@ package dev.steppe.queue;
 
 import dev.steppe.capacity.GroupResources;
 import dev.steppe.feasible.PluginChecks;
+import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Blockage;
 import dev.steppe.model.placement.Evaluation;
@@ -18,6 +21,7 @@ import dev.steppe.model.placement.QueueStatus.WaitingJob;
 import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.planner.Claims;
+import dev.steppe.planner.GatedJob;
 import dev.steppe.planner.NodeClaim;
 import dev.steppe.planner.QueuePosition;
 import dev.steppe.planner.Shortfall;
@@ -49,11 +53,13 @@ public final class QueueReport {
             .thenComparingInt(shape -> shape.resources().diskMb())
             .thenComparingInt(Shape::coreCount)
             .thenComparing(shape -> shape.deviceThousandths().toString())
+            .thenComparing(shape -> shape.amounts().toString())
             .reversed();
 
     private final StateView view;
     private final SortedMap<String, Integer> weights;
     private final QuotaForecast quotas;
+    private NamedAmounts demandedOfLimits = NamedAmounts.NONE;
     private @Nullable Shares shares; // null until it is needed
 
     /** A job that waits with the blocked evaluation {@code row}; null for a job that is only planned. */
@@ -219,11 +225,28 @@ public final class QueueReport {
                         ? view.timeline().writtenMs(row.createIndex())
                         : view.timeline().wallMs(since.logTimeMs()),
                 groups.stream().mapToInt(WaitingGroup::count).sum(),
-                waitsFor(row, quotas.shortage(entry.job(), groups, row)),
+                GatedJob.isWaitOf(row)
+                        ? reasonsOfGate(row.job())
+                        : waitsFor(
+                                row, quotas.shortage(entry.job(), groups, row), exhaustedLimits(entry.job(), groups)),
                 reserved.getOrDefault(row.job(), Reserved.NONE));
     }
 
-    private static List<String> waitsFor(Evaluation row, @Nullable QuotaShortage shortage) {
+    private List<String> reasonsOfGate(JobKey job) {
+        JobGate gate = JobGate.of(view, job);
+        return gate.isClosed() ? gate.reasons() : List.of("another attempt");
+    }
+
+    /** As they are now: a blocked evaluation keeps the reasons of its first attempt. */
+    private List<String> exhaustedLimits(Job job, List<WaitingGroup> groups) {
+        return groups.stream()
+                .map(waiting ->
+                        RegionLimits.shortage(waiting.group().limits().times(job.isGang() ? waiting.count() : 1), view))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    private static List<String> waitsFor(Evaluation row, @Nullable QuotaShortage shortage, List<String> limits) {
         Set<String> reasons = new LinkedHashSet<>(row.blockage().missing());
         for (GroupFailure failure : row.failures()) {
             if (failure.quotaShortage() != null) {
@@ -243,14 +266,22 @@ public final class QueueReport {
         if (shortage != null) {
             reasons.add(shortage.reason());
         }
+        if (reasons.removeIf(RegionLimits::isReason) && limits.isEmpty() && reasons.isEmpty()) {
+            reasons.add("a node with room");
+        }
+        reasons.addAll(limits);
         return reasons.isEmpty() ? List.of("another attempt") : List.copyOf(reasons);
     }
 
     private Collection<QueueStatus.Demand> demandOf(String pool, List<Entry> entries) {
         SortedMap<Shape, QueueStatus.Demand> byShape = new TreeMap<>(LARGEST_FIRST);
         for (Entry entry : entries) {
+            Evaluation row = Objects.requireNonNull(entry.row());
+            if (GatedJob.isWaitOf(row)) {
+                continue; // More nodes would not help.
+            }
             Map<Shape, Integer> ofJob = new LinkedHashMap<>();
-            quotas.admit(entry.job(), groupsOf(entry), Objects.requireNonNull(entry.row()))
+            quotas.admit(entry.job(), withinLimits(groupsOf(entry)), row)
                     .forEach(admitted -> ofJob.merge(shapeOf(admitted.group()), admitted.count(), Integer::sum));
             ofJob.forEach((shape, count) -> byShape.merge(
                     shape,
@@ -261,10 +292,24 @@ public final class QueueReport {
         return byShape.values();
     }
 
+    /** The allocations that the region's limits would allow after those of the jobs before. */
+    private List<WaitingGroup> withinLimits(List<WaitingGroup> groups) {
+        List<WaitingGroup> allowed = new ArrayList<>();
+        for (WaitingGroup waiting : groups) {
+            NamedAmounts need = waiting.group().limits();
+            int count = RegionLimits.fittingCount(need, waiting.count(), demandedOfLimits, view);
+            demandedOfLimits = demandedOfLimits.plus(need.times(count));
+            if (count > 0) {
+                allowed.add(new WaitingGroup(waiting.group(), count));
+            }
+        }
+        return allowed;
+    }
+
     private static Shape shapeOf(TaskGroup group) {
         GroupResources resources = GroupResources.of(group);
         return new Shape(
-                resources.shares(), resources.coreCount(), Usage.of(group).devices());
+                resources.shares(), resources.coreCount(), Usage.of(group).devices(), group.amounts());
     }
 
     private static Map<JobKey, Reserved> reservedIn(@Nullable QueueView leaders) {

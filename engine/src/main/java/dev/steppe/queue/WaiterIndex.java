@@ -74,6 +74,14 @@ final class WaiterIndex {
         update(lane, shape, demand.shape);
     }
 
+    /** The first demand that has the shape of {@code sample}; null if there is none. */
+    @Nullable
+    Demand firstLike(Demand sample) {
+        Lane lane = lanes.get(sample.lane);
+        Shape shape = lane == null ? null : lane.shapes.get(sample.shape);
+        return shape == null ? null : shape.demands.first();
+    }
+
     /** The partitions that have demands, by name. */
     Set<String> partitions() {
         return partitions.keySet();

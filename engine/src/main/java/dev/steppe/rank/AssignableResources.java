@@ -16,8 +16,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group needs of a node besides CPU, memory and disk: ports, cores, devices, and a slot where the node limits
- * its number of allocations; see {@code engine/docs/reference/capacity.md}. Owned by the group's {@link GroupTerms}.
+ * What a group needs of a node besides CPU, memory and disk: ports, cores, devices, named amounts, and a slot where the
+ * node limits its number of allocations; see {@code engine/docs/reference/capacity.md}. Owned by the group's
+ * {@link GroupTerms}.
  */
 final class AssignableResources {
     private static final NodeOffer TOO_MANY_ALLOCATIONS = new NodeOffer.Missing("max allocation exceeded");
@@ -31,6 +32,7 @@ final class AssignableResources {
     private final GroupRequest needs;
     private final GroupTerms.Attempt attempt;
     private final @Nullable FragmentTerm fragments;
+    private final @Nullable AmountTerm amounts;
 
     /** {@code fragments} knows the free devices of all nodes; null = not available. */
     AssignableResources(
@@ -39,7 +41,9 @@ final class AssignableResources {
             GroupResources requested,
             GroupRequest needs,
             GroupTerms.Attempt attempt,
-            @Nullable FragmentTerm fragments) {
+            @Nullable FragmentTerm fragments,
+            @Nullable AmountTerm amounts) {
+        this.amounts = amounts;
         this.version = version;
         this.group = group;
         this.requested = requested;
@@ -48,9 +52,9 @@ final class AssignableResources {
         this.fragments = fragments;
     }
 
-    /** Whether the group requests no ports, cores or devices. */
+    /** Whether the group requests no ports, cores, devices or named amounts. */
     boolean needsNoParts() {
-        return needs.isEverywhere() && requested.coreCount() == 0;
+        return needs.isEverywhere() && requested.coreCount() == 0 && amounts == null;
     }
 
     /** The resources that the group takes on this node; the CPU of its reserved cores depends on the node. */
@@ -66,7 +70,7 @@ final class AssignableResources {
      */
     boolean noteShortages(int[] ordinals, Shortages into) {
         FragmentTerm term = fragments;
-        if (term == null || !needs.isDevicesOnly() || term.hasAllocationLimits()) {
+        if (term == null || amounts != null || !needs.isDevicesOnly() || term.hasAllocationLimits()) {
             return false;
         }
         term.refresh();
@@ -82,6 +86,12 @@ final class AssignableResources {
      * @param mayTakeOver whether it may have, if nothing else is left, the parts of allocations that are shutting down
      */
     NodeOffer on(int ordinal, List<Allocation> gone, int number, boolean mayTakeOver) {
+        NodeOffer offer = withoutAmounts(ordinal, gone, number, mayTakeOver);
+        String lacking = amounts != null && offer instanceof NodeOffer.Given ? amounts.shortage(ordinal, gone) : null;
+        return lacking == null ? offer : new NodeOffer.Missing(lacking);
+    }
+
+    private NodeOffer withoutAmounts(int ordinal, List<Allocation> gone, int number, boolean mayTakeOver) {
         int allocationsMax = attempt.rows().allocationsMax(ordinal);
         boolean isAtLimit =
                 allocationsMax != 0 && attempt.proposal().liveCountOn(ordinal) - gone.size() >= allocationsMax;

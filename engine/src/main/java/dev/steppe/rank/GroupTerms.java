@@ -69,6 +69,7 @@ final class GroupTerms implements NodeSearch.Judge {
     private @Nullable PreemptionSelector preemptionSelector; // created on demand
     private final @Nullable EquivalenceSearch equivalenceSearch;
     private final @Nullable FragmentTerm fragments; // replaces the fullness term if the policy is fgd
+    private final @Nullable AmountTerm amounts;
     private Wish request;
     private @Nullable NodeOffer lastOffer; // for that request: the best node is checked first, and then assigned
     private int lastOfferOrdinal;
@@ -99,12 +100,10 @@ final class GroupTerms implements NodeSearch.Judge {
         GroupResources resources = GroupResources.of(group);
         requested = resources.shares();
         var view = attempt.proposal().view();
-        needs = attempt.cache()
-                .of(
-                        group,
-                        new GroupRequest.Rules(config.memoryOversubscription(), view.follows(ApplyRule.EXACT_DEVICES)));
+        needs = attempt.cache().of(group, GroupRequest.Rules.in(view, config.memoryOversubscription()));
+        amounts = AmountTerm.of(group, needs.amounts(), attempt);
         fragments = config.algorithm() == Algorithm.FGD ? attempt.fragments().of(requested, needs) : null;
-        assignable = new AssignableResources(version, group, resources, needs, attempt, fragments);
+        assignable = new AssignableResources(version, group, resources, needs, attempt, fragments, amounts);
         Job job = version.spec();
         // System jobs run on every node, so only capacity counts for them.
         boolean hasPreferences = !job.type().isOnEveryNode();
@@ -120,6 +119,7 @@ final class GroupTerms implements NodeSearch.Judge {
         boolean isRankedByIndex = hasPreferences
                 && attempt.nodes().isIndexed()
                 && fragments == null
+                && amounts == null
                 && attempt.scorers().isEmpty()
                 && !needs.requestsParts();
         equivalenceSearch = isRankedByIndex ? new EquivalenceSearch(this, attempt.nodes(), marks, preferences) : null;
@@ -284,6 +284,9 @@ final class GroupTerms implements NodeSearch.Judge {
     /** Records that the plan adds an allocation of any group to the node (+1) or removes it (-1). */
     void change(JobKey job, String groupName, Allocation.Origin origin, int ordinal, int more) {
         lastOffer = null;
+        if (amounts != null) {
+            amounts.forget(ordinal);
+        }
         PreemptionSelector others = preemptionSelector;
         if (others != null) {
             others.forget(ordinal);
@@ -394,6 +397,9 @@ final class GroupTerms implements NodeSearch.Judge {
         if (fragments != null && fragments.on(ordinal) == FragmentTerm.NO_CAPACITY) {
             return NodeSearch.NO_OPTION;
         }
+        if (amounts != null && amounts.shortage(ordinal, List.of()) != null) {
+            return NodeSearch.NO_OPTION;
+        }
         if (isFullnessAll && !marks.isMarked(ordinal)) {
             return policy(ordinal, fullness);
         }
@@ -432,6 +438,12 @@ final class GroupTerms implements NodeSearch.Judge {
         int weights = needs.deviceWeights();
         int devices = weights == 0 ? Scorer.ABSENT : Millionths.of(given.deviceWeight(), weights);
         return score(ordinal, attempt.nodes().fullness(ordinal, requestedOn(ordinal)), devices, victims, names);
+    }
+
+    /** The sum of the node's terms for affinities and spreads. */
+    long preference(int ordinal) {
+        countAllocations();
+        return (affinity == null ? 0L : affinity.on(ordinal)) + (spread == null ? 0 : spread.on(ordinal));
     }
 
     /** Whether the score depends on which devices the node offers. */
@@ -487,7 +499,7 @@ final class GroupTerms implements NodeSearch.Judge {
     /** The term of the region's or the pool's policy for the node. */
     private int policy(int ordinal, int fullness) {
         if (fragments == null) {
-            return FitPolicy.of(config.algorithm(), fullness);
+            return FitPolicy.of(config.algorithm(), amounts == null ? fullness : amounts.fullness(ordinal, fullness));
         }
         int term = fragments.on(ordinal);
         return term == FragmentTerm.NO_CAPACITY ? fragments.afterPreemption(fullness) : term;

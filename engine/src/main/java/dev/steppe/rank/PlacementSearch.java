@@ -6,6 +6,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.Usage;
 import dev.steppe.model.quota.QuotaBudget;
 import dev.steppe.rank.fragment.FragmentPolicy;
@@ -367,6 +368,19 @@ public final class PlacementSearch {
         }
         terms.end();
         return scores;
+    }
+
+    /** The ports, cores, devices and named amounts that the request would get on the node; null if it lacks any. */
+    public @Nullable Held partsOn(Wish request, int nodeOrdinal) {
+        return termsOf(request).assignable().on(nodeOrdinal, List.of(), request.ordinal(), false)
+                        instanceof NodeOffer.Given given
+                ? given.held()
+                : null;
+    }
+
+    /** The sum of the node's terms for affinities and spreads, in millionths. */
+    public long preference(Wish request, int nodeOrdinal) {
+        return termsOf(request).preference(nodeOrdinal);
     }
 
     /** Adds a row of {@code placements} to the plan; it must fit on its node. Updates the proposal. */

@@ -3,12 +3,10 @@ package dev.steppe.server;
 import static dev.steppe.server.EngineSender.refused;
 
 import dev.steppe.api.Acls;
-import dev.steppe.api.AllocationReport;
 import dev.steppe.api.ClusterMember;
 import dev.steppe.api.DryRun;
 import dev.steppe.api.Engine;
 import dev.steppe.api.EngineAnswer;
-import dev.steppe.api.EngineConfig;
 import dev.steppe.api.EngineView;
 import dev.steppe.api.Gauge;
 import dev.steppe.api.Launch;
@@ -59,7 +57,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -71,19 +68,16 @@ import org.jspecify.annotations.Nullable;
  * {@link Engine}. Requests go to the leader ({@link RegionServer#request}); what depends on the state waits for a view
  * with everything that was committed before.
  */
-final class EmbeddedEngine implements Engine {
+final class EmbeddedEngine extends EmbeddedWork {
     /** Nodes that are registered by one entry of the log. */
     private static final int NODES_TOGETHER = 256;
 
-    private final RegionServer server;
     private final OpenRequests requests;
-    private final LeaderClient leader;
-    private final EngineSender sender;
-    private final EpochClock wallClock;
+
     private final PendingRegistrations pendingRegistrations;
     private final ChangeFeed changes;
     private final AmountCheck amounts = new AmountCheck();
-    private final EngineConfig settings;
+
     private final @Nullable ClusterLoops loops;
 
     EmbeddedEngine(RegionServer server, OpenRequests requests, EpochClock wallClock, ChangeFeed changes) {
@@ -97,27 +91,19 @@ final class EmbeddedEngine implements Engine {
             EpochClock wallClock,
             ChangeFeed changes,
             @Nullable ClusterLoops loops) {
-        this.server = server;
-        this.settings = requests.config();
+        super(server, requests, wallClock, changes);
         this.requests = requests;
-        this.leader = new LeaderClient(server, requests);
-        this.wallClock = wallClock;
         this.changes = changes;
         this.loops = loops;
         this.pendingRegistrations = server.pendingRegistrations();
-        this.sender = new EngineSender(server, leader, wallClock);
     }
 
     private EmbeddedEngine(EmbeddedEngine engine, String secret) {
-        server = engine.server;
-        settings = engine.settings;
+        super(engine, secret);
         requests = engine.requests;
-        leader = engine.leader;
-        wallClock = engine.wallClock;
         changes = engine.changes;
         loops = engine.loops;
         pendingRegistrations = engine.pendingRegistrations;
-        sender = new EngineSender(engine.sender, secret);
     }
 
     @Override
@@ -146,7 +132,7 @@ final class EmbeddedEngine implements Engine {
     public CompletableFuture<EngineAnswer> register(List<Node> nodes) {
         List<Node> all = Required.list("nodes", nodes);
         for (int i = 0; i < all.size(); i++) {
-            String violation = NodeRules.refusal(all.subList(i, i + 1));
+            String violation = NodeRules.refusalOfNew(all.subList(i, i + 1));
             if (!violation.isEmpty()) {
                 return refused(RefusalCode.NODE_INVALID, "node " + i + " of " + all.size() + ": " + violation);
             }
@@ -221,16 +207,7 @@ final class EmbeddedEngine implements Engine {
                     ? DryRunPlanner.plan(job, server.dryRunBasis(view))
                     : DryRun.refused(leader.endReason());
         };
-        CompletableFuture<StateView> view = leader.current();
-        // Never on an agent, which would do nothing else meanwhile.
-        return (settings.cluster() == null
-                        ? view.thenApply(planning)
-                        : view.thenApplyAsync(planning, planningExecutor()))
-                .exceptionally(fault -> DryRun.refused(leader.busyReason()));
-    }
-
-    private Executor planningExecutor() {
-        return settings.callbacks() == null ? ForkJoinPool.commonPool() : settings.callbacks();
+        return planned(planning).exceptionally(fault -> DryRun.refused(leader.busyReason()));
     }
 
     @Override
@@ -323,33 +300,6 @@ final class EmbeddedEngine implements Engine {
                     return refused(
                             view.job(job) == null ? RefusalCode.JOB_NOT_FOUND : RefusalCode.JOB_NOT_DEPLOYING, job);
                 });
-    }
-
-    @Override
-    public CompletableFuture<EngineAnswer> setHealth(AllocationId allocation, Allocation.Health health) {
-        Required.value("allocation", allocation);
-        Required.value("health", health);
-        return leader.onceCurrent(view -> {
-            Allocation row = view.allocation(allocation);
-            Rights rights = sender.rights(view);
-            if (row == null
-                    ? !rights.isManagement()
-                    : !rights.allows(
-                            Capability.SET_ALLOC_HEALTH_DEPLOYMENT,
-                            row.slot().job().namespace())) {
-                return EngineSender.denied();
-            }
-            if (row == null || row.isTerminal()) {
-                return refused(
-                        row == null ? RefusalCode.ALLOCATION_NOT_FOUND : RefusalCode.ALLOCATION_TERMINAL, allocation);
-            }
-            // The report is that of the node, for which the token itself may not speak.
-            Command report = new Command.ReportAllocations(
-                    row.nodeId(),
-                    List.of(new Command.ReportAllocations.Report(
-                            allocation, row.status().client(), health)));
-            return leader.send(requestId -> new GatewayMessage.Propose(requestId, report));
-        });
     }
 
     @Override
@@ -469,16 +419,6 @@ final class EmbeddedEngine implements Engine {
     public QueueStatus queue() {
         sender.viewIf(Rights::isManagement);
         return server.queue();
-    }
-
-    @Override
-    public CompletableFuture<EngineAnswer> report(String nodeId, List<AllocationReport> reports) {
-        return propose(new Command.ReportAllocations(
-                Required.value("nodeId", nodeId),
-                Required.list("reports", reports).stream()
-                        .map(report ->
-                                new Command.ReportAllocations.Report(report.id(), report.client(), report.health()))
-                        .toList()));
     }
 
     @Override

@@ -3,13 +3,21 @@ package dev.steppe.server;
 import dev.steppe.api.EngineView;
 import dev.steppe.base.Required;
 import dev.steppe.feasible.StartOrder;
+import dev.steppe.keyvalue.ProgressReader;
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.keyvalue.StoredMove;
+import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.NodePool;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.MoveStatus;
+import dev.steppe.model.placement.Progress;
+import dev.steppe.model.quota.LimitStatus;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.StateView;
@@ -110,6 +118,41 @@ record EngineViewOf(StateView state) implements EngineView {
     @Override
     public List<Volume> volumes() {
         return state.volumes();
+    }
+
+    @Override
+    public List<Allocation> stoppingOn(String nodeId) {
+        NodeRow row = state.node(Required.value("nodeId", nodeId));
+        return row == null ? List.of() : state.shuttingDownOn(row.ordinal());
+    }
+
+    @Override
+    public Optional<Job> spec(Allocation allocation) {
+        Allocation.Origin origin = Required.value("allocation", allocation).origin();
+        return Optional.ofNullable(
+                        state.jobVersion(allocation.slot().job(), origin.jobCreateIndex(), origin.jobVersion()))
+                .map(JobVersion::spec);
+    }
+
+    @Override
+    public Optional<String> message(AllocationId id) {
+        return Optional.ofNullable(Tables.REPORT_MESSAGES.stored(state, Required.value("id", id)))
+                .map(row -> row.value().text());
+    }
+
+    @Override
+    public Optional<Progress> progress(JobKey job) {
+        return job(job).map(current -> ProgressReader.of(state, current));
+    }
+
+    @Override
+    public List<LimitStatus> limits() {
+        return RegionLimits.statusIn(state);
+    }
+
+    @Override
+    public List<MoveStatus> moves() {
+        return List.copyOf(StoredMove.statusIn(state).values());
     }
 
     /** The nodes by ordinal, read from the state. */

@@ -23,6 +23,7 @@ import dev.steppe.raft.node.flight.EntryWatch;
 import dev.steppe.raft.quorum.Membership;
 import dev.steppe.raft.storage.memory.MemoryDisk;
 import dev.steppe.rank.Scorer;
+import dev.steppe.rebalance.Rebalancer;
 import dev.steppe.region.FederationState;
 import dev.steppe.region.RegionDirectory;
 import dev.steppe.region.spi.RolloutWatcherProvider;
@@ -265,8 +266,14 @@ final class ServerWiring {
         List<Scorer> scorers = scorers(tuning.environment());
         PluginChecks checks = checks(tuning.environment());
         List<Planner> planners = new ArrayList<>();
-        for (int i = 0; i < config.plannerCount(); i++) {
-            planners.add(new Planner(tuning.planning().apply(planning.at(i, work.planners())), scorers, checks));
+        // Apply cannot repeat a check of neighbours, so parallel plans could together break it.
+        int count = checks.seeNeighbours() ? Math.min(1, config.plannerCount()) : config.plannerCount();
+        if (count < config.plannerCount()) {
+            System.getLogger("dev.steppe")
+                    .log(System.Logger.Level.WARNING, "a NeighbourCheck is installed: this server uses one planner");
+        }
+        for (int i = 0; i < count; i++) {
+            planners.add(new Planner(tuning.planning().apply(planning.at(i, count)), scorers, checks));
         }
         return new AgentWiring.Scheduling(
                 planners, work.closing(), entryMaxBytes, tuning.heartbeatConfig(work), work.retention());
@@ -363,5 +370,10 @@ final class ServerWiring {
             forward.close();
             throw fault;
         }
+    }
+
+    /** Plans moves by the checks and scorers of the planners. */
+    static Rebalancer rebalancer(EngineEnvironment environment) {
+        return new Rebalancer(scorers(environment), checks(environment));
     }
 }

@@ -10,6 +10,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
+import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.DisplacedRows;
 import dev.steppe.state.Journal;
 import dev.steppe.state.StateContent;
@@ -17,7 +18,9 @@ import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -25,6 +28,7 @@ import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -180,5 +184,23 @@ final class StateChangeOf implements StateChange {
             }
         }
         return Collections.unmodifiableList(written);
+    }
+
+    /** Those of the jobs of which a row may have been written, ordered. */
+    List<JobKey> touchedAmong(Set<JobKey> jobs) {
+        TreeSet<JobKey> touched = new TreeSet<>(journals == null ? jobs : Set.of());
+        if (journals != null) {
+            forEachJournal(journal -> {
+                touched.addAll(journal.jobs());
+                for (AllocationCursor row = journal.allocationCursor(); row.next(); ) {
+                    touched.add(row.job());
+                }
+                LongStream.of(journal.evaluations())
+                        .mapToObj(state::evaluation)
+                        .filter(Objects::nonNull)
+                        .forEach(row -> touched.add(row.job()));
+            });
+        }
+        return touched.stream().filter(jobs::contains).toList();
     }
 }

@@ -39,6 +39,7 @@ final class AllocationWriter {
         int ordinal = append(row, node);
         if (!row.isTerminal()) {
             nodes.take(node.ordinal(), row.resources(), ordinal, 1);
+            nodes.takeAmounts(node.ordinal(), row.held().amounts(), 1);
         }
     }
 
@@ -48,6 +49,7 @@ final class AllocationWriter {
         int first = table.append(draft, places, from, to);
         tx.jobs.addAllocations(draft.job(), first, to - from);
         nodes.take(node.ordinal(), draft.resources(), first, to - from);
+        nodes.takeAmounts(node.ordinal(), draft.amounts(), to - from);
         for (int ordinal = first; tx.quotas.isCounting() && ordinal < first + to - from; ordinal++) {
             reader.seek(table.rows(), ordinal);
             tx.quotas.onAllocation(false, reader);
@@ -60,6 +62,7 @@ final class AllocationWriter {
         int ordinal = append(row, node);
         if (!row.isTerminal() && node != null) {
             nodes.takeAgain(node.ordinal(), row.resources(), ordinal);
+            nodes.takeAmounts(node.ordinal(), row.held().amounts(), 1);
         }
     }
 
@@ -99,6 +102,7 @@ final class AllocationWriter {
             NodeRow node = tx.node(row.nodeId());
             if (hasEnded && node != null) {
                 nodes.giveBack(node.ordinal(), row.resources(), ordinal);
+                nodes.takeAmounts(node.ordinal(), changed.amounts(), -1);
             }
             moveShutdown(ordinal, row, wasShuttingDown, row.isShuttingDown(), node);
         }

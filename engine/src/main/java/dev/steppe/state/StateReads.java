@@ -1,5 +1,6 @@
 package dev.steppe.state;
 
+import dev.steppe.base.Internal;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
@@ -8,6 +9,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Lineage;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -547,5 +549,16 @@ public abstract sealed class StateReads implements VerifyView permits StateView,
             rows.add(rowAt.apply(run.at(i)));
         }
         return rows;
+    }
+
+    /** The named amounts that the node has for allocations. */
+    @Internal
+    public final NamedAmounts amountsOf(int nodeOrdinal) {
+        return nodeRows().pageOf(nodeOrdinal).amounts(Page.placeOf(nodeOrdinal));
+    }
+
+    @Override
+    public final NamedAmounts freeAmounts(int nodeOrdinal) {
+        return nodeRows().pageOf(nodeOrdinal).freeAmounts(Page.placeOf(nodeOrdinal));
     }
 }

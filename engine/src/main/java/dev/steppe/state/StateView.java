@@ -2,6 +2,7 @@ package dev.steppe.state;
 
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.time.Timeline;
@@ -43,6 +44,8 @@ public final class StateView extends StateReads {
     private final Settings settings;
     private final KeyValueRows keyValueRows;
     private final QuotaAccounts quotaAccounts;
+    private final NamedAmounts limitUsage;
+    private final boolean hasGates;
     private final Timeline timeline;
     private final TableIndexes tableIndexes;
 
@@ -67,6 +70,8 @@ public final class StateView extends StateReads {
         settings = tx.publishedSettings();
         keyValueRows = tx.keyValueRows();
         quotaAccounts = tx.quotas.publish(tx);
+        limitUsage = tx.limitUsage();
+        hasGates = tx.hasGates();
     }
 
     /** Last entry contained; 0 = empty. */
@@ -274,5 +279,15 @@ public final class StateView extends StateReads {
     @Override
     QuotaAccounts quotaAccounts() {
         return quotaAccounts;
+    }
+
+    @Override
+    public NamedAmounts limitUsage() {
+        return limitUsage;
+    }
+
+    @Override
+    public boolean hasGates() {
+        return hasGates;
     }
 }

@@ -6,6 +6,7 @@ import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -23,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * Look-ups of unknown ids return null.
  */
 public interface VerifyView {
+    /** What the keys of jobs that are held, or await others, begin with. */
+    @Internal
+    String GATE_PREFIX = "job-gate/";
+
     /** The evaluation, or null. */
     @Nullable
     Evaluation evaluation(long evalId);
@@ -170,5 +175,23 @@ public interface VerifyView {
     /** False only if no node limits the number of its allocations. */
     default boolean mayLimitAllocations() {
         return true;
+    }
+
+    /** The named amounts of the node that no live allocation has. */
+    @Internal
+    default NamedAmounts freeAmounts(int nodeOrdinal) {
+        return NamedAmounts.NONE;
+    }
+
+    /** What allocations hold of the region's limits. */
+    @Internal
+    default NamedAmounts limitUsage() {
+        return NamedAmounts.NONE;
+    }
+
+    /** Whether a key begins with {@link #GATE_PREFIX}; spares most regions a look-up for each plan. */
+    @Internal
+    default boolean hasGates() {
+        return false;
     }
 }

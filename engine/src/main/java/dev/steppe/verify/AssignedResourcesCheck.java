@@ -36,6 +36,12 @@ final class AssignedResourcesCheck {
         if (reason != null) {
             return reason;
         }
+        boolean hasOtherAmounts = context.view().follows(ApplyRule.AMOUNTS_HAVE_NAMES)
+                ? !held.amounts().equals(group.amounts()) || !held.limits().equals(group.limits())
+                : held.hasAmounts();
+        if (hasOtherAmounts) {
+            return "it has other named amounts than its group asks for";
+        }
         return held.memoryMaxMb() == memoryMaxMb
                 ? null
                 : "it may use " + held.memoryMaxMb() + " MiB of memory, must be " + memoryMaxMb;

@@ -13,7 +13,7 @@ import dev.steppe.model.job.TemplateCache;
  *
  * @param requested the resources that it takes from its node
  * @param memoryMaxMb its limit where memory may be oversubscribed; 0 = as requested, -1 = unlimited
- * @param hasParts whether it requests ports, cores or devices
+ * @param hasParts whether it requests ports, cores, devices or named amounts
  * @param hasConstraints whether it has constraints that depend on other allocations
  */
 record GroupDemands(GroupResources requested, int memoryMaxMb, boolean hasParts, boolean hasConstraints) {
@@ -36,7 +36,9 @@ record GroupDemands(GroupResources requested, int memoryMaxMb, boolean hasParts,
     }
 
     private static boolean hasParts(TaskGroup group) {
-        boolean hasParts = !group.needs().network().ports().isEmpty();
+        boolean hasParts = !group.needs().network().ports().isEmpty()
+                || !group.amounts().isEmpty()
+                || !group.limits().isEmpty();
         for (Task task : group.tasks()) {
             hasParts |= task.needs().coreCount() != 0 || !task.needs().devices().isEmpty();
         }

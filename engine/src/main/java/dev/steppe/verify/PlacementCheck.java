@@ -32,6 +32,7 @@ final class PlacementCheck {
     private final TemplateCache<GroupDemands> demands;
     private final Set<AllocationId> evicted; // never iterated
     private @Nullable OccupancyCheck occupancy; // null until a placement needs it
+    private @Nullable NamedAmountsCheck namedAmounts; // the same
     private @Nullable PlacedGroup latestKind;
 
     /** {@code capacity} includes the resources that the plan's stops free. */
@@ -294,9 +295,14 @@ final class PlacementCheck {
         }
         OccupancyCheck others = OccupancyCheck.matters(context, row, node) ? occupancy() : null;
         String conflict = others == null ? null : others.ofPlace(row, node);
+        NamedAmountsCheck named = places.held(row).hasAmounts() ? namedAmounts() : null;
+        conflict = conflict != null || named == null ? conflict : named.ofPlace(row, node);
         String reason = conflict != null ? refusedBy(row, conflict) : capacity.take(node, amount, context.view());
         if (reason == null && quota != null) {
             quota.take(usage);
+        }
+        if (reason == null && named != null) {
+            named.add(row, node);
         }
         if (reason == null && others != null) {
             others.add(row, node);
@@ -309,5 +315,12 @@ final class PlacementCheck {
             occupancy = new OccupancyCheck(context, evicted);
         }
         return occupancy;
+    }
+
+    private NamedAmountsCheck namedAmounts() {
+        if (namedAmounts == null) {
+            namedAmounts = new NamedAmountsCheck(context, evicted);
+        }
+        return namedAmounts;
     }
 }

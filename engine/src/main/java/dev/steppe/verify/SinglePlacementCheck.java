@@ -4,6 +4,7 @@ import dev.steppe.capacity.NodeFit;
 import dev.steppe.feasible.ConditionCache;
 import dev.steppe.feasible.ConditionCache.Numbered;
 import dev.steppe.feasible.ConditionParser;
+import dev.steppe.keyvalue.JobGate;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;
@@ -49,6 +50,7 @@ public final class SinglePlacementCheck {
                             view.follows(ApplyRule.DRIVERS_PROVIDE_BRIDGES)));
             boolean isCertain = group.conditions != null
                     && isWanted(places, row, group)
+                    && !JobGate.of(view, job.key()).isClosed()
                     && view.quotaOf(job.key().namespace()) == null
                     && isAvailable(node, places.nodeSpecIndex(row), view)
                     && fits(group.amount, node.ordinal(), view)

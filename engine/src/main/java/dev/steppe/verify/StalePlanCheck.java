@@ -1,5 +1,6 @@
 package dev.steppe.verify;
 
+import dev.steppe.keyvalue.JobGate;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
@@ -29,6 +30,11 @@ final class StalePlanCheck {
                     : "job " + plan.job() + " does not exist";
         }
         reason = ofJob(plan, job);
+        if (reason == null
+                && !plan.places().isEmpty()
+                && JobGate.of(view, plan.job()).isClosed()) {
+            return "job " + plan.job() + " is held, or awaits other jobs";
+        }
         return reason != null ? reason : ofDeployment(plan.basis(), planned.active());
     }
 

@@ -311,7 +311,15 @@ public enum ApplyRule {
      * The latest evaluation that an operator requested for a system job is not collected, as planners replace crashed
      * allocations only after such a request. Before, it was.
      */
-    REQUESTS_OF_SYSTEM_JOBS_STAY(3);
+    REQUESTS_OF_SYSTEM_JOBS_STAY(3),
+    /** Allocations hold named amounts of their nodes and of the region's limits. Before, such meta has no effect. */
+    AMOUNTS_HAVE_NAMES(3),
+    /** A job may be held, or await other jobs. Before, such meta has no effect. */
+    JOBS_HAVE_GATES(3),
+    /** Allocations may be adopted and moved to a chosen node, and reports may have messages. */
+    ADOPTS_AND_MOVES(3),
+    /** A node that registers with less than it had evicts what no longer fits. Before, it stays overcommitted. */
+    SHRUNK_NODES_EVICT(3);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 3;

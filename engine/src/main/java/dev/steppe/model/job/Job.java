@@ -237,6 +237,19 @@ public record Job(
         return toBuilder().lineage(newLineage).build();
     }
 
+    /**
+     * The same batch job, which also waits until these jobs of its namespace have {@linkplain Dependency#SUCCESS
+     * succeeded}.
+     */
+    public Job afterSuccessOf(String... ids) {
+        return Dependency.SUCCESS.addTo(this, ids);
+    }
+
+    /** The same batch job, which also waits until these jobs of its namespace have ended in any way. */
+    public Job afterEndOf(String... ids) {
+        return Dependency.END.addTo(this, ids);
+    }
+
     /** A builder that starts with the components of this record. */
     public Builder toBuilder() {
         return new Builder(this);

@@ -104,6 +104,22 @@ public record Task(
         return toBuilder().env(newEnv).build();
     }
 
+    /**
+     * The same task, which needs so much of a {@linkplain NamedAmounts named amount} of its node. Stored in the meta.
+     */
+    public Task withAmount(String amountName, long amount) {
+        return toBuilder()
+                .meta(AmountMeta.OF_NODE.with(meta, amountName, amount))
+                .build();
+    }
+
+    /** The same task, which holds so much of a limit of the region until its end is reported. Stored in the meta. */
+    public Task withLimit(String limitName, long amount) {
+        return toBuilder()
+                .meta(AmountMeta.OF_REGION.with(meta, limitName, amount))
+                .build();
+    }
+
     /** A builder that starts with the components of this record. */
     public Builder toBuilder() {
         return new Builder(this);

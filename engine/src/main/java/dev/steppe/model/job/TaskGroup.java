@@ -191,6 +191,30 @@ public record TaskGroup(
                 .build();
     }
 
+    /** The named amounts that all its tasks need of a node together. */
+    public NamedAmounts amounts() {
+        return AmountMeta.OF_NODE.in(tasks);
+    }
+
+    /** What all its tasks need of the region's limits together. */
+    public NamedAmounts limits() {
+        return AmountMeta.OF_REGION.in(tasks);
+    }
+
+    /** Whether disk counts in the fullness of a node, like CPU and memory. */
+    public boolean scoresDisk() {
+        return !meta.isEmpty() && "true".equals(meta.get(AmountMeta.SCORES_DISK));
+    }
+
+    /**
+     * The same group with so much disk, in MiB, which {@linkplain #scoresDisk counts in the score}. Stored in the meta.
+     */
+    public TaskGroup withScoredDisk(int newDiskMb) {
+        SortedMap<String, String> all = new TreeMap<>(meta);
+        all.put(AmountMeta.SCORES_DISK, "true");
+        return toBuilder().diskMb(newDiskMb).meta(all).build();
+    }
+
     /** A builder that starts with the components of this record. */
     public Builder toBuilder() {
         return new Builder(this);

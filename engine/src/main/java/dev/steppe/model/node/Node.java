@@ -1,7 +1,9 @@
 package dev.steppe.model.node;
 
 import dev.steppe.base.Required;
+import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -76,6 +78,25 @@ public record Node(
     /** A node without class, attributes or meta, whose name is its id. */
     public static Node of(String id, String datacenter, Resources capacity) {
         return new Node(id, id, datacenter, "", new TreeMap<>(), new TreeMap<>(), capacity);
+    }
+
+    /** The same node with this value of {@code ${meta.KEY}}. */
+    public Node withMeta(String key, String value) {
+        SortedMap<String, String> all = new TreeMap<>(meta);
+        all.put(Required.value("key", key), value);
+        return toBuilder().meta(all).build();
+    }
+
+    /** The same node, which has so much of a {@linkplain NamedAmounts named amount}. Stored in the meta. */
+    public Node withAmount(String amountName, long amount) {
+        return toBuilder()
+                .meta(AmountMeta.OF_NODE.with(meta, amountName, amount))
+                .build();
+    }
+
+    /** The named amounts that it has for allocations. Reads the meta. */
+    public NamedAmounts amounts() {
+        return AmountMeta.OF_NODE.in(meta);
     }
 
     /** A builder that starts with the components of this record. */

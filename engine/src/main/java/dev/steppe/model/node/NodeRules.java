@@ -1,6 +1,7 @@
 package dev.steppe.model.node;
 
 import dev.steppe.base.Internal;
+import dev.steppe.model.job.AmountMeta;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,19 @@ public final class NodeRules {
             }
         }
         return "";
+    }
+
+    /**
+     * The same with the rules for named amounts, which apply does not check: entries of earlier releases may break
+     * them.
+     */
+    public static String refusalOfNew(List<Node> nodes) {
+        String refusal = refusal(nodes);
+        for (int i = 0; refusal.isEmpty() && i < nodes.size(); i++) {
+            String violation = AmountMeta.OF_NODE.violation(nodes.get(i).meta());
+            refusal = violation.isEmpty() ? "" : "Nodes[" + i + "].Meta has an invalid " + violation;
+        }
+        return refusal;
     }
 
     private static String violation(Node node) {

@@ -186,7 +186,10 @@ public record Allocation(
      * ({@code engine/docs/reference/capacity.md#allocations-that-are-shutting-down}).
      */
     public boolean isShuttingDown() {
-        return isServerTerminal() && !status.client().isTerminal() && isReported();
+        // Its worker may have started it before the first report, which must not let the region pass a limit.
+        return isServerTerminal()
+                && !status.client().isTerminal()
+                && (isReported() || !held.limits().isEmpty());
     }
 
     /** The same allocation with another id. */

@@ -1,5 +1,7 @@
 package dev.steppe.model.placement;
 
+import dev.steppe.base.Internal;
+import dev.steppe.model.job.NamedAmounts;
 import java.util.Collections;
 import java.util.List;
 
@@ -9,8 +11,16 @@ import java.util.List;
  * @param ports in the order of the group's network
  * @param cores ids, ascending
  * @param memoryMaxMb memory limit; 0 = the amount that it requested, -1 = unlimited
+ * @param amounts named amounts of its node; like memory, they are free as soon as it is stopped
+ * @param limits what it holds of the region's limits, until its end is reported or it is lost
  */
-public record Held(List<Port> ports, List<Integer> cores, List<Device> devices, int memoryMaxMb) {
+public record Held(
+        List<Port> ports,
+        List<Integer> cores,
+        List<Device> devices,
+        int memoryMaxMb,
+        NamedAmounts amounts,
+        NamedAmounts limits) {
     /** No reservations. */
     public static final Held NONE = new Held(List.of(), List.of(), List.of(), 0);
 
@@ -21,9 +31,38 @@ public record Held(List<Port> ports, List<Integer> cores, List<Device> devices, 
         devices = List.copyOf(devices);
     }
 
+    /** Without named amounts. */
+    public Held(List<Port> ports, List<Integer> cores, List<Device> devices, int memoryMaxMb) {
+        this(ports, cores, devices, memoryMaxMb, NamedAmounts.NONE, NamedAmounts.NONE);
+    }
+
+    /** The same with other ports, cores and devices. */
+    @Internal
+    public Held withParts(List<Port> newPorts, List<Integer> newCores, List<Device> newDevices) {
+        return new Held(newPorts, newCores, newDevices, memoryMaxMb, amounts, limits);
+    }
+
+    /** Whether it has ports, cores or devices. */
+    @Internal
+    public boolean hasParts() {
+        return !ports.isEmpty() || !cores.isEmpty() || !devices.isEmpty();
+    }
+
+    /** Whether it has named amounts of its node or of the region. */
+    @Internal
+    public boolean hasAmounts() {
+        return !amounts.isEmpty() || !limits.isEmpty();
+    }
+
+    @Override
+    public String toString() {
+        return "Held[ports=" + ports + ", cores=" + cores + ", devices=" + devices + ", memoryMaxMb=" + memoryMaxMb
+                + (hasAmounts() ? ", amounts=" + amounts.toMap() + ", limits=" + limits.toMap() : "") + "]";
+    }
+
     /** Whether nothing is reserved. */
     public boolean isNone() {
-        return ports.isEmpty() && cores.isEmpty() && devices.isEmpty() && memoryMaxMb == 0;
+        return !hasParts() && memoryMaxMb == 0 && !hasAmounts();
     }
 
     /** Whether it contains a port with this number, on any address. */

@@ -58,7 +58,12 @@ public final class JobState {
         STOPPED("an operator: stopped allocations are not replaced"),
         DEPLOYMENT_FAILED("an operator: its deployment has failed"),
         /** An evaluation would change the job, but an upgrade starts and stops nothing. */
-        EVALUATION("an operator to evaluate it");
+        EVALUATION("an operator to evaluate it"),
+        /** In the queue, until other allocations give back enough of it. */
+        LIMIT("a limit of the region"),
+        /** The queue names them. */
+        DEPENDENCIES("other jobs"),
+        RELEASE("an operator to release it");
 
         private final String description;
 

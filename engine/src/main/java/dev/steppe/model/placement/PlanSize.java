@@ -2,6 +2,7 @@ package dev.steppe.model.placement;
 
 import dev.steppe.base.Internal;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Plan.GroupGoal;
 import java.util.List;
 
@@ -93,11 +94,20 @@ public final class PlanSize {
         return 1 + text(group);
     }
 
+    private static long ofAmounts(NamedAmounts amounts) {
+        long bytes = number(amounts.size());
+        for (int i = 0; i < amounts.size(); i++) {
+            bytes += text(amounts.nameAt(i)) + number(amounts.amountAt(i));
+        }
+        return bytes;
+    }
+
     private static long ofHeld(Held held) {
         long bytes = number(held.ports().size())
                 + number(held.cores().size())
                 + number(held.devices().size())
-                + number(held.memoryMaxMb());
+                + number(held.memoryMaxMb())
+                + (held.hasAmounts() ? 1 + ofAmounts(held.amounts()) + ofAmounts(held.limits()) : 0);
         for (Held.Port port : held.ports()) {
             bytes += text(port.label()) + number(port.number()) + number(port.to()) + text(port.address()) + 1;
         }

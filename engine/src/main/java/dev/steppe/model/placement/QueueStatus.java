@@ -1,6 +1,7 @@
 package dev.steppe.model.placement;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.model.job.Resources;
 import java.util.List;
@@ -33,7 +34,8 @@ public record QueueStatus(long index, List<WaitingJob> jobs, List<Demand> demand
      * @param place among the jobs of its node pool, from 1. Jobs ahead of it that fit nowhere do not delay it
      * @param sinceMs Unix milliseconds at which it began to wait; 0 if the region keeps no times
      * @param allocationCount how many of its allocations found no node
-     * @param waitsFor what nodes lack, such as {@code memory}, or why none is feasible
+     * @param waitsFor what nodes lack, such as {@code memory}, why none is feasible, or the limits and jobs that it
+     *     awaits
      */
     public record WaitingJob(
             JobKey job,
@@ -89,8 +91,15 @@ public record QueueStatus(long index, List<WaitingJob> jobs, List<Demand> demand
      *
      * @param coreCount reserved cores, whose CPU is not part of {@code resources}
      * @param deviceThousandths by the name that the job requests; 1,000 for each whole device
+     * @param amounts named amounts of its node
      */
-    public record Shape(Resources resources, int coreCount, SortedMap<String, Long> deviceThousandths) {
+    public record Shape(
+            Resources resources, int coreCount, SortedMap<String, Long> deviceThousandths, NamedAmounts amounts) {
+        /** Without named amounts. */
+        public Shape(Resources resources, int coreCount, SortedMap<String, Long> deviceThousandths) {
+            this(resources, coreCount, deviceThousandths, NamedAmounts.NONE);
+        }
+
         /** Takes an ordered copy. */
         public Shape {
             deviceThousandths = OrderedCopy.of(deviceThousandths);

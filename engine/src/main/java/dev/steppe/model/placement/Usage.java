@@ -1,5 +1,7 @@
 package dev.steppe.model.placement;
 
+import dev.steppe.base.Internal;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
@@ -18,6 +20,7 @@ import java.util.TreeMap;
  * @param memoryMaxMb memory limits; an allocation with no higher limit, or none at all, counts with its memory
  * @param unboundedCount allocations without a memory limit
  * @param devices thousandths of devices by name, without zeros
+ * @param amounts named amounts of nodes
  */
 public record Usage(
         long cpuMhz,
@@ -25,7 +28,8 @@ public record Usage(
         long memoryMb,
         long memoryMaxMb,
         long unboundedCount,
-        SortedMap<String, Long> devices) {
+        SortedMap<String, Long> devices,
+        NamedAmounts amounts) {
     /** Nothing. */
     public static final Usage NONE = new Usage(0, 0, 0, 0, 0, Collections.emptySortedMap());
 
@@ -35,6 +39,25 @@ public record Usage(
     /** Takes an ordered copy. */
     public Usage {
         devices = OrderedCopy.of(devices);
+    }
+
+    /** Without named amounts. */
+    public Usage(
+            long cpuMhz,
+            long coreCount,
+            long memoryMb,
+            long memoryMaxMb,
+            long unboundedCount,
+            SortedMap<String, Long> devices) {
+        this(cpuMhz, coreCount, memoryMb, memoryMaxMb, unboundedCount, devices, NamedAmounts.NONE);
+    }
+
+    /** The same with other named amounts. */
+    @Internal
+    public Usage with(NamedAmounts other) {
+        return other.equals(amounts)
+                ? this
+                : new Usage(cpuMhz, coreCount, memoryMb, memoryMaxMb, unboundedCount, devices, other);
     }
 
     /** What the allocation uses while it is live. */
@@ -49,7 +72,7 @@ public record Usage(
             long whole = WHOLE_DEVICE * device.instances().size();
             devices.merge(device.group(), device.thousandths() == 0 ? whole : device.thousandths(), Long::sum);
         }
-        return of(resources, held.cores().size(), held.memoryMaxMb(), devices);
+        return of(resources, held.cores().size(), held.memoryMaxMb(), devices).with(held.amounts());
     }
 
     /**
@@ -67,7 +90,7 @@ public record Usage(
                 devices.merge(device.name(), WHOLE_DEVICE * device.count() + device.thousandths(), Long::sum);
             }
         }
-        return of(group.resources(), coreCount, memoryMaxMb, devices);
+        return of(group.resources(), coreCount, memoryMaxMb, devices).with(group.amounts());
     }
 
     /** The same without a higher memory limit. */
@@ -122,7 +145,9 @@ public record Usage(
     }
 
     private boolean isNone() {
-        return (cpuMhz | coreCount | memoryMb | memoryMaxMb | unboundedCount) == 0 && devices.isEmpty();
+        return (cpuMhz | coreCount | memoryMb | memoryMaxMb | unboundedCount) == 0
+                && devices.isEmpty()
+                && amounts.isEmpty();
     }
 
     private Usage plus(Usage other, long factor) {
@@ -137,6 +162,7 @@ public record Usage(
                 memoryMb + other.memoryMb * factor,
                 memoryMaxMb + other.memoryMaxMb * factor,
                 unboundedCount + other.unboundedCount * factor,
-                sums);
+                sums,
+                amounts.plus(other.amounts.times(factor)));
     }
 }

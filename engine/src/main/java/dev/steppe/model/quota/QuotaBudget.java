@@ -1,6 +1,7 @@
 package dev.steppe.model.quota;
 
 import dev.steppe.base.Internal;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
 import java.math.BigDecimal;
@@ -63,11 +64,19 @@ public final class QuotaBudget {
                 claimed.memoryMb(),
                 claimed.memoryMaxMb(),
                 0,
-                claimed.devices());
+                claimed.devices(),
+                claimed.amounts());
         SortedMap<String, Integer> devices = new TreeMap<>(limit.devices());
         devices.keySet().removeIf(name -> !DeviceNames.mayCount(need, name));
-        QuotaLimit shared =
-                new QuotaLimit(limit.cpuMhz(), limit.coreCount(), limit.memoryMb(), limit.memoryMaxMb(), devices);
+        SortedMap<String, Long> amounts = limit.amounts().toMap();
+        amounts.keySet().removeIf(name -> need.amounts().get(name) == 0);
+        QuotaLimit shared = new QuotaLimit(
+                limit.cpuMhz(),
+                limit.coreCount(),
+                limit.memoryMb(),
+                limit.memoryMaxMb(),
+                devices,
+                NamedAmounts.of(amounts));
         return new QuotaBudget(quota, shared, live).shortage(contended) == null;
     }
 
@@ -115,6 +124,17 @@ public final class QuotaBudget {
         if (need.memoryMaxMb() > left(limit.memoryMaxMb(), 1, before.memoryMaxMb(), used.memoryMaxMb())) {
             return exhausted("memory_max", used.memoryMaxMb() + need.memoryMaxMb(), limit.memoryMaxMb());
         }
+        for (int i = 0; i < need.amounts().size(); i++) {
+            String name = need.amounts().nameAt(i);
+            long inUse = used.amounts().get(name);
+            if (need.amounts().amountAt(i)
+                    > left(limit.amounts().get(name), 1, before.amounts().get(name), inUse)) {
+                return exhausted(
+                        name,
+                        inUse + need.amounts().amountAt(i),
+                        limit.amounts().get(name));
+            }
+        }
         return need.devices().isEmpty() ? null : deviceShortage(need);
     }
 
@@ -155,11 +175,11 @@ public final class QuotaBudget {
         return null;
     }
 
-    private static long left(int limit, long unit, long before, long used) {
+    private static long left(long limit, long unit, long before, long used) {
         return limit == QuotaLimit.UNLIMITED ? Long.MAX_VALUE : Math.max(0, Math.max(limit * unit, before) - used);
     }
 
-    private QuotaShortage exhausted(String dimension, Object needed, int limit) {
+    private QuotaShortage exhausted(String dimension, Object needed, long limit) {
         return new QuotaShortage(
                 quota, dimension + " exhausted (" + needed + " needed > " + Math.max(0, limit) + " limit)");
     }

@@ -1,6 +1,8 @@
 package dev.steppe.model.quota;
 
 import dev.steppe.base.Required;
+import dev.steppe.model.job.AmountMeta;
+import dev.steppe.model.job.NamedAmounts;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -13,8 +15,15 @@ import java.util.TreeMap;
  * @param memoryMaxMb the sum of memory limits; an allocation without {@code MemoryMaxMB} counts with its memory
  * @param devices whole devices by {@code type}, {@code vendor/type} or {@code vendor/type/model}; a device counts
  *     against every name that matches it
+ * @param amounts named amounts of nodes; one that is missing is unlimited
  */
-public record QuotaLimit(int cpuMhz, int coreCount, int memoryMb, int memoryMaxMb, SortedMap<String, Integer> devices) {
+public record QuotaLimit(
+        int cpuMhz,
+        int coreCount,
+        int memoryMb,
+        int memoryMaxMb,
+        SortedMap<String, Integer> devices,
+        NamedAmounts amounts) {
     /** Any amount may be used. */
     public static final int UNLIMITED = 0;
 
@@ -44,6 +53,28 @@ public record QuotaLimit(int cpuMhz, int coreCount, int memoryMb, int memoryMaxM
             }
             check("device " + name, count);
         });
+        if (Required.value("QuotaLimit.amounts", amounts).size() > AmountMeta.NAMES_MAX) {
+            throw new IllegalArgumentException("a quota limits at most " + AmountMeta.NAMES_MAX + " named amounts");
+        }
+        for (int i = 0; i < amounts.size(); i++) {
+            AmountMeta.check(amounts.nameAt(i), amounts.amountAt(i) == NONE_ALLOWED ? 0 : amounts.amountAt(i));
+        }
+    }
+
+    /** Without named amounts. */
+    public QuotaLimit(int cpuMhz, int coreCount, int memoryMb, int memoryMaxMb, SortedMap<String, Integer> devices) {
+        this(cpuMhz, coreCount, memoryMb, memoryMaxMb, devices, NamedAmounts.NONE);
+    }
+
+    /** The same with a limit for a named amount. */
+    public QuotaLimit withAmount(String name, long amount) {
+        return new QuotaLimit(
+                cpuMhz,
+                coreCount,
+                memoryMb,
+                memoryMaxMb,
+                devices,
+                amounts.plus(NamedAmounts.of(name, amount - amounts.get(name))));
     }
 
     /** A limit of CPU and memory only. */
@@ -55,7 +86,7 @@ public record QuotaLimit(int cpuMhz, int coreCount, int memoryMb, int memoryMaxM
     public QuotaLimit withDevices(String name, int count) {
         SortedMap<String, Integer> all = new TreeMap<>(devices);
         all.put(name, count);
-        return new QuotaLimit(cpuMhz, coreCount, memoryMb, memoryMaxMb, all);
+        return new QuotaLimit(cpuMhz, coreCount, memoryMb, memoryMaxMb, all, amounts);
     }
 
     private static void check(String dimension, int value) {

@@ -305,7 +305,37 @@ public enum RefusalCode {
             Category.WRONG_STATE,
             "the state of this region takes {size} MiB of its budget of {budget} MiB, which leaves no room for this"
                     + " request: stop or purge jobs, delete variables, or give the servers a larger heap (-Xmx),"
-                    + " beginning with server {member}");
+                    + " beginning with server {member}"),
+
+    // Named amounts, dependencies and moves
+    AMOUNT_UNKNOWN(
+            3,
+            Category.INVALID_JOB,
+            "group {group} of job {job} needs the amount \"{name}\", which no node has; correct the name, or give a"
+                    + " node that amount first"),
+    LIMIT_UNKNOWN(
+            3,
+            Category.INVALID_JOB,
+            "group {group} of job {job} needs the limit \"{name}\", which does not exist; correct the name, or set the"
+                    + " limit first"),
+    LIMIT_IN_USE(3, Category.WRONG_STATE, "allocations hold {held} of the limit \"{name}\"; stop their jobs first"),
+    DEPENDENCY_UNKNOWN(
+            3, Category.INVALID_JOB, "job {job} awaits job {other}, which does not exist; submit that job first"),
+    DEPENDENCY_NEVER_ENDS(
+            3,
+            Category.INVALID_JOB,
+            "job {job} awaits job {other}, which does not run to an end; name a batch job or one of its children"),
+    DEPENDENCY_CYCLE(
+            3, Category.INVALID_JOB, "these jobs would await each other in a cycle: {jobs}; remove a dependency"),
+    JOB_NOT_HOLDABLE(3, Category.WRONG_STATE, "job {job} cannot be held: {reason}"),
+    NOT_ADOPTABLE(3, Category.WRONG_STATE, "{violation}"),
+    MOVES_WAITING(3, Category.WRONG_STATE, "{count} earlier moves are still waiting; wait for them, or cancel them"),
+    NOT_MOVABLE(3, Category.WRONG_STATE, "{name} cannot be moved: {reason}"),
+    NOT_RETRYABLE(3, Category.WRONG_STATE, "allocation {allocation} cannot be retried: {reason}"),
+    REPORT_OF_OTHER_NODE(
+            3,
+            Category.INVALID_REQUEST,
+            "allocation {allocation} is on node {owner}, not on {node}; nothing was reported");
 
     /** What a caller can do about a refusal whose code it does not know. */
     public enum Category {

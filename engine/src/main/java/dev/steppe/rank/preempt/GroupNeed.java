@@ -2,6 +2,7 @@ package dev.steppe.rank.preempt;
 
 import dev.steppe.capacity.GroupResources;
 import dev.steppe.capacity.Occupancy;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.NetworkAsk;
@@ -22,7 +23,7 @@ import java.util.List;
  * {@link #hasParts} decides.
  */
 final class GroupNeed {
-    /** The number of countable measures. */
+    /** The number of countable measures that all groups have; the named amounts of a group follow them. */
     static final int MEASURES = 7;
 
     private static final int CPU = 0;
@@ -56,6 +57,10 @@ final class GroupNeed {
         return request == otherRequest && group.equals(otherGroup);
     }
 
+    int measureCount() {
+        return MEASURES + request.amounts().size();
+    }
+
     /** Whether it needs ports, cores or devices. */
     boolean requestsParts() {
         return !request.isEverywhere();
@@ -64,7 +69,7 @@ final class GroupNeed {
     /** What the node lacks in addition to {@code live}, by measure; 0 or less = enough. */
     long[] lackingOn(Node node, List<Allocation> live) {
         Resources demand = requested.on(node);
-        long[] lacking = new long[MEASURES];
+        long[] lacking = new long[measureCount()];
         lacking[CPU] = (long) demand.cpuMhz() - node.capacity().cpuMhz();
         lacking[MEMORY] = (long) demand.memoryMb() - node.capacity().memoryMb();
         lacking[DISK] = (long) demand.diskMb() - node.capacity().diskMb();
@@ -74,6 +79,14 @@ final class GroupNeed {
             lacking[DISK] += allocation.resources().diskMb();
         }
         lacking[SLOTS] = slotsShort(node, live.size());
+        NamedAmounts need = request.amounts();
+        NamedAmounts all = need.isEmpty() ? need : node.amounts();
+        for (int i = 0; i < need.size(); i++) {
+            lacking[MEASURES + i] = need.amountAt(i) - all.get(need.nameAt(i));
+            for (Allocation allocation : live) {
+                lacking[MEASURES + i] += allocation.held().amounts().get(need.nameAt(i));
+            }
+        }
         if (requestsParts()) {
             Occupancy taken = Occupancy.of(node, live, List.of());
             lacking[CORES] = (long) request.coreCount() - freeCores(node, taken);
@@ -87,8 +100,8 @@ final class GroupNeed {
     }
 
     /**
-     * A lower bound of {@link #lackingOn} that does not read the allocations: it ignores ports and accepts devices of
-     * any model. The next call overwrites the result.
+     * A lower bound of {@link #lackingOn} that does not read the allocations: it ignores ports and named amounts, and
+     * accepts devices of any model. The next call overwrites the result.
      */
     long[] lackingAtLeast(Node node, int freeCpuMhz, int freeMemoryMb, int freeDiskMb, RankedAllocations live) {
         Resources demand = requested.on(node);
@@ -118,7 +131,11 @@ final class GroupNeed {
 
     /** An upper bound for what removing the allocation frees, by measure. */
     long[] freedBy(Allocation allocation) {
-        long[] freed = new long[MEASURES];
+        long[] freed = new long[measureCount()];
+        for (int i = 0; i < request.amounts().size(); i++) {
+            freed[MEASURES + i] =
+                    allocation.held().amounts().get(request.amounts().nameAt(i));
+        }
         for (int measure = 0; measure < MEASURES; measure++) {
             freed[measure] = freedBy(allocation.resources(), allocation.held(), measure);
         }

@@ -98,7 +98,7 @@ final class NodePreemption {
     }
 
     private long[] freedBy(Victim victim) {
-        long[] sum = new long[GroupNeed.MEASURES];
+        long[] sum = new long[need.measureCount()];
         onNode(victim).forEach(member -> add(need.freedBy(member), 1, sum));
         return sum;
     }
@@ -156,11 +156,11 @@ final class NodePreemption {
                 .sorted(Victim.SMALLEST)
                 .toArray(Victim[]::new);
         freed = new long[options.length][];
-        freedAtMost = new long[options.length + 1][GroupNeed.MEASURES];
+        freedAtMost = new long[options.length + 1][need.measureCount()];
         picked = new int[options.length];
         for (int i = options.length - 1; i >= 0; i--) {
             freed[i] = freedBy(options[i]);
-            for (int k = 0; k < GroupNeed.MEASURES; k++) {
+            for (int k = 0; k < need.measureCount(); k++) {
                 freedAtMost[i][k] = Math.max(freed[i][k], freedAtMost[i + 1][k]);
             }
         }

@@ -32,6 +32,16 @@ public final class FitScore {
         return ofPowers(powerOfTen(leftCpuMhz, capacityCpuMhz), powerOfTen(leftMemoryMb, capacityMemoryMb));
     }
 
+    /** What one more dimension adds to the sum for {@link #ofDimensions}; {@code left} below 0 counts as 0. */
+    public static long termOf(long left, long capacity) {
+        return capacity <= 0 || left <= 0 ? ONE : powerAt((long) ((double) left / capacity * (1L << POSITION_BITS)));
+    }
+
+    /** The score over CPU and memory, which have the score {@code ofBoth}, and {@code count} further dimensions. */
+    public static int ofDimensions(int ofBoth, int count, long termSum) {
+        return (int) ((2L * ofBoth + (10 * ONE * count - termSum) / 9_000) / (2 + count));
+    }
+
     /** The score from the results of {@link #powerOfTen} for CPU and memory. */
     static int ofPowers(long ofCpu, long ofMemory) {
         long sum = ofCpu + ofMemory;

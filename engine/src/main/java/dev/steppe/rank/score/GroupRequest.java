@@ -2,11 +2,14 @@ package dev.steppe.rank.score;
 
 import dev.steppe.capacity.MemoryMax;
 import dev.steppe.capacity.Occupancy;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Held;
+import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -29,7 +32,7 @@ public final class GroupRequest {
     private final NetworkAsk network;
     private final DeviceRequests devices;
     private final int coreCount;
-    private final int memoryMaxMb;
+
     private final NodeOffer.Given everywhere;
     private final boolean isEverywhere;
     private final NodeReader reader;
@@ -39,8 +42,17 @@ public final class GroupRequest {
      *
      * @param isOversubscribed whether tasks may use more memory than they request
      * @param mayMixModels whether one request may be met with devices of several models
+     * @param hasAmounts whether named amounts and limits count
      */
-    public record Rules(boolean isOversubscribed, boolean mayMixModels) {}
+    public record Rules(boolean isOversubscribed, boolean mayMixModels, boolean hasAmounts) {
+        /** The rules at the level of {@code view}. */
+        public static Rules in(StateView view, boolean isOversubscribed) {
+            return new Rules(
+                    isOversubscribed,
+                    view.follows(ApplyRule.EXACT_DEVICES),
+                    view.follows(ApplyRule.AMOUNTS_HAVE_NAMES));
+        }
+    }
 
     /** The needs of {@code group}. */
     public GroupRequest(TaskGroup group, Rules rules, NodeReader reader) {
@@ -50,9 +62,21 @@ public final class GroupRequest {
         coreCount = group.tasks().stream()
                 .mapToInt(task -> task.needs().coreCount())
                 .sum();
-        memoryMaxMb = rules.isOversubscribed() ? MemoryMax.of(group) : 0;
+        int memoryMaxMb = rules.isOversubscribed() ? MemoryMax.of(group) : 0;
         isEverywhere = network.ports().isEmpty() && coreCount == 0 && !requestsDevices();
-        everywhere = new NodeOffer.Given(new Held(List.of(), List.of(), List.of(), memoryMaxMb), 0);
+        NamedAmounts amounts = rules.hasAmounts() ? group.amounts() : NamedAmounts.NONE;
+        NamedAmounts limits = rules.hasAmounts() ? group.limits() : NamedAmounts.NONE;
+        everywhere = new NodeOffer.Given(new Held(List.of(), List.of(), List.of(), memoryMaxMb, amounts, limits), 0);
+    }
+
+    /** The named amounts of a node that every offer includes; the caller checks that they are free. */
+    public NamedAmounts amounts() {
+        return everywhere.held().amounts();
+    }
+
+    /** The same for the limits of the region. */
+    public NamedAmounts limits() {
+        return everywhere.held().limits();
     }
 
     /** Whether every node can meet them: no ports, no cores, no devices. */
@@ -102,7 +126,7 @@ public final class GroupRequest {
             return new NodeOffer.Missing("network: " + missing);
         }
         if (!requestsParts()) {
-            return new NodeOffer.Given(new Held(ports, List.of(), List.of(), memoryMaxMb), 0);
+            return new NodeOffer.Given(everywhere.held().withParts(ports, List.of(), List.of()), 0);
         }
         Occupancy taken = occupancy.get();
         DeviceCapacity capacity = requestsDevices() ? DeviceCapacity.of(node, taken) : DeviceCapacity.NOTHING;
@@ -114,7 +138,8 @@ public final class GroupRequest {
             return new NodeOffer.Missing(CORES);
         }
         cores.sort(null);
-        return new NodeOffer.Given(new Held(ports, cores, devices.found(capacity), memoryMaxMb), devices.weight());
+        return new NodeOffer.Given(
+                everywhere.held().withParts(ports, cores, devices.found(capacity)), devices.weight());
     }
 
     /** Whether it needs devices at most: no ports, no cores. */
@@ -126,7 +151,7 @@ public final class GroupRequest {
     public NodeOffer on(DeviceCapacity capacity) {
         return devices.find(capacity)
                 ? new NodeOffer.Given(
-                        new Held(List.of(), List.of(), devices.found(capacity), memoryMaxMb), devices.weight())
+                        everywhere.held().withParts(List.of(), List.of(), devices.found(capacity)), devices.weight())
                 : MISSING_DEVICES;
     }
 

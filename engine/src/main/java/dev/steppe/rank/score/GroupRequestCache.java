@@ -1,6 +1,7 @@
 package dev.steppe.rank.score;
 
 import dev.steppe.capacity.MemoryMax;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
@@ -31,7 +32,13 @@ public final class GroupRequestCache {
     private @Nullable GroupRequest plain;
 
     /** Everything that a {@link GroupRequest} reads of a group. */
-    private record Needs(NetworkAsk network, int memoryMaxMb, List<OfTask> tasks, boolean mayMixModels) {}
+    private record Needs(
+            NetworkAsk network,
+            int memoryMaxMb,
+            List<OfTask> tasks,
+            boolean mayMixModels,
+            NamedAmounts amounts,
+            NamedAmounts limits) {}
 
     private record OfTask(String name, int coreCount, List<DeviceAsk> devices) {}
 
@@ -43,7 +50,9 @@ public final class GroupRequestCache {
     /** The request of {@code group}. */
     public GroupRequest of(TaskGroup group, GroupRequest.Rules rules) {
         int memoryMaxMb = rules.isOversubscribed() ? MemoryMax.of(group) : 0;
-        if (memoryMaxMb == 0 && needsOnlyAmounts(group)) {
+        NamedAmounts amounts = rules.hasAmounts() ? group.amounts() : NamedAmounts.NONE;
+        NamedAmounts limits = rules.hasAmounts() ? group.limits() : NamedAmounts.NONE;
+        if (memoryMaxMb == 0 && amounts.isEmpty() && limits.isEmpty() && needsOnlyAmounts(group)) {
             plain = plain == null ? new GroupRequest(group, rules, reader) : plain;
             return plain;
         }
@@ -52,7 +61,7 @@ public final class GroupRequestCache {
             tasks.add(new OfTask(
                     task.name(), task.needs().coreCount(), task.needs().devices()));
         }
-        Needs needs = new Needs(group.needs().network(), memoryMaxMb, tasks, rules.mayMixModels());
+        Needs needs = new Needs(group.needs().network(), memoryMaxMb, tasks, rules.mayMixModels(), amounts, limits);
         GroupRequest known = latest.get(needs);
         if (known == null) {
             known = new GroupRequest(group, rules, reader);

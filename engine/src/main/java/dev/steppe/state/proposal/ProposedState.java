@@ -1,7 +1,9 @@
 package dev.steppe.state.proposal;
 
+import dev.steppe.base.Internal;
 import dev.steppe.base.Invariant;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -198,6 +200,19 @@ public final class ProposedState implements ProposedRows {
         }
         placed.addHeldOn(nodeOrdinal, all);
         return all;
+    }
+
+    /** The named amounts of the node that the allocations of {@link #liveOn} leave. */
+    @Internal
+    public NamedAmounts freeAmounts(int nodeOrdinal) {
+        if (!isChangedOn(nodeOrdinal)) {
+            return view.freeAmounts(nodeOrdinal);
+        }
+        NamedAmounts free = view.amountsOf(nodeOrdinal);
+        for (Held held : heldOn(nodeOrdinal)) {
+            free = free.minus(held.amounts());
+        }
+        return free;
     }
 
     /** False if no allocation of {@link #liveOn} or {@link #shuttingDownOn} holds this port number on any address. */

@@ -1,6 +1,7 @@
 package dev.steppe.state.table;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeNetwork;
@@ -195,6 +196,11 @@ public final class AllocationDraft {
         }
         put(AllocationShape.HAS_PORT_COLUMNS, hasColumns);
         return this;
+    }
+
+    /** See {@link Held#amounts()}. */
+    public NamedAmounts amounts() {
+        return held.amounts();
     }
 
     /** Refers to the node's own string for the address of its ports, so that rows keep no copy of it. */

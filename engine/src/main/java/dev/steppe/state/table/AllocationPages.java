@@ -1,6 +1,7 @@
 package dev.steppe.state.table;
 
 import dev.steppe.base.Invariant;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.PlaceColumns;
@@ -28,6 +29,7 @@ public final class AllocationPages {
     private long hashSum;
     private long shapesBytes;
     private long originChangeCount;
+    private NamedAmounts limitUsage = NamedAmounts.NONE;
     private long lastTerm;
     private long lastSequence;
 
@@ -39,6 +41,11 @@ public final class AllocationPages {
     /** How often a row was replaced by one of another origin. */
     public long originChangeCount() {
         return originChangeCount;
+    }
+
+    /** What the rows that have not ended on their clients hold of the region's limits. */
+    public NamedAmounts limitUsage() {
+        return limitUsage;
     }
 
     /** Sum of the hashes of all rows, modulo 2^64. */
@@ -125,13 +132,23 @@ public final class AllocationPages {
         table.remove(ordinal);
     }
 
+    private static boolean holdsLimits(AllocationShape shape) {
+        return !shape.held.limits().isEmpty() && !shape.status.client().isTerminal();
+    }
+
     private void retain(AllocationShape shape) {
+        if (holdsLimits(shape)) {
+            limitUsage = limitUsage.plus(shape.held.limits());
+        }
         if (shape.rowCount++ == 0) {
             shapesBytes += RowSize.of(shape);
         }
     }
 
     private void release(AllocationShape shape) {
+        if (holdsLimits(shape)) {
+            limitUsage = limitUsage.minus(shape.held.limits());
+        }
         if (--shape.rowCount == 0) {
             shapesBytes -= RowSize.of(shape);
         }

@@ -136,7 +136,7 @@ public class AllocationRow extends RowCursor<AllocationShape> {
             int to = port.to() == AllocationShape.TO_SAME_NUMBER ? number : port.to();
             ports[i] = new Held.Port(port.label(), number, to, text(ADDRESS), port.shared());
         }
-        return new Held(List.of(ports), shared.cores(), shared.devices(), shared.memoryMaxMb());
+        return shared.withParts(List.of(ports), shared.cores(), shared.devices());
     }
 
     /** Whether it holds a port with this number, on any address. Allocates nothing. */
@@ -222,7 +222,9 @@ public class AllocationRow extends RowCursor<AllocationShape> {
         Allocation.Status status = status();
         return status.desired() != Allocation.DesiredStatus.RUN
                 && !status.client().isTerminal()
-                && (status.client() != Allocation.ClientStatus.PENDING || hasTasks());
+                && (status.client() != Allocation.ClientStatus.PENDING
+                        || hasTasks()
+                        || !object().held.limits().isEmpty());
     }
 
     public final Allocation record() {

@@ -108,13 +108,15 @@ public final class AllocationShape {
         for (Held.Port port : all.ports()) {
             ports.add(new Held.Port(port.label(), 0, sharedTo(port), "", port.shared()));
         }
-        return new Held(ports, all.cores(), all.devices(), all.memoryMaxMb());
+        return all.withParts(ports, all.cores(), all.devices());
     }
 
     /** Whether {@code shared} is {@code all} without its columns. Allocates nothing. */
     static boolean areAlike(Held shared, Held all) {
         boolean areAlike = shared.ports().size() == all.ports().size()
                 && shared.memoryMaxMb() == all.memoryMaxMb()
+                && shared.amounts().equals(all.amounts())
+                && shared.limits().equals(all.limits())
                 && areEqual(shared.cores(), all.cores())
                 && areEqual(shared.devices(), all.devices());
         for (int i = 0; areAlike && i < all.ports().size(); i++) {

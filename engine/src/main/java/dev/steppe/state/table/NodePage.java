@@ -2,6 +2,7 @@ package dev.steppe.state.table;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.capacity.CapacityArithmetic;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.state.page.OrdinalRun;
@@ -39,6 +40,10 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     private OrdinalRun @Nullable [] shuttingDown;
 
     private int shuttingDownCount;
+    /** For each node its named amounts, and what is free of them; null as long as no node of this page has any. */
+    private NamedAmounts @Nullable [] named;
+
+    private boolean isNamedShared;
     private NodeOffers offers;
     private boolean areOffersShared;
 
@@ -61,6 +66,8 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         shuttingDownCount = from.shuttingDownCount;
         shuttingDown = from.shuttingDown == null || shuttingDownCount == 0 ? null : from.shuttingDown.clone();
         offers = from.offers;
+        named = from.named;
+        isNamedShared = true;
         areOffersShared = true;
     }
 
@@ -225,6 +232,8 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
                 CapacityArithmetic.resize(freeDiskMb(place), own.capacityDiskMb[place], capacity.diskMb()),
                 live(place));
         own.put(place, row, newClass, hash);
+        NamedAmounts all = row.node().amounts();
+        setAmounts(place, all, freeAmounts(place).minus(amounts(place)).plus(all));
     }
 
     /**
@@ -238,6 +247,7 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
                 from.freeDiskMb(fromPlace),
                 from.live(fromPlace));
         moveShuttingDown(from.shuttingDown(fromPlace), place);
+        setAmounts(place, from.amounts(fromPlace), from.freeAmounts(fromPlace));
         ownOffers().put(place, row, from.offers.nodeClass[fromPlace], hash);
     }
 
@@ -245,6 +255,7 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
     void clear(int place) {
         setUsage(place, 0, 0, 0, OrdinalRun.EMPTY);
         moveShuttingDown(OrdinalRun.EMPTY, place);
+        setAmounts(place, NamedAmounts.NONE, NamedAmounts.NONE);
         ownOffers().clear(place);
     }
 
@@ -252,6 +263,32 @@ public final class NodePage extends Page<NodePage> implements NodeColumns.Page {
         if (run.rowCount() > 0 || shuttingDown(place).rowCount() > 0) {
             setShuttingDown(place, run);
         }
+    }
+
+    /** The named amounts that the node has for allocations. */
+    public NamedAmounts amounts(int place) {
+        return named == null ? NamedAmounts.NONE : named[2 * place];
+    }
+
+    /** The same less those of its live allocations. */
+    public NamedAmounts freeAmounts(int place) {
+        return named == null ? NamedAmounts.NONE : named[2 * place + 1];
+    }
+
+    void setAmounts(int place, NamedAmounts all, NamedAmounts unused) {
+        if (all.equals(amounts(place)) && unused.equals(freeAmounts(place))) {
+            return;
+        }
+        if (named == null) {
+            named = new NamedAmounts[2 * ROWS];
+            Arrays.fill(named, NamedAmounts.NONE);
+        } else if (isNamedShared) {
+            named = named.clone();
+            noteCopied(2 * ROWS * Integer.BYTES);
+        }
+        isNamedShared = false;
+        named[2 * place] = all;
+        named[2 * place + 1] = unused;
     }
 
     private NodeOffers ownOffers() {

@@ -1,6 +1,7 @@
 package dev.steppe.state.table;
 
 import dev.steppe.base.Invariant;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Drains;
 import dev.steppe.model.node.Node;
@@ -205,6 +206,15 @@ public final class NodeTable {
      */
     public void takeAgain(int ordinal, Resources amount, int allocation) {
         page(ordinal).takeAgain(Page.placeOf(ordinal), amount, allocation);
+    }
+
+    /** Reserves named amounts for each of {@code count} live allocations; -1 releases those of one. */
+    public void takeAmounts(int ordinal, NamedAmounts amounts, int count) {
+        if (!amounts.isEmpty()) {
+            NodePage page = page(ordinal);
+            int place = Page.placeOf(ordinal);
+            page.setAmounts(place, page.amounts(place), page.freeAmounts(place).minus(amounts.times(count)));
+        }
     }
 
     /** Releases the resources of an allocation that has ended. */

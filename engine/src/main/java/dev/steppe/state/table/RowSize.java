@@ -36,10 +36,15 @@ public final class RowSize {
         History history = shape.history;
         int recordCount = held.ports().size()
                 + held.devices().size()
+                + (held.hasAmounts() ? 1 : 0)
                 + history.tracker().attempts().size();
         return SHAPE_BYTES
                 + (long) RECORD_BYTES * (recordCount == 0 ? 0 : recordCount + 1)
-                + (long) ITEM_BYTES * (held.cores().size() + history.states().size());
+                + (long) ITEM_BYTES
+                        * (held.cores().size()
+                                + held.amounts().size()
+                                + held.limits().size()
+                                + history.states().size());
     }
 
     /** The row with this object; see {@link EvaluationRow}. */

@@ -83,7 +83,7 @@ final class FragmentTermTest {
     private FragmentTerm termOf(FragmentPolicy policy, TaskGroup group) {
         GroupRequestCache ofPolicy =
                 shares.computeIfAbsent(policy, unused -> new GroupRequestCache(new PlainReading()));
-        return policy.of(group.resources(), ofPolicy.of(group, new GroupRequest.Rules(false, true)));
+        return policy.of(group.resources(), ofPolicy.of(group, new GroupRequest.Rules(false, true, true)));
     }
 
     private static void change(DeviceRegion region, SplittableRandom random) {

@@ -142,7 +142,8 @@ final class Neighbourhood implements Neighbours {
     }
 
     private static GroupNeed need(TaskGroup group) {
-        return new GroupNeed(group, new GroupRequest(group, new GroupRequest.Rules(false, true), READING), READING);
+        return new GroupNeed(
+                group, new GroupRequest(group, new GroupRequest.Rules(false, true, true), READING), READING);
     }
 
     @Override

@@ -374,6 +374,8 @@ public final class ClientSession implements Agent, ClientListener {
             Run run = runs.get(id);
             if (run != null) {
                 stop(client, id, run);
+            } else {
+                isComparisonWanted = true; // Stopped before this client heard of it; its end may be awaited.
             }
         }
     }

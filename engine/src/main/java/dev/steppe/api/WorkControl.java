@@ -1,0 +1,117 @@
+package dev.steppe.api;
+
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Assignment;
+import dev.steppe.model.placement.Move;
+import dev.steppe.model.placement.MovePlan;
+import dev.steppe.model.placement.Progress;
+import dev.steppe.model.placement.RebalanceGoal;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The part of an {@link Engine} that follows and steers work which was submitted: its progress, single allocations,
+ * limits of the region, adoption and rebalancing. An implementation that was built before a method existed throws
+ * {@link UnsupportedOperationException}.
+ */
+public interface WorkControl {
+    /**
+     * The job's progress once its {@linkplain Progress#outcome() outcome} is decided. Call it after the submission was
+     * accepted. Completes exceptionally with {@code NoSuchElementException} if the job does not exist or is purged, and
+     * with {@code CancellationException} if the engine closes first.
+     */
+    default CompletableFuture<Progress> finished(JobKey job) {
+        throw notSupported();
+    }
+
+    /**
+     * Replaces one allocation that has failed, or that a drain has ended, now and whatever its reschedule policy says.
+     */
+    default CompletableFuture<EngineAnswer> retry(AllocationId allocation) {
+        throw notSupported();
+    }
+
+    /**
+     * Stops a live allocation now, and places its successor on the best other node; refused if there is none. Plans on
+     * the calling thread, like {@link Engine#explain}.
+     */
+    default CompletableFuture<EngineAnswer> move(AllocationId allocation) {
+        return move(allocation, "");
+    }
+
+    /** The same to this node. */
+    default CompletableFuture<EngineAnswer> move(AllocationId allocation, String toNodeId) {
+        throw notSupported();
+    }
+
+    /**
+     * Lets a service or batch job start no allocation until its {@link #release}, in any version. What runs goes on.
+     */
+    default CompletableFuture<EngineAnswer> hold(JobKey job) {
+        throw notSupported();
+    }
+
+    /** Ends a {@link #hold}. The job has kept its place in the queue. */
+    default CompletableFuture<EngineAnswer> release(JobKey job) {
+        throw notSupported();
+    }
+
+    /**
+     * Removes a node. Allocations that it still has are lost, as after {@link Engine#down}; drain it first to let them
+     * end. Refused, with the node down, while an allocation waits for it to reconnect.
+     */
+    default CompletableFuture<EngineAnswer> removeNode(String nodeId) {
+        throw notSupported();
+    }
+
+    /**
+     * Sets a limit of the whole region, such as a number of licences ({@code engine/docs/jobs/amounts.md}). A lower
+     * limit stops nothing that runs.
+     *
+     * @param amount 0 to {@link dev.steppe.model.job.NamedAmounts#MAX}
+     */
+    default CompletableFuture<EngineAnswer> putLimit(String name, long amount) {
+        throw notSupported();
+    }
+
+    /** Deletes a limit; jobs that name it then wait. Refused while an allocation holds some of it. */
+    default CompletableFuture<EngineAnswer> deleteLimit(String name) {
+        throw notSupported();
+    }
+
+    /**
+     * Creates jobs whose allocations run already on registered nodes, and count as healthy. If any of them does not
+     * fit, none is adopted. They are committed in groups: after {@code Busy} or {@code Unknown}, send the same list
+     * again.
+     */
+    default CompletableFuture<EngineAnswer> adopt(List<Assignment> running) {
+        throw notSupported();
+    }
+
+    /**
+     * Plans at most {@code movesMax} moves towards the goal, without any effect, like {@link Engine#explain}. Completes
+     * exceptionally with {@code IllegalArgumentException} if the goal names an unknown amount or an invalid job.
+     */
+    default CompletableFuture<MovePlan> planMoves(RebalanceGoal goal, int movesMax) {
+        throw notSupported();
+    }
+
+    /**
+     * Carries out up to 10,000 moves in order, within the {@code migrate} limits of their groups, whichever server
+     * leads ({@code engine/docs/operate/rebalancing.md}). The answer comes when they are stored;
+     * {@link EngineView#moves()} shows how far they are. Refused while earlier moves are waiting.
+     */
+    default CompletableFuture<EngineAnswer> rebalance(List<Move> moves) {
+        throw notSupported();
+    }
+
+    /** Gives up the moves that have not begun. */
+    default CompletableFuture<EngineAnswer> cancelMoves() {
+        throw notSupported();
+    }
+
+    private static UnsupportedOperationException notSupported() {
+        return new UnsupportedOperationException(Engine.NOT_SUPPORTED);
+    }
+}

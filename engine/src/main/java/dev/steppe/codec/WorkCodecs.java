@@ -1,0 +1,60 @@
+package dev.steppe.codec;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.AdoptJobs;
+import dev.steppe.command.Command.ChangeMoves;
+import dev.steppe.model.job.JobKey;
+import java.util.List;
+
+/** Codecs of the commands that hold, adopt and move work. */
+final class WorkCodecs {
+    static final ValueCodec<Command.HoldJob> HOLD = ValueCodec.of(
+            (command, out) -> {
+                BasicCodecs.JOB_KEY.put(command.job(), out);
+                out.flag(command.isHeld());
+            },
+            in -> new Command.HoldJob(BasicCodecs.JOB_KEY.take(in), in.flag()));
+
+    private static final ValueCodec<List<JobKey>> KEYS = BasicCodecs.JOB_KEY.rows();
+
+    static final ValueCodec<Command.SettleDependencies> SETTLE = ValueCodec.of(
+            (command, out) -> KEYS.put(command.jobs(), out), in -> new Command.SettleDependencies(KEYS.take(in)));
+
+    private static final ValueCodec<List<AdoptJobs.Running>> RUNNING = ValueCodec.<AdoptJobs.Running>of(
+                    (row, out) -> PlacementCodecs.HELD.put(
+                            row.held(), out.text(row.group()).var(row.ordinal()).text(row.nodeId())),
+                    in -> new AdoptJobs.Running(in.text(), in.number(), in.text(), PlacementCodecs.HELD.take(in)))
+            .rows();
+
+    private static final ValueCodec<List<AdoptJobs.Adopted>> ADOPTED = ValueCodec.<AdoptJobs.Adopted>of(
+                    (job, out) -> {
+                        JobCodecs.JOB.put(job.job(), out);
+                        RUNNING.put(job.allocations(), out);
+                    },
+                    in -> new AdoptJobs.Adopted(JobCodecs.JOB.take(in), RUNNING.take(in)))
+            .rows();
+
+    static final ValueCodec<AdoptJobs> ADOPT = ValueCodec.of(
+            (command, out) -> {
+                ADOPTED.put(command.jobs(), out);
+                out.var(command.submitTimeMs());
+            },
+            in -> new AdoptJobs(ADOPTED.take(in), in.var()));
+
+    private static final ValueCodec<List<ChangeMoves.Change>> CHANGES = ValueCodec.<ChangeMoves.Change>of(
+                    (change, out) -> {
+                        BasicCodecs.ALLOCATION_ID.put(change.id(), out);
+                        out.text(change.text());
+                    },
+                    in -> new ChangeMoves.Change(BasicCodecs.ALLOCATION_ID.take(in), in.text()))
+            .rows();
+
+    static final ValueCodec<ChangeMoves> MOVES = ValueCodec.of(
+            (command, out) -> {
+                EnumCodec.MOVE_OPERATION.put(command.operation(), out);
+                CHANGES.put(command.changes(), out);
+            },
+            in -> new ChangeMoves(EnumCodec.MOVE_OPERATION.take(in), CHANGES.take(in)));
+
+    private WorkCodecs() {}
+}

@@ -1,0 +1,33 @@
+package dev.steppe.feasible;
+
+import dev.steppe.base.Api;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Assignment;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A check that also sees what else runs on the node. It is asked only for the allocation that arrives, so a rule that
+ * keeps two jobs apart must refuse each beside the other.
+ *
+ * <p>Apply cannot repeat it. An engine that has one therefore makes one plan at a time, on one planner.
+ */
+@FunctionalInterface
+@Api
+public interface NeighbourCheck extends FeasibilityCheck {
+    /**
+     * Why the node cannot run one more allocation of the group; null if it can.
+     *
+     * @param neighbours the live allocations of the node, with those that the plan has placed and without those that it
+     *     stops
+     */
+    @Nullable
+    String refusal(Node node, Job job, TaskGroup group, List<Assignment> neighbours);
+
+    @Override
+    default @Nullable String refusal(Node node, Job job, TaskGroup group) {
+        return null;
+    }
+}

@@ -1,0 +1,48 @@
+package dev.steppe.feasible;
+
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Assignment;
+import dev.steppe.state.VerifyView;
+import dev.steppe.state.proposal.ProposedRows;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the {@link NeighbourCheck}s for one group. Immutable. */
+record NeighbourRules(List<NeighbourCheck> checks, Job job, TaskGroup group) {
+    /** The first reason against the node under {@code rows}; null if there is none. */
+    @Nullable
+    String refusal(NodeRow node, ProposedRows rows) {
+        List<Assignment> neighbours = rows.liveOn(node.ordinal()).stream()
+                .flatMap(live -> described(live, rows.view()))
+                .toList();
+        for (NeighbourCheck check : checks) {
+            try {
+                String reason = check.refusal(node.node(), job, group, neighbours);
+                if (reason != null) {
+                    return reason;
+                }
+            } catch (RuntimeException e) {
+                return "feasibility check " + check.getClass().getName() + " threw " + e;
+            }
+        }
+        return null;
+    }
+
+    /** Nothing for an allocation of a purged job, which is about to be stopped. The job of a dry run is not stored. */
+    private Stream<Assignment> described(Allocation live, VerifyView view) {
+        Allocation.Slot slot = live.slot();
+        JobVersion version = view.jobVersion(
+                slot.job(), live.origin().jobCreateIndex(), live.origin().jobVersion());
+        version = version == null && !slot.job().equals(job.key()) ? view.job(slot.job()) : version;
+        Job spec = version == null ? job : version.spec();
+        return spec.key().equals(slot.job()) && spec.group(slot.group()).isPresent()
+                ? Stream.of(Assignment.of(spec, slot.group(), slot.ordinal(), live.nodeId())
+                        .withHeld(live.held()))
+                : Stream.empty();
+    }
+}

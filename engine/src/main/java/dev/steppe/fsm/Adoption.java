@@ -1,0 +1,196 @@
+package dev.steppe.fsm;
+
+import dev.steppe.capacity.GroupResources;
+import dev.steppe.capacity.NodeLoad;
+import dev.steppe.capacity.Occupancy;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.AdoptJobs.Adopted;
+import dev.steppe.command.Command.AdoptJobs.Running;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.ValidJobs;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Held;
+import dev.steppe.model.placement.History;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateReads;
+import dev.steppe.state.StateTx;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores work that runs already ({@code engine/docs/embed/planning.md#adopt-running-work}). It must fit its nodes and
+ * the region's limits; it may break its constraints, which a rebalancing repairs. An instance checks one request.
+ */
+public final class Adoption {
+    private static final Allocation.Status RUNNING = Allocation.Status.of(
+            Allocation.DesiredStatus.RUN, Allocation.ClientStatus.RUNNING, Allocation.Health.HEALTHY, "");
+
+    private final StateReads state;
+    private final ValidJobs valid = new ValidJobs();
+    private final Set<JobKey> keys = new HashSet<>(); // look-up only
+    private final Map<Integer, NodeLoad> loads = new HashMap<>(); // look-up only
+    private final Map<Integer, Occupancy> occupancies = new HashMap<>(); // look-up only
+    private NamedAmounts ofLimits = NamedAmounts.NONE;
+
+    private Adoption(StateReads state) {
+        this.state = state;
+    }
+
+    static CommandOutcome apply(EntryTx entry, Command.AdoptJobs command) {
+        Refusal refusal = command.jobs().size() > EntryTx.IDS_MAX
+                ? Refusal.of(RefusalCode.TOO_MANY_ROWS, command.jobs().size(), "jobs", EntryTx.IDS_MAX)
+                : check(entry.state(), command.jobs());
+        if (refusal != null) {
+            return entry.refused(refusal);
+        }
+        for (Adopted adopted : command.jobs()) {
+            Job job = adopted.job();
+            long version = entry.nextVersion(job.key());
+            JobVersion row = JobRows.submittedAt(
+                            JobRows.next(null, job, version, version, entry.specHash(job), entry.index()),
+                            command.submitTimeMs())
+                    .withStable(job.hasDeployments(), entry.index());
+            entry.state().putJob(row); // It runs, so it awaits no dependency.
+            entry.createEvaluation(row, Evaluation.Trigger.JOB_REGISTER, 0, 0);
+            store(entry.state(), row, adopted.allocations(), entry.term(), entry.index(), entry.nowMs());
+        }
+        return entry.done();
+    }
+
+    /**
+     * Stores allocations of {@code job} that fit. Their ids continue the rows of the last plan, below those of the
+     * next.
+     */
+    public static void store(StateTx state, JobVersion job, List<Running> rows, long term, long index, long nowMs) {
+        AllocationId last = state.lastAllocationId();
+        long sequence = last == null || last.term() < term ? 0 : last.sequence();
+        Allocation.Origin origin = new Allocation.Origin(job.indexes().createIndex(), job.version(), 0);
+        History history =
+                History.NONE.toBuilder().createTimeMs(nowMs).modifyTimeMs(nowMs).build();
+        for (Running row : rows) {
+            Node node = Objects.requireNonNull(state.node(row.nodeId())).node();
+            TaskGroup group = job.spec().group(row.group()).orElseThrow();
+            state.putAllocation(new Allocation(
+                    new AllocationId(term, ++sequence),
+                    new Allocation.Slot(job.key(), group.name(), row.ordinal()),
+                    node.id(),
+                    origin,
+                    GroupResources.of(group).on(node),
+                    null,
+                    0,
+                    RUNNING,
+                    index,
+                    index,
+                    row.held(),
+                    history));
+        }
+        state.putPlacementIndex(job.key(), index);
+    }
+
+    /** Why the jobs cannot all be adopted; null if they can. */
+    public static @Nullable Refusal check(StateReads state, List<Adopted> jobs) {
+        Adoption adoption = new Adoption(state);
+        for (Adopted job : jobs) {
+            Refusal refusal = adoption.ofJob(job.job());
+            refusal = refusal == null ? adoption.ofRows(job) : refusal;
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        NamedAmounts free = RegionLimits.freeFor(adoption.ofLimits, state);
+        String name = free.firstShortOf(adoption.ofLimits);
+        return name == null
+                ? null
+                : refusal("the running work holds " + adoption.ofLimits.get(name) + " of the limit " + name
+                        + ", of which " + Math.max(0, free.get(name)) + " are free; raise the limit");
+    }
+
+    private @Nullable Refusal ofJob(Job job) {
+        JobKey key = job.key();
+        if (!keys.add(key) || state.job(key) != null || state.staged(key) != null || state.isUnderWay(key)) {
+            return refusal(
+                    "job " + key + " exists already; adopt all of its running work at once, before submitting it");
+        } else if (job.lineage().isParent() || job.multiregion() != null) {
+            return refusal(
+                    "job " + key + " is periodic, parameterized or of several regions; only other jobs can be adopted");
+        }
+        Refusal refusal = JobCommands.violation(state, job, valid);
+        return refusal != null ? refusal : Admission.check(state, job, Admission.Request.SUBMIT);
+    }
+
+    private @Nullable Refusal ofRows(Adopted adopted) {
+        Job job = adopted.job();
+        Set<List<Object>> names = new HashSet<>(); // look-up only
+        for (Running row : adopted.allocations()) {
+            boolean isNew =
+                    names.add(List.of(row.group(), row.ordinal(), job.type().isOnEveryNode() ? row.nodeId() : ""));
+            String violation = isNew ? ofRow(job, row) : "is listed twice; list it once";
+            if (violation != null) {
+                return refusal(new Allocation.Slot(job.key(), row.group(), row.ordinal()).name() + " " + violation);
+            }
+        }
+        return null;
+    }
+
+    private @Nullable String ofRow(Job job, Running row) {
+        TaskGroup group = job.group(row.group()).orElse(null);
+        NodeRow node = state.node(row.nodeId());
+        Held held = row.held();
+        if (group == null
+                || row.ordinal() < 0
+                || row.ordinal() >= group.count()
+                || !held.amounts().equals(group.amounts())
+                || !held.limits().equals(group.limits())) {
+            return "is not what its job wants; correct its group or its ordinal";
+        } else if (node == null) {
+            return "runs on node " + row.nodeId() + ", which is unknown; add the node, or leave the work out";
+        }
+        ofLimits = ofLimits.plus(held.limits());
+        String lack = loads.computeIfAbsent(node.ordinal(), this::loadOf)
+                .take(GroupResources.of(group).on(node.node()), held);
+        if (lack == null && held.hasParts()) {
+            Occupancy taken = occupancies.computeIfAbsent(
+                    node.ordinal(),
+                    ordinal ->
+                            Occupancy.of(node.node(), state.liveAllocationsOn(ordinal), state.shuttingDownOn(ordinal)));
+            String conflict = taken.conflict(held);
+            lack = conflict == null ? null : conflict + " is not free";
+            taken.take(held);
+        }
+        return lack == null ? null : misfit(row.nodeId(), lack);
+    }
+
+    /** What follows the name of running work that lacks something on its node. */
+    public static String misfit(String nodeId, String lack) {
+        return "does not fit on node " + nodeId + ": " + lack + "; correct the node or the job, or leave the work out";
+    }
+
+    private NodeLoad loadOf(int ordinal) {
+        NodeLoad load = new NodeLoad(state.nodeAt(ordinal).node());
+        for (AllocationCursor live = state.liveCursorOn(ordinal); live.next(); ) {
+            load.add(live.resources(), live.held());
+        }
+        return load;
+    }
+
+    private static Refusal refusal(String violation) {
+        return Refusal.of(RefusalCode.NOT_ADOPTABLE, violation);
+    }
+}

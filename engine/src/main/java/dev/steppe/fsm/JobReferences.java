@@ -1,0 +1,102 @@
+package dev.steppe.fsm;
+
+import dev.steppe.keyvalue.JobGate;
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.AmountMeta;
+import dev.steppe.model.job.Dependency;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.SchedulingMeta;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.StateReads;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that the amounts, limits and jobs which a job names exist, and that it closes no cycle. Stateless, any thread.
+ */
+public final class JobReferences {
+    private static final int NAMED_MAX = 20;
+
+    private JobReferences() {}
+
+    /** Why the region does not accept {@code job}; null if it does. */
+    public static @Nullable Refusal check(StateReads state, Job job) {
+        if (!SchedulingMeta.isUsedBy(job) || !state.follows(ApplyRule.AMOUNTS_HAVE_NAMES)) {
+            return null;
+        }
+        for (TaskGroup group : job.groups()) {
+            for (String name : group.amounts().toMap().keySet()) {
+                if (!isKnownAmount(state, job, name)) {
+                    return Refusal.of(RefusalCode.AMOUNT_UNKNOWN, group.name(), job.key(), name);
+                }
+            }
+            for (String name : group.limits().toMap().keySet()) {
+                if (RegionLimits.TABLE.stored(state, name) == null) {
+                    return Refusal.of(RefusalCode.LIMIT_UNKNOWN, group.name(), job.key(), name);
+                }
+            }
+        }
+        return JobGate.isRenewedBy(state, job) ? checkDependencies(state, job) : null;
+    }
+
+    /** As with pools, a region without nodes may still get any amount, and a job keeps those that it has. */
+    private static boolean isKnownAmount(StateReads state, Job job, String name) {
+        JobVersion current = state.job(job.key());
+        String key = AmountMeta.OF_NODE.keyOf(name);
+        return state.nodeCount() == 0
+                || (current != null
+                        && current.spec().groups().stream()
+                                .anyMatch(group -> group.amounts().get(name) > 0))
+                || IntStream.range(0, state.nodeCount())
+                        .anyMatch(node -> state.amountsOf(node).get(name) > 0)
+                || IntStream.range(0, state.nodeCount())
+                        .anyMatch(node -> state.nodeAt(node).node().meta().containsKey(key));
+    }
+
+    private static @Nullable Refusal checkDependencies(StateReads state, Job job) {
+        for (String id : Dependency.allOf(job)) {
+            JobKey key = new JobKey(job.key().namespace(), id);
+            JobVersion other = state.job(key);
+            if (other == null) {
+                return Refusal.of(RefusalCode.DEPENDENCY_UNKNOWN, job.key(), key);
+            } else if (!other.spec().type().runsToCompletion()
+                    || other.spec().lineage().isParent()) {
+                return Refusal.of(RefusalCode.DEPENDENCY_NEVER_ENDS, job.key(), key);
+            }
+        }
+        return state.job(job.key()) == null ? null : checkCycle(state, job); // No job awaits a new one.
+    }
+
+    private static @Nullable Refusal checkCycle(StateReads state, Job job) {
+        String own = job.key().id();
+        Map<String, String> awaitedBy = new HashMap<>(); // look-up only
+        ArrayDeque<Job> open = new ArrayDeque<>(List.of(job));
+        while (!open.isEmpty() && !awaitedBy.containsKey(own)) {
+            Job next = open.removeFirst();
+            for (String id : Dependency.allOf(next)) {
+                JobVersion other = state.job(new JobKey(job.key().namespace(), id));
+                if (other != null && awaitedBy.putIfAbsent(id, next.key().id()) == null) {
+                    open.add(other.spec());
+                }
+            }
+        }
+        ArrayDeque<String> cycle = new ArrayDeque<>();
+        for (String id = awaitedBy.get(own); id != null; id = id.equals(own) ? null : awaitedBy.get(id)) {
+            cycle.addFirst(id);
+        }
+        String path = cycle.stream().limit(NAMED_MAX).collect(Collectors.joining(" -> "))
+                + (cycle.size() > NAMED_MAX ? " -> ... -> " : " -> ")
+                + own;
+        return cycle.isEmpty() ? null : Refusal.of(RefusalCode.DEPENDENCY_CYCLE, path);
+    }
+}

@@ -1,0 +1,52 @@
+package dev.steppe.model.placement;
+
+import dev.steppe.base.Internal;
+import java.util.Locale;
+
+/** How far an engine has carried out a move ({@code engine/docs/operate/rebalancing.md}). Immutable. */
+public final class MoveStatus {
+    private final Move move;
+    private final State state;
+    private final String reason;
+
+    /** Later releases may add constants. */
+    public enum State {
+        /** For its turn, or until its group can spare the allocation. */
+        WAITING,
+        /** The allocation was told to leave, and its successor has not started yet. */
+        MOVING,
+        DONE,
+        /** It was canceled, or was no longer valid when its turn came. */
+        SKIPPED
+    }
+
+    @Internal
+    public MoveStatus(Move move, State state, String reason) {
+        this.move = move;
+        this.state = state;
+        this.reason = reason;
+    }
+
+    public Move move() {
+        return move;
+    }
+
+    public State state() {
+        return state;
+    }
+
+    /** Whether nothing more happens for it. */
+    public boolean isOver() {
+        return state == State.DONE || state == State.SKIPPED;
+    }
+
+    /** Why it was skipped, or that its successor went to another node; otherwise empty. */
+    public String reason() {
+        return reason;
+    }
+
+    @Override
+    public String toString() {
+        return move + " (" + state.name().toLowerCase(Locale.ROOT) + (reason.isEmpty() ? "" : ": " + reason) + ")";
+    }
+}

@@ -1,0 +1,38 @@
+package dev.steppe.model.quota;
+
+import dev.steppe.base.Internal;
+
+/** A limit of the whole region, and its use ({@code engine/docs/jobs/amounts.md#limits-of-the-region}). Immutable. */
+public final class LimitStatus {
+    private final String name;
+    private final long amount;
+    private final long held;
+
+    @Internal
+    public LimitStatus(String name, long amount, long held) {
+        this.name = name;
+        this.amount = amount;
+        this.held = held;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /** The most that allocations may use at a time. */
+    public long amount() {
+        return amount;
+    }
+
+    /**
+     * What allocations hold. More than the amount after that was lowered, or while a successor awaits its predecessor.
+     */
+    public long held() {
+        return held;
+    }
+
+    @Override
+    public String toString() {
+        return name + ": " + held + " of " + amount;
+    }
+}

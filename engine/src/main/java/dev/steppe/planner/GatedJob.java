@@ -1,0 +1,61 @@
+package dev.steppe.planner;
+
+import dev.steppe.keyvalue.JobGate;
+import dev.steppe.model.placement.Blockage;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.GroupFailure;
+import dev.steppe.model.placement.Plan;
+import dev.steppe.model.placement.Waiting;
+import dev.steppe.reconcile.ReconcileResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Plans a job that is held, or awaits other jobs. Its blocked evaluation shows the wait and keeps its age, but competes
+ * for nothing; the entry that opens the gate creates the next evaluation. Stateless.
+ */
+public final class GatedJob {
+    private static final Blockage BLOCKAGE = new Blockage(new TreeMap<>(), false, List.of("job-gate"));
+
+    private GatedJob() {}
+
+    /** Whether the blocked evaluation waits for a gate, and not for capacity. */
+    public static boolean isWaitOf(Evaluation blocked) {
+        return blocked.blockage().missing().equals(BLOCKAGE.missing());
+    }
+
+    /** The changes that start and update nothing. */
+    static ReconcileResult withoutStarts(ReconcileResult wanted) {
+        Plan.DeploymentChange change =
+                new Plan.DeploymentChange(List.of(), wanted.deployment().cancelId(), false);
+        return new ReconcileResult(
+                List.of(),
+                wanted.stops(),
+                List.of(),
+                wanted.marks(),
+                wanted.followUps(),
+                change,
+                wanted.active(),
+                wanted.desiredUpdates());
+    }
+
+    /** Adds the placements that are put off to the attempt for {@link #withoutStarts}. */
+    static PlanAttempt waiting(PlanAttempt rest, ReconcileResult wanted, JobGate gate, Evaluation evaluation) {
+        if (wanted.placements().isEmpty()) {
+            return rest;
+        }
+        SortedMap<String, Integer> counts = new TreeMap<>();
+        wanted.placements().forEach(placement -> counts.merge(placement.group(), placement.count(), Integer::sum));
+        SortedMap<String, Integer> reasons = new TreeMap<>();
+        gate.reasons().forEach(reason -> reasons.put("waits for " + reason, 0));
+        List<GroupFailure> failures = new ArrayList<>();
+        counts.forEach(
+                (group, count) -> failures.add(new GroupFailure(group, count, 0, 0, 0, new TreeMap<>(), reasons)));
+        Waiting waiting = BlockedReasons.waiting(BLOCKAGE, "", evaluation);
+        Evaluation.Status end = waiting.trigger() == null ? Evaluation.Status.BLOCKED : Evaluation.Status.COMPLETE;
+        return new PlanAttempt(
+                rest.snapshotIndex(), true, rest.plan(), rest.hasMore(), failures, waiting, end, Shortfall.NONE);
+    }
+}

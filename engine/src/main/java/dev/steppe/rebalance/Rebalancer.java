@@ -1,0 +1,166 @@
+package dev.steppe.rebalance;
+
+import dev.steppe.capacity.Dimension;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.ChangeMoves;
+import dev.steppe.feasible.PluginChecks;
+import dev.steppe.feasible.SubmissionRules;
+import dev.steppe.fsm.JobReferences;
+import dev.steppe.fsm.MoveCommands;
+import dev.steppe.keyvalue.StoredMove;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Move;
+import dev.steppe.model.placement.MovePlan;
+import dev.steppe.model.placement.MoveStatus;
+import dev.steppe.model.placement.RebalanceGoal;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.planner.PlacementTrial;
+import dev.steppe.rank.Scorer;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plans moves on a view, and changes nothing; see {@code engine/docs/operate/rebalancing.md}. Immutable, any thread.
+ */
+public record Rebalancer(List<Scorer> scorers, PluginChecks checks) {
+    /**
+     * At most {@code movesMax} moves towards the goal. Equal views give equal plans.
+     *
+     * @throws IllegalArgumentException if the goal names an unknown amount or an invalid job, or the number is negative
+     */
+    public MovePlan plan(StateView view, RebalanceGoal goal, int movesMax) {
+        if (movesMax < 0) {
+            throw new IllegalArgumentException("the greatest number of moves is " + movesMax + "; give 0 or more");
+        }
+        MoveDraft draft = new MoveDraft(view, new PlacementTrial(view, scorers, checks), movesMax);
+        return switch (goal.kind()) {
+            case EVEN -> new EvenSearch(draft, Measure.named(goal.measure(), view)).plan();
+            case COMPACT -> CompactSearch.plan(draft);
+            case REPAIR -> new RepairSearch(draft, checks.seeNeighbours()).plan();
+            case ROOM -> new RoomSearch(draft, versionOf(goal.job().orElseThrow(), view)).plan();
+        };
+    }
+
+    private static JobVersion versionOf(Job job, StateView view) {
+        JobVersion current = view.job(job.key());
+        String violation = job.type().isOnEveryNode()
+                ? "it runs on every node; let it preempt instead"
+                : SubmissionRules.refusal(job, current == null ? null : current.spec());
+        Refusal unknown = violation.isEmpty() ? JobReferences.check(view, job) : null;
+        if (!violation.isEmpty() || unknown != null) {
+            throw new IllegalArgumentException("no room can be made for job " + job.key() + ": "
+                    + (unknown == null ? violation : unknown.message()));
+        }
+        if (current != null) {
+            return current.spec().equals(job)
+                    ? current
+                    : current.toBuilder()
+                            .spec(job)
+                            .version(current.version() + 1)
+                            .build();
+        }
+        long index = view.index() + 1;
+        return new JobVersion(job, 0, 0, 0, false, false, 0, new JobVersion.Indexes(index, index, index, 0));
+    }
+
+    /**
+     * The command that moves one allocation now.
+     *
+     * @param toNodeId empty = the best other node
+     * @throws IllegalArgumentException with the reason why it cannot move
+     */
+    public Command moveNow(StateView view, Allocation row, String toNodeId) {
+        String obstacle = MoveCommands.obstacle(view, row, false);
+        String target = toNodeId;
+        PlacementTrial trial = new PlacementTrial(view, scorers, checks);
+        if (obstacle == null && target.isEmpty()) {
+            int from = Objects.requireNonNull(view.node(row.nodeId())).ordinal();
+            trial.stop(row);
+            int to = trial.choose(PlacementTrial.Work.of(row, view), node -> node != from);
+            obstacle = to == PlacementTrial.NO_NODE ? "no other node can take it" : null;
+            target = obstacle == null ? view.nodeAt(to).node().id() : "";
+        } else if (obstacle == null) {
+            obstacle = refusal(trial, view, row, target);
+        }
+        if (obstacle != null) {
+            throw notMovable(row.slot(), obstacle);
+        }
+        return new ChangeMoves(ChangeMoves.Operation.FORCE, List.of(new ChangeMoves.Change(row.id(), target)));
+    }
+
+    /** Why the node does not take the successor of {@code row}; null if it does. */
+    static @Nullable String refusal(PlacementTrial trial, StateView view, Allocation row, String toNodeId) {
+        NodeRow node = view.node(toNodeId);
+        trial.stop(row);
+        String reason =
+                node == null ? "it does not exist" : trial.refusal(PlacementTrial.Work.of(row, view), node.ordinal());
+        trial.keep(row);
+        return reason == null ? null : "node " + toNodeId + " refuses it (" + reason + ")";
+    }
+
+    /**
+     * The command that queues the moves.
+     *
+     * @throws IllegalArgumentException if an allocation is not where its move begins
+     */
+    public static Command queue(StateView view, List<Move> moves) {
+        if (moves.size() > StoredMove.MOVES_MAX) {
+            throw new IllegalArgumentException(
+                    Refusal.of(RefusalCode.TOO_MANY_ROWS, moves.size(), "moves", StoredMove.MOVES_MAX)
+                            .message());
+        }
+        List<ChangeMoves.Change> changes = new ArrayList<>();
+        for (Move move : moves) {
+            NodeRow node = view.node(move.fromNodeId());
+            Allocation.Slot slot = move.slot();
+            AllocationCursor live = node == null ? null : view.liveCursorOn(node.ordinal());
+            if (live == null
+                    || !live.hasLive(row -> row.ordinal() == slot.ordinal()
+                            && row.job().equals(slot.job())
+                            && row.group().equals(slot.group()))) {
+                throw notMovable(slot, "it is not on node " + move.fromNodeId() + "; plan again");
+            }
+            changes.add(new ChangeMoves.Change(live.id(), move.toNodeId()));
+        }
+        return new ChangeMoves(ChangeMoves.Operation.QUEUE, changes);
+    }
+
+    /** The command that gives up the moves that have not begun. */
+    public static Command cancel(StateView view) {
+        return new ChangeMoves(
+                ChangeMoves.Operation.SKIP,
+                StoredMove.statusIn(view).entrySet().stream()
+                        .filter(move -> move.getValue().state() == MoveStatus.State.WAITING)
+                        .map(move -> new ChangeMoves.Change(move.getKey(), "it was canceled"))
+                        .toList());
+    }
+
+    private static IllegalArgumentException notMovable(Allocation.Slot slot, String reason) {
+        return new IllegalArgumentException(
+                Refusal.of(RefusalCode.NOT_MOVABLE, slot.name(), reason).message());
+    }
+
+    /** The sum of the parts, each at most 1, that the allocation has of these amounts. */
+    static double partOf(Allocation row, Resources whole, NamedAmounts named) {
+        double sum = 0;
+        for (Dimension dimension : Dimension.values()) {
+            sum += dimension.of(whole) == 0
+                    ? 0
+                    : Math.min(1, (double) dimension.of(row.resources()) / dimension.of(whole));
+        }
+        for (int i = 0; i < named.size(); i++) {
+            sum += Math.min(1, (double) row.held().amounts().get(named.nameAt(i)) / named.amountAt(i));
+        }
+        return sum;
+    }
+}

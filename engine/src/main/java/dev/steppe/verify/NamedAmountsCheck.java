@@ -1,0 +1,72 @@
+package dev.steppe.verify;
+
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.job.NamedAmounts;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.state.AllocationCursor;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies that the named amounts of placements are free on their nodes, and within the region's limits. Used for one
+ * plan.
+ */
+final class NamedAmountsCheck {
+    private final PlanContext context;
+    private final Set<AllocationId> evicted; // never iterated
+    private final Map<Integer, NamedAmounts> takenOn = new HashMap<>(); // look-up only
+    private final Set<AllocationId> succeeded = new HashSet<>(); // look-up only
+    private NamedAmounts takenOfLimits = NamedAmounts.NONE;
+
+    /** {@code evicted}: the allocations that are evicted so far; the caller keeps them up to date. */
+    NamedAmountsCheck(PlanContext context, Set<AllocationId> evicted) {
+        this.context = context;
+        this.evicted = evicted;
+    }
+
+    /** Why place {@code row} is refused on {@code node}, or null. */
+    @Nullable
+    String ofPlace(int row, NodeRow node) {
+        NamedAmounts need = context.places().held(row).amounts();
+        NamedAmounts free = context.view()
+                .freeAmounts(node.ordinal())
+                .minus(takenOn.getOrDefault(node.ordinal(), NamedAmounts.NONE));
+        for (AllocationCursor live = context.view().liveCursorOn(node.ordinal()); !free.covers(need) && live.next(); ) {
+            if (context.isStopped(live.id()) || evicted.contains(live.id())) {
+                free = free.plus(live.held().amounts());
+            }
+        }
+        String name = free.firstShortOf(need);
+        if (name != null) {
+            return "it has " + free.get(name) + " " + name + " free, " + need.get(name) + " are needed";
+        }
+        NamedAmounts ofLimits = needOfLimits(row);
+        name = RegionLimits.freeFor(ofLimits, context.view())
+                .minus(takenOfLimits)
+                .firstShortOf(ofLimits);
+        return name == null ? null : RegionLimits.reasonOf(name) + " is exhausted";
+    }
+
+    /** Records an accepted place. */
+    void add(int row, NodeRow node) {
+        takenOn.merge(node.ordinal(), context.places().held(row).amounts(), NamedAmounts::plus);
+        takenOfLimits = takenOfLimits.plus(needOfLimits(row));
+        Optional.ofNullable(context.places().previous(row)).ifPresent(succeeded::add);
+    }
+
+    /** A successor inherits from the allocation that the plan stops for it, and starts after the end of that. */
+    private NamedAmounts needOfLimits(int row) {
+        NamedAmounts need = context.places().held(row).limits();
+        AllocationId id = context.places().previous(row);
+        if (id == null || !context.isStopped(id) || succeeded.contains(id)) {
+            return need;
+        }
+        AllocationCursor previous = context.allocations().known(id);
+        return previous.isTerminal() ? need : need.beyond(previous.held().limits());
+    }
+}

@@ -1,0 +1,134 @@
+package dev.steppe.server;
+
+import static dev.steppe.server.ManualEngine.batch;
+import static dev.steppe.server.ManualEngine.node;
+import static dev.steppe.server.ManualEngine.service;
+import static dev.steppe.server.ManualEngine.task;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.api.Engine;
+import dev.steppe.api.EngineConfig;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.node.DrainSpec;
+import dev.steppe.model.placement.JobState;
+import dev.steppe.model.placement.Progress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Batch jobs that await others. */
+final class DependenciesTest {
+    private final ManualEngine manual = new ManualEngine();
+    private final Engine engine = manual.engine;
+
+    @AfterEach
+    void close() {
+        manual.close();
+    }
+
+    private static Job job(String id) {
+        return batch(id, 1, task());
+    }
+
+    @BeforeEach
+    void register() {
+        manual.register(node("a"));
+    }
+
+    @Test
+    void waitsForAllAndSaysWhatIsLeft() {
+        Job last = job("last").afterSuccessOf("one").afterEndOf("two");
+        manual.done(engine.submitAll(List.of(job("one"), job("two"), last)));
+        assertEquals(List.of("the success of job one", "the end of job two"), manual.waitsFor("last"));
+        assertEquals(List.of(JobState.Reason.DEPENDENCIES), manual.reasons("last"));
+        assertFalse(manual.done(engine.explain(job("other").afterEndOf("one"))).isComplete());
+        manual.complete("one");
+        assertTrue(manual.done(engine.explain(job("other").afterEndOf("one"))).isComplete());
+        manual.must(engine.stop(JobKey.of("one"), true));
+        manual.submit(last.withPriority(60));
+        assertEquals(List.of("the end of job two"), manual.waitsFor("last"));
+        manual.fail("two");
+        assertEquals(1, manual.live("last").size());
+        assertEquals(List.of(), engine.queue().jobs());
+    }
+
+    @Test
+    void cancelsAllBehindAFailureUntilTheyAreSubmittedAgain() {
+        Job second = job("second").afterSuccessOf("first");
+        manual.submit(
+                job("first"),
+                second,
+                job("third").afterSuccessOf("second"),
+                job("cleanup").afterEndOf("third"));
+        CompletableFuture<Progress> end = engine.finished(JobKey.of("third"));
+        manual.fail("first");
+        assertEquals(Progress.Outcome.CANCELED, manual.done(end).outcome());
+        assertEquals("second", end.join().failedDependency());
+        assertEquals(1, manual.live("cleanup").size());
+        manual.submit(job("late").afterSuccessOf("first"));
+        assertEquals(Progress.Outcome.CANCELED, manual.progress("late").outcome());
+
+        manual.must(engine.retry(manual.progress("first").failed().get(0)));
+        manual.submit(second);
+        assertEquals(List.of(), manual.live("second"));
+        manual.complete("first");
+        assertEquals(1, manual.live("second").size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void cancelsAJobWhoseDependencyIsStopped(boolean purges) {
+        manual.submit(job("first"), job("second").afterSuccessOf("first"));
+        manual.must(engine.stop(JobKey.of("first"), purges));
+        assertEquals(Progress.Outcome.CANCELED, manual.progress("second").outcome());
+    }
+
+    @Test
+    void refusesCyclesUnknownJobsAndServices() {
+        manual.submit(job("a"), job("b").afterEndOf("a"), job("c").afterSuccessOf("b"), service("web", 1, task()));
+        assertEquals(
+                "these jobs would await each other in a cycle: a -> c -> b -> a; remove a dependency",
+                manual.refusal(engine.submit(job("a").afterSuccessOf("c"))));
+        assertTrue(manual.refusal(engine.submit(job("d").afterEndOf("d"))).contains("await itself"));
+        assertEquals(
+                "job default/d awaits job default/x, which does not exist; submit that job first",
+                manual.refusal(engine.submit(job("d").afterEndOf("x"))));
+        assertTrue(manual.refusal(engine.submit(job("d").afterEndOf("web"))).contains("does not run to an end"));
+        assertTrue(manual.refusal(engine.submit(service("d", 1, task()).afterEndOf("a")))
+                .contains("for batch jobs"));
+    }
+
+    @Test
+    void collectsNoJobThatWaitsOrIsAwaited() {
+        manual.submit(job("first"), job("second").afterSuccessOf("first"), job("other"));
+        manual.complete("other");
+        manual.must(engine.drain("a", DrainSpec.atOnce()));
+        engine.collect();
+        IntStream.range(0, 10).forEach(second -> manual.pass(1_000));
+        assertEquals(
+                List.of("first", "second"),
+                engine.view().jobs().stream().map(job -> job.key().id()).toList());
+    }
+
+    @Test
+    void goesOnAfterARestart(@TempDir Path directory) {
+        try (ManualEngine durable = new ManualEngine(EngineConfig.builder().directory(directory))) {
+            durable.register(node("a"));
+            durable.submit(job("first"), job("second").afterSuccessOf("first"));
+            durable.restart();
+            assertEquals(List.of("the success of job first"), durable.waitsFor("second"));
+            durable.complete("first");
+            assertEquals(1, durable.live("second").size());
+        }
+    }
+}
