@@ -28,6 +28,7 @@
     <protobuf.version>3.5.1</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <slf4j.version>2.0.18</slf4j.version>
+    <timefold.version>1.27.0</timefold.version>
   </properties>
 
   <dependencyManagement>
@@ -126,6 +127,18 @@
       <artifactId>ratis-metrics-default</artifactId>
       <version>${ratis.version}</version>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>ai.timefold.solver</groupId>
+      <artifactId>timefold-solver-core</artifactId>
+      <version>${timefold.version}</version>
+      <exclusions>
+        <exclusion>
+          <!-- Only for settings in XML. -->
+          <groupId>org.glassfish.jaxb</groupId>
+          <artifactId>jaxb-runtime</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.netflix.fenzo</groupId>
@@ -244,6 +257,10 @@
                   <exclude>commons-lang:*</exclude>
                   <exclude>io.dropwizard.metrics:*</exclude>
                   <exclude>com.netflix.fenzo:*</exclude>
+                  <exclude>ai.timefold.solver:*</exclude>
+                  <exclude>io.micrometer:*</exclude>
+                  <exclude>org.latencyutils:*</exclude>
+                  <exclude>jakarta.activation:*</exclude>
                   <exclude>org.apache.mesos:*</exclude>
                   <exclude>org.apache.ratis:*</exclude>
                   <exclude>io.microraft:*</exclude>

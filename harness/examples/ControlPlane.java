@@ -121,7 +121,7 @@ public final class ControlPlane {
     private synchronized void onChange(StateChange change) {
         for (Allocation allocation : change.allocations()) {
             if (!allocation.isTerminal() && allocation.status().client() == ClientStatus.PENDING) {
-                Job job = change.view().job(allocation.slot().job()).orElseThrow().spec();
+                Job job = change.view().spec(allocation).orElseThrow();
                 boolean starts = !"broken".equals(job.groups().get(0).tasks().get(0).env().get("RELEASE"));
                 ClientStatus status = starts ? ClientStatus.RUNNING : ClientStatus.FAILED;
                 var report = new AllocationReport(allocation.id(), status, starts ? Health.HEALTHY : Health.UNHEALTHY);

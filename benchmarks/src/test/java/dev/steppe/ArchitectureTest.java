@@ -7,7 +7,7 @@ final class ArchitectureTest extends ArchitectureContract {
     @Override
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
-                agent.config agent.process applier archive bench bench.place bench.raft client codec command console
+                agent.config agent.process api applier archive bench bench.place bench.raft client codec command console
                 feasible fsm gate gate.fork gateway jobspec keyvalue load meter model.condition model.config model.job
                 model.job.need model.job.policy model.node model.placement model.quota model.retention planner raft.api
                 raft.api.machine raft.log raft.snapshot raft.storage raft.storage.file replay runtime server
@@ -23,6 +23,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 benchmarks.raft     | IO | benchmarks.fixture
                 benchmarks.peer     | IO | benchmarks.fixture benchmarks.raft
                 benchmarks.place    | IO | benchmarks.baseline benchmarks.fenzo benchmarks.fixture
+                benchmarks.planning | IO | benchmarks.fixture
                 benchmarks.replay   | IO | benchmarks.fixture
                 benchmarks.state    | IO | benchmarks.baseline benchmarks.fixture
                 """);

@@ -42,10 +42,10 @@ final class ArchitectureTest extends ArchitectureContract {
                 capacity         | DETERMINISTIC | model.*
                 state.table      | DETERMINISTIC | model.* capacity codec state.page
                 state            | DETERMINISTIC | model.* codec raft.api.machine state.page state.table
+                reconcile        | DETERMINISTIC | model.* state
                 keyvalue         | DETERMINISTIC | model.* command reconcile state
                 state.proposal   | DETERMINISTIC | model.* state
                 feasible         | DETERMINISTIC | pattern model.* capacity state state.proposal state.table
-                reconcile        | DETERMINISTIC | model.* state
                 verify           | DETERMINISTIC | model.* capacity feasible keyvalue reconcile state state.proposal
                 fsm              | DETERMINISTIC | model.* codec command keyvalue feasible raft.api.machine reconcile state state.table verify
                 applier          | DETERMINISTIC | model.* command state
@@ -56,11 +56,11 @@ final class ArchitectureTest extends ArchitectureContract {
                 rank.fragment    | DETERMINISTIC | model.* capacity rank.score state state.proposal state.table
                 rank             | DETERMINISTIC | model.* capacity rank.fragment rank.score state state.proposal state.table
                 rank.preempt     | DETERMINISTIC | model.* capacity rank rank.score state state.proposal state.table
-                api              | IO            | model.* feasible offline rank raft.api rebalance transport.tls
                 planner          | DETERMINISTIC | model.* capacity feasible keyvalue rank rank.preempt rank.score reconcile state state.proposal state.table
                 queue            | DETERMINISTIC | model.* capacity feasible keyvalue planner rank.preempt rank.score state state.table
                 rebalance        | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank state
                 offline          | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank rank.score state
+                api              | IO            | model.* feasible offline rank raft.api rebalance transport.tls
                 region.spi       | API           | model.job model.rollout
                 region           | DETERMINISTIC | model.* codec command deadline fsm keyvalue region.spi state
                 replication      | DETERMINISTIC | model.* command keyvalue region state

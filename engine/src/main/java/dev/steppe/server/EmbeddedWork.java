@@ -171,8 +171,7 @@ abstract class EmbeddedWork implements Engine {
         return answered(planned(onAllocation(
                 Required.value("allocation", allocation),
                 Capability.ALLOC_LIFECYCLE,
-                (row, view) -> proposeChecked(
-                        ServerWiring.rebalancer(settings.environment()).moveNow(view, row, toNodeId)))));
+                (row, view) -> proposeChecked(server.rebalancer().moveNow(view, row, toNodeId)))));
     }
 
     /** Only a management token learns that an allocation does not exist. */
@@ -275,8 +274,7 @@ abstract class EmbeddedWork implements Engine {
     @Override
     public CompletableFuture<MovePlan> planMoves(RebalanceGoal goal, int movesMax) {
         Required.value("goal", goal);
-        return planned(view -> ServerWiring.rebalancer(settings.environment())
-                .plan(sender.require(Rights::isManagement, view), goal, movesMax));
+        return planned(view -> server.rebalancer().plan(sender.require(Rights::isManagement, view), goal, movesMax));
     }
 
     @Override

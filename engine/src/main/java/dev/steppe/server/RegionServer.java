@@ -29,6 +29,7 @@ import dev.steppe.queue.QueueView;
 import dev.steppe.raft.api.RaftServer;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.node.MemberBuild;
+import dev.steppe.rebalance.Rebalancer;
 import dev.steppe.replication.Authority;
 import dev.steppe.runtime.AgentHost;
 import dev.steppe.runtime.CallbackFault;
@@ -47,8 +48,6 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -68,8 +67,6 @@ import org.jspecify.annotations.Nullable;
  */
 @Api
 public final class RegionServer implements AutoCloseable {
-    /** How long the fault callback waits for the threads to end: one of them may hang in a device. */
-    private static final long END_WAIT_MS = 1_000;
 
     private final String name;
     private final String region;
@@ -80,14 +77,13 @@ public final class RegionServer implements AutoCloseable {
     private final AgentHost host;
     private final FailStop failStop;
     private final Runnable loopRemoval;
-    private final FaultListener faults;
+    private final FaultReport faultReport;
     private final ServerConfig.Work work;
     private final ServerTuning tuning;
     private final int plannerCount;
     private final int maxLevel;
     private final Set<OpenRequest> openRequests = ConcurrentHashMap.newKeySet();
     private final AtomicLong nextRequestId = new AtomicLong(1);
-    private final AtomicBoolean isFaultReported = new AtomicBoolean();
     private final CountDownLatch end = new CountDownLatch(1);
     private boolean isReleased;
     private boolean isAnswering;
@@ -119,7 +115,7 @@ public final class RegionServer implements AutoCloseable {
         this.host = host;
         failStop = shutdown.failStop();
         loopRemoval = shutdown.loopRemoval();
-        faults = shutdown.faults();
+        faultReport = new FaultReport(shutdown.failStop(), shutdown.faults());
         work = config.work();
         this.tuning = tuning;
         plannerCount = config.plannerCount();
@@ -244,6 +240,12 @@ public final class RegionServer implements AutoCloseable {
      */
     public DryRun explain(Job job) {
         return DryRunPlanner.planIn(region, Required.value("job", job), dryRunBasis(view()));
+    }
+
+    /** Plans moves with the scorers and checks of this server. */
+    @Internal
+    public Rebalancer rebalancer() {
+        return ServerWiring.rebalancer(tuning.environment());
     }
 
     DryRunPlanner.Basis dryRunBasis(StateView view) {
@@ -524,7 +526,7 @@ public final class RegionServer implements AutoCloseable {
         }
         release();
         respondToAll();
-        reportFault(true);
+        faultReport.send(true);
     }
 
     /** A second caller waits until the first has released everything. */
@@ -573,28 +575,9 @@ public final class RegionServer implements AutoCloseable {
         NamedThreads threads = new NamedThreads(name + "-end", failStop);
         try {
             threads.newThread(this::close).start();
-            threads.newThread(this::reportFaultAfterWait).start();
+            threads.newThread(() -> faultReport.sendUnlessSoon(end)).start();
         } catch (OutOfMemoryError noThread) {
-            reportFault(false);
-        }
-    }
-
-    private void reportFaultAfterWait() {
-        boolean hasEnded = false;
-        try {
-            hasEnded = end.await(END_WAIT_MS, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // Never happens: nobody can interrupt a thread of Steppe.
-        }
-        if (!hasEnded) {
-            reportFault(false);
-        }
-    }
-
-    private void reportFault(boolean isDirectoryFree) {
-        HaltSwitch.Halt fault = failStop.fault();
-        if (fault != null && isFaultReported.compareAndSet(false, true)) {
-            faults.onEnd(fault, isDirectoryFree);
+            faultReport.send(false);
         }
     }
 }

@@ -67,6 +67,7 @@ final class AuthorizerTest {
             "TagVersion",
             "MarkVersion",
             "EvaluateJob",
+            "HoldJob",
             "DispatchJob",
             "DispatchNamed",
             "PromoteDeployment",

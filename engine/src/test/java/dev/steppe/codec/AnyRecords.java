@@ -1,5 +1,6 @@
 package dev.steppe.codec;
 
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Opaque;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Constructor;
@@ -126,6 +127,11 @@ public final class AnyRecords {
             byte[] bytes = new byte[random.nextInt(8)];
             random.nextBytes(bytes);
             return Opaque.of(bytes);
+        } else if (plain == NamedAmounts.class) {
+            return random.nextBoolean()
+                    ? NamedAmounts.NONE
+                    : NamedAmounts.of(oneOf(List.of("mbit", "iops")), random.nextLong(1, NamedAmounts.MAX))
+                            .plus(NamedAmounts.of("slots", random.nextInt(2)));
         } else if (plain.isEnum()) {
             return oneOf(Arrays.asList(plain.getEnumConstants()));
         } else if (plain.isSealed()) {

@@ -1,6 +1,7 @@
 package dev.steppe.codec;
 
 import dev.steppe.codec.AnyRecords.Change;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Opaque;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.RecordComponent;
@@ -108,6 +109,8 @@ public final class ExtremeRecords {
             changesOfTable(rows, changes);
         } else if (value instanceof Opaque) {
             List.of("{", "}", "{}", "[1]", "\u0000").forEach(text -> changes.add(change(text, Opaque.of(text))));
+        } else if (value instanceof NamedAmounts) {
+            LONG_NUMBERS.forEach(number -> changes.add(change(number, NamedAmounts.of("mbit", number))));
         } else if (value instanceof Boolean flag) {
             changes.add(change(!flag, !flag));
         } else if (value instanceof String) {

@@ -122,7 +122,7 @@ final class ValueCodecTest {
             assertEquals(constants.length, codec.byCode().size(), field.getName());
             enumCount++;
         }
-        assertEquals(30, enumCount);
+        assertEquals(31, enumCount);
     }
 
     private <T> void comesBack(ValueCodec<T> valueCodec, T value) throws MalformedBytes {

@@ -34,6 +34,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Multiregion.RegionSpec;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Preservation;
@@ -183,8 +184,26 @@ final class CommandGoldenTest {
     }
 
     private static List<Command> commands() {
-        return Stream.concat(frequentCommands().stream(), rareCommands().stream())
+        return Stream.of(frequentCommands(), rareCommands(), workCommands())
+                .flatMap(List::stream)
                 .toList();
+    }
+
+    private static List<Command> workCommands() {
+        AllocationId id = AllocationId.of(4, 12, 1);
+        Held amounts = new Held(
+                held().ports(), List.of(), List.of(), 0, NamedAmounts.of("mbit", 150), NamedAmounts.of("licences", 2));
+        Report failed = new Report(id, Allocation.ClientStatus.FAILED, Allocation.Health.UNKNOWN);
+        return List.of(
+                new Command.ReportWithMessages(new ReportAllocations("node-1", List.of(failed)), List.of("exit 1")),
+                new Command.HoldJob(SHOP, true),
+                new Command.SettleDependencies(List.of(SHOP)),
+                new Command.AdoptJobs(
+                        List.of(new Command.AdoptJobs.Adopted(
+                                job(), List.of(new Command.AdoptJobs.Running("web", 2, "node-1", amounts)))),
+                        61_000),
+                new Command.ChangeMoves(
+                        Command.ChangeMoves.Operation.BEGIN, List.of(new Command.ChangeMoves.Change(id, "node-2"))));
     }
 
     private static List<Command> frequentCommands() {

@@ -1,6 +1,7 @@
 package dev.steppe.oracle;
 
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
@@ -79,6 +80,9 @@ final class AlteredPlans {
         }
         if (value instanceof List<?> rows) {
             return ofRows(path, rows);
+        }
+        if (value instanceof NamedAmounts amounts) {
+            return List.of(new Other(path + " more", amounts.plus(NamedAmounts.of("mbit", 1))));
         }
         if (value instanceof Boolean flag) {
             return List.of(new Other(path + " other", !flag));

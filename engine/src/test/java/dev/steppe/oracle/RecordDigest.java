@@ -1,5 +1,6 @@
 package dev.steppe.oracle;
 
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Opaque;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
@@ -40,6 +41,8 @@ final class RecordDigest {
             return value.toString().chars().asLongStream().reduce(0, RecordDigest::append);
         } else if (value instanceof Opaque opaque) {
             return opaque.lengthBytes() == 0 ? 0 : mix(Arrays.hashCode(opaque.bytes()));
+        } else if (value instanceof NamedAmounts amounts) {
+            return digest(amounts.toMap());
         } else if (value instanceof List<?> list) {
             return list.stream().mapToLong(this::digest).reduce(0, RecordDigest::append);
         } else if (value instanceof Set<?> set) {

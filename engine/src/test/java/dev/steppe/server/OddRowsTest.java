@@ -30,6 +30,7 @@ import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Held;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.planner.EverythingAsked;
@@ -207,6 +208,20 @@ final class OddRowsTest {
                         List.of(new Command.ReportAllocations.Report(id, ClientStatus.FAILED, Health.UNKNOWN, tasks))),
                 new Command.MarkAllocations(List.of(id), History.Transition.NONE, Evaluation.Trigger.ALLOC_STOP),
                 new Command.StopJob(key),
+                new Command.HoldJob(key, false),
+                new Command.SettleDependencies(List.of(key)),
+                new Command.ChangeMoves(
+                        Command.ChangeMoves.Operation.QUEUE, List.of(new Command.ChangeMoves.Change(id, "n2"))),
+                new Command.AdoptJobs(
+                        List.of(new Command.AdoptJobs.Adopted(
+                                plain, List.of(new Command.AdoptJobs.Running("web", 0, "n1", Held.NONE)))),
+                        START_MS),
+                new Command.ReportWithMessages(
+                        new Command.ReportAllocations(
+                                "n1",
+                                List.of(new Command.ReportAllocations.Report(
+                                        id, ClientStatus.FAILED, Health.UNKNOWN, tasks))),
+                        List.of("exit 1")),
                 new Command.PurgeJob(key, 0),
                 new Command.DeregisterJob(key, false, 60, true),
                 new Command.StopGlobally(new Command.DeregisterJob(key, true, 0, false), 3, START_MS, "tokyo"),

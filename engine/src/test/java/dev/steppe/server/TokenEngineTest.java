@@ -30,6 +30,7 @@ import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.RebalanceGoal;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.raft.api.Member;
@@ -205,8 +206,9 @@ final class TokenEngineTest {
             assertTrue(denied.remove(method.getName()) || HARMLESS.contains(method.getName()), method.toString());
         }
         assertEquals(
-                "addMember assignQuota collect deleteVolume doWork down heartbeat members metrics promoteMember queue"
-                        + " register removeMember report runUntilIdle setWeight transferLeadership view watch",
+                "addMember adopt assignQuota cancelMoves collect deleteVolume doWork down heartbeat members metrics"
+                        + " planMoves promoteMember queue rebalance register removeMember report runUntilIdle setWeight"
+                        + " transferLeadership view watch",
                 String.join(" ", denied));
     }
 
@@ -235,6 +237,7 @@ final class TokenEngineTest {
                         AclToken.Spec.management(""),
                         new AclRole(UUID.randomUUID().toString(), "r", "", List.of("p")),
                         QuotaLimit.NONE,
+                        RebalanceGoal.even(),
                         new Member(2, "127.0.0.1", 4647),
                         new AnyRecords(new Random(1)).next(Volume.class))
                 .forEach(value -> arguments.put(value.getClass(), value));
@@ -274,7 +277,10 @@ final class TokenEngineTest {
     private boolean isDenied(Object target, Method method, Object[] arguments) throws IllegalAccessException {
         Object result;
         try {
-            result = method.invoke(target, arguments);
+            // The future of a job that runs would never complete.
+            result = method.getName().equals("finished")
+                    ? method.invoke(target, JobKey.of("absent"))
+                    : method.invoke(target, arguments);
         } catch (InvocationTargetException thrown) {
             return thrown.getCause() instanceof SecurityException;
         }

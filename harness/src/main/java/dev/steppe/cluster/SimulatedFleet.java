@@ -17,6 +17,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.server.ServerWorld;
 import java.util.ArrayDeque;
@@ -295,7 +296,11 @@ public final class SimulatedFleet implements Agent {
     }
 
     private void onAssigned(SimulatedNode node, Assigned assigned) {
-        firstResponseCount += node.seenIndex == 0 ? 1 : 0;
+        if (node.seenIndex == 0) {
+            firstResponseCount++;
+        } else {
+            endUnknown(node);
+        }
         node.seenIndex = assigned.index();
         long nowMs = nowMs();
         Set<AllocationId> wanted = new HashSet<>(); // look-up only
@@ -315,6 +320,31 @@ public final class SimulatedFleet implements Agent {
         long nowMs = nowMs();
         changes.assignments().forEach(assignment -> run(node, assignment, nowMs));
         changes.endedIds().forEach(id -> stop(node, id));
+        if (!node.allocations.keySet().containsAll(changes.endedIds())) {
+            endUnknown(node);
+        }
+    }
+
+    /** What was stopped before the node heard of it holds its limits until the node reports an end. */
+    private void endUnknown(SimulatedNode node) {
+        Consumer<Answer> repeatIfLost = response -> {
+            if (!(response instanceof GatewayMessage.Accepted || response instanceof GatewayMessage.Refused)) {
+                endUnknown(node);
+            }
+        };
+        request(requestId -> new GatewayMessage.ReadAllocationStates(requestId, node.node.id()), response -> {
+            if (!(response instanceof GatewayMessage.AllocationStates known)) {
+                repeatIfLost.accept(response);
+                return;
+            }
+            List<Report> ends = known.stoppedIds().stream()
+                    .filter(id -> !node.allocations.containsKey(id))
+                    .map(id -> new Report(id, Allocation.ClientStatus.COMPLETE, Allocation.Health.UNKNOWN))
+                    .toList();
+            if (!ends.isEmpty() && !node.hasFailed) {
+                propose(new ReportAllocations(node.node.id(), ends), repeatIfLost);
+            }
+        });
     }
 
     /** Starts an allocation that is new, or was updated in place: its health in the new version is not known yet. */

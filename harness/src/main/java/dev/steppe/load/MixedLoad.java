@@ -9,7 +9,6 @@ import dev.steppe.workload.NodeEvent;
 import dev.steppe.workload.Workload;
 import dev.steppe.workload.Workload.Feature;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.PriorityQueue;
@@ -155,7 +154,7 @@ final class MixedLoad {
                 jobs.count(SubmittedJobs.Result.IS_PARENT),
                 updateCount,
                 nodeEventCount,
-                EnumSet.allOf(Feature.class).stream()
+                Feature.mixed().stream()
                         .filter(feature -> !features.contains(feature))
                         .map(feature -> feature.name().toLowerCase(Locale.ROOT))
                         .toList());

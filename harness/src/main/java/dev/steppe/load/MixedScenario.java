@@ -8,7 +8,6 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.state.StateView;
 import dev.steppe.workload.Workload;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -27,7 +26,7 @@ final class MixedScenario implements Scenario, MixedLoad.Region {
     MixedScenario(LoadOptions options, NanoClock clock) {
         this.options = options;
         jobs = new SubmittedJobs(options, clock);
-        Set<Workload.Feature> features = EnumSet.allOf(Workload.Feature.class);
+        Set<Workload.Feature> features = Workload.Feature.mixed();
         if (options.via() == LoadOptions.Via.HTTP) { // The API refuses jobs with such volumes.
             features.remove(Workload.Feature.CSI_VOLUMES);
         }

@@ -58,7 +58,7 @@ final class NodeMetaStore {
      */
     synchronized NodeMeta apply(Node node, Map<String, @Nullable String> changes) throws OperatingFault, IOException {
         NodeMeta changed = meta.with(changes);
-        String refusal = NodeRules.refusal(
+        String refusal = NodeRules.refusalOfNew(
                 List.of(node.toBuilder().meta(changed.merged()).build()));
         if (!refusal.isEmpty()) {
             throw new OperatingFault("servers would refuse the node: " + refusal);

@@ -186,6 +186,8 @@ public abstract class CommandGroup implements Runnable {
                 Autopilot.class,
                 Scheduling.class,
                 SnapshotCommands.class,
+                LimitCommand.class,
+                RebalanceCommand.class,
                 KeyringCommands.class
             })
     public static final class Operators extends CommandGroup {}

@@ -8,6 +8,7 @@ import dev.steppe.hcl.HclDocument;
 import dev.steppe.hcl.HclProblem;
 import dev.steppe.hcl.HclSection;
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.quota.QuotaLimit;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -83,18 +84,26 @@ final class DescriptionFile {
             ArrayNode limits = json.putArray("Limits");
             for (HclSection limit : root.sections("limit")) {
                 HclSection amounts = limit.section("region_limit");
-                ArrayNode devices = limits.addObject()
+                ObjectNode allowed = limits.addObject()
                         .put("Region", limit.text("region", ""))
                         .putObject("RegionLimit")
                         .put("CPU", amount(amounts, "cpu"))
                         .put("Cores", amount(amounts, "cores"))
                         .put("MemoryMB", amount(amounts, "memory"))
-                        .put("MemoryMaxMB", amount(amounts, "memory_max"))
-                        .putArray("Devices");
+                        .put("MemoryMaxMB", amount(amounts, "memory_max"));
+                ArrayNode devices = allowed.putArray("Devices");
                 for (HclSection device : amounts.labelled("device")) {
                     devices.addObject()
                             .put("Name", String.join(" ", device.labels()))
                             .put("Count", amount(device, "count"));
+                }
+                for (HclSection named : amounts.labelled("amount")) {
+                    long count = named.whole("count", QuotaLimit.NONE_ALLOWED, NamedAmounts.MAX, QuotaLimit.UNLIMITED);
+                    if (allowed.withObjectProperty("Amounts")
+                                    .putIfAbsent(String.join(" ", named.labels()), allowed.numberNode(count))
+                            != null) {
+                        named.problem("count", "is given twice; keep one block");
+                    }
                 }
             }
             return json;

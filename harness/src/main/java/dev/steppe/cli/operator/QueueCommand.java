@@ -41,8 +41,10 @@ final class QueueCommand extends RemoteCommand {
                     List.of("POOL", "PLACE", "JOB", "PRIORITY", "ALLOCATIONS", "RESERVED NODES", "WAITS FOR"),
                     queue.jobs().stream().map(QueueCommand::job).toList());
             text.line("");
+            boolean hasAmounts = queue.demand().stream().anyMatch(demand -> demand.amounts() != null);
+            String others = hasAmounts ? "DEVICES AND AMOUNTS" : "DEVICES";
             text.table(
-                    List.of("POOL", "CPU MHZ", "CORES", "MEMORY MIB", "DISK MIB", "DEVICES", "ALLOCATIONS", "JOBS"),
+                    List.of("POOL", "CPU MHZ", "CORES", "MEMORY MIB", "DISK MIB", others, "ALLOCATIONS", "JOBS"),
                     queue.demand().stream().map(QueueCommand::demand).toList());
         });
         return 0;
@@ -64,6 +66,9 @@ final class QueueCommand extends RemoteCommand {
         demand.devices()
                 .forEach((name, count) -> devices.add(
                         BigDecimal.valueOf(count).stripTrailingZeros().toPlainString() + " " + name));
+        if (demand.amounts() != null) {
+            demand.amounts().forEach((name, amount) -> devices.add(amount + " " + name));
+        }
         return List.of(
                 demand.nodePool(),
                 Integer.toString(demand.cpuMhz()),

@@ -11,6 +11,7 @@ import dev.steppe.model.quota.QuotaLimit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -132,6 +133,12 @@ final class QuotaCommands {
                             .mapToLong(ApiQuota.Device::count)
                             .sum();
                     rows.add(row("device " + device.name(), usedCount, device.count()));
+                }
+                if (allowed.amounts() != null) {
+                    Map<String, Long> held = Objects.requireNonNullElse(used.amounts(), Map.of());
+                    allowed.amounts()
+                            .forEach((name, amount) ->
+                                    rows.add(row("amount " + name, held.getOrDefault(name, 0L), amount)));
                 }
             }
             return rows;

@@ -146,7 +146,7 @@ final class JobDraw {
 
     private TaskGroup group(String name) {
         int count = count();
-        List<Task> tasks = new ArrayList<>(List.of(mainTask()));
+        List<Task> tasks = new ArrayList<>(List.of(withAmounts(mainTask())));
         if (type == JobType.SERVICE && random.hits(200)) {
             TaskLife sidecar = new TaskLife(TaskLife.Phase.PRESTART, true, false, TaskLife.MAIN.killTimeoutMs());
             tasks.add(smallTask("proxy").with(TaskNeeds.NONE, sidecar));
@@ -183,6 +183,18 @@ final class JobDraw {
             group = group.withConstraints(List.of(new Constraint("", Constraint.Operator.DISTINCT_HOSTS, "true")));
         }
         return group;
+    }
+
+    /** Draws nothing without the features, so the other workloads stay what they are. */
+    private Task withAmounts(Task plain) {
+        Task task = plain;
+        if (features.contains(Feature.AMOUNTS) && random.hits(333)) {
+            task = task.withAmount(Workload.BANDWIDTH, random.between(10, type.isOnEveryNode() ? 200 : 700));
+        }
+        if (features.contains(Feature.LIMITS) && !type.isOnEveryNode() && random.hits(200)) {
+            task = task.withLimit(Workload.LICENCES, random.between(1, 2));
+        }
+        return task;
     }
 
     private Task mainTask() {

@@ -1,6 +1,7 @@
 package dev.steppe.workload;
 
 import dev.steppe.fault.SeededRandom;
+import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.DeviceGroup;
@@ -46,6 +47,9 @@ final class NodeDraw {
             meta.put("asset", ordinal + "-" + Long.toHexString(random.nextLong()));
         }
 
+        if (features.contains(Feature.AMOUNTS) && ordinal % 6 != 4) {
+            meta.put(AmountMeta.OF_NODE.keyOf(Workload.BANDWIDTH), ordinal % 4 == 3 ? "10000" : "1000");
+        }
         Equipment.Builder equipment = Equipment.PLAIN.toBuilder().drivers(new TreeMap<>(Map.of(JobDraw.DRIVER, true)));
         if (hasGpus) {
             equipment.devices(List.of(gpus(size.number(2), size.values().get(3))));

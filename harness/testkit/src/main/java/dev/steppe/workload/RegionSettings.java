@@ -5,6 +5,7 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.Namespace;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.config.SchedulerConfig;
@@ -61,6 +62,9 @@ final class RegionSettings {
         }
         if (features.contains(Feature.QUOTAS)) {
             commands.addAll(quotas(nodes));
+        }
+        if (features.contains(Feature.LIMITS)) {
+            commands.add(RegionLimits.put(Workload.LICENCES, nodes.size()));
         }
         if (features.contains(Feature.CSI_VOLUMES)) {
             namespaces.forEach(namespace -> CSI_VOLUMES.forEach(id -> commands.add(volume(namespace, id))));

@@ -3,6 +3,7 @@ package dev.steppe.workload;
 import dev.steppe.command.Command;
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.node.Node;
 import java.util.EnumSet;
 import java.util.List;
@@ -18,6 +19,13 @@ import java.util.stream.IntStream;
  * for a quota, for GPUs, or because they are larger than their pool.
  */
 public final class Workload {
+
+    /** The named amount of {@link Feature#AMOUNTS}. */
+    public static final String BANDWIDTH = "mbit";
+
+    /** The limit of {@link Feature#LIMITS}. */
+    public static final String LICENCES = "licences";
+
     /** What a workload may have besides racks, nodes of many sizes, and batch jobs that all differ. */
     public enum Feature {
         /** Nodes with GPUs, and jobs that request whole GPUs or fractions. */
@@ -50,7 +58,20 @@ public final class Workload {
         /** Volumes that are configured on nodes. */
         HOST_VOLUMES,
         /** Volumes that are registered in the region. */
-        CSI_VOLUMES
+        CSI_VOLUMES,
+        /** Most nodes offer {@link Workload#BANDWIDTH}, and a third of the jobs need some. */
+        AMOUNTS,
+        /** A fifth of the services and batch jobs hold {@link Workload#LICENCES}. */
+        LIMITS,
+        /** Some batch jobs await an earlier one, which must have been submitted. */
+        DEPENDENCIES;
+
+        /**
+         * Those of {@link Workload#mixed}, in a new set. They are fixed, so that figures of releases can be compared.
+         */
+        public static Set<Feature> mixed() {
+            return EnumSet.range(GPUS, CSI_VOLUMES);
+        }
     }
 
     /** The kinds of jobs. Periodic and all-at-once jobs are of the type batch. */
@@ -68,7 +89,8 @@ public final class Workload {
         KIND,
         JOB,
         UPDATE,
-        NODE_EVENT
+        NODE_EVENT,
+        DEPENDENCY
     }
 
     /** A system job places as much as thousands of others, so their ordinals are fixed and not drawn. */
@@ -76,6 +98,7 @@ public final class Workload {
 
     private static final int FIRST_SYSTEM_JOB = 100;
     private static final int FIRST_SYSBATCH_JOB = 200;
+    private static final int AWAITED_BACK_MAX = 5;
 
     private final long seed;
     private final Set<Feature> features = EnumSet.noneOf(Feature.class);
@@ -85,9 +108,9 @@ public final class Workload {
         this.features.addAll(features);
     }
 
-    /** The workload with every feature. */
+    /** The workload with every feature of {@link Feature#mixed()}. */
     public static Workload mixed(long seed) {
-        return of(seed, EnumSet.allOf(Feature.class));
+        return of(seed, Feature.mixed());
     }
 
     /** Throws IllegalArgumentException for weights or quotas without namespaces. */
@@ -139,7 +162,28 @@ public final class Workload {
 
     /** The same for a caller that chooses the kind. */
     public Job job(long ordinal, Kind kind) {
+        Job job = draw(ordinal, kind);
+        return features.contains(Feature.DEPENDENCIES) && (kind == Kind.BATCH || kind == Kind.ALL_AT_ONCE)
+                ? withDependencies(job, ordinal)
+                : job;
+    }
+
+    private Job draw(long ordinal, Kind kind) {
         return new JobDraw(features, kind, ordinal, random(Stream.JOB, ordinal)).job();
+    }
+
+    private Job withDependencies(Job plain, long ordinal) {
+        SeededRandom random = random(Stream.DEPENDENCY, ordinal);
+        Job job = plain;
+        for (long earlier = Math.max(0, ordinal - AWAITED_BACK_MAX); earlier < ordinal; earlier++) {
+            JobKey other = random.hits(400) && kind(earlier) == Kind.BATCH
+                    ? draw(earlier, Kind.BATCH).key()
+                    : null;
+            if (other != null && other.namespace().equals(job.key().namespace())) {
+                job = random.hits(600) ? job.afterSuccessOf(other.id()) : job.afterEndOf(other.id());
+            }
+        }
+        return job;
     }
 
     /**

@@ -10,6 +10,7 @@ import dev.steppe.command.Command;
 import dev.steppe.jobspec.JobDocumentReader;
 import dev.steppe.jobspec.JobDocumentWriter;
 import dev.steppe.jobspec.JobReading;
+import dev.steppe.model.job.Dependency;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobType;
@@ -48,7 +49,7 @@ final class WorkloadTest {
             others.removeAll(Set.of(Feature.WEIGHTS, Feature.QUOTAS));
         }
 
-        assertEquals(Set.of(true), Set.copyOf(signs(feature, mixed)));
+        assertEquals(Set.of(true), Set.copyOf(signs(feature, Workload.of(SEED, EnumSet.allOf(Feature.class)))));
         assertEquals(Set.of(false), Set.copyOf(signs(feature, Workload.of(SEED, others))));
     }
 
@@ -106,6 +107,18 @@ final class WorkloadTest {
                 List.of(
                         writes(settings, "namespace/shop"),
                         any(jobs, job -> job.key().namespace().equals("shop")));
+            case AMOUNTS ->
+                List.of(
+                        any(nodes, node -> !node.amounts().isEmpty()),
+                        any(groups, group -> !group.amounts().isEmpty()));
+            case LIMITS ->
+                List.of(
+                        writes(settings, "limit/licences"),
+                        any(groups, group -> !group.limits().isEmpty()));
+            case DEPENDENCIES ->
+                Stream.of(Dependency.values())
+                        .map(kind -> any(jobs, job -> !kind.of(job).isEmpty()))
+                        .toList();
             case WEIGHTS -> List.of(writes(settings, "queue/weight/shop"));
             case QUOTAS -> List.of(writes(settings, "quota/spec/shop"), writes(settings, "quota/namespace/shop"));
             case HOST_VOLUMES ->

@@ -7,6 +7,7 @@ import dev.steppe.client.driver.MachineView;
 import dev.steppe.client.fingerprint.MachineConfig;
 import dev.steppe.client.fingerprint.MachineConfig.HostNetwork;
 import dev.steppe.ip.IpNetwork;
+import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.transport.tls.TlsConfig;
@@ -51,7 +52,7 @@ final class ClientSection {
         long joinTimeoutMs = joinTimeoutMs();
         String pool = section.text("node_pool", "default");
         String nodeClass = section.text("node_class", "");
-        SortedMap<String, String> meta = section.mergedMap("meta");
+        SortedMap<String, String> meta = meta();
         ConfigSection kept = section.section("reserved");
         Resources reserved = new Resources(
                 kept.whole("cpu", 0, ANY, 0), kept.whole("memory", 0, ANY, 0), kept.whole("disk", 0, ANY, 0));
@@ -116,6 +117,15 @@ final class ClientSection {
                 .remoteExecDisabled(section.flag("disable_remote_exec", false))
                 .killTimeoutMaxMs(section.timeMs("max_kill_timeout", defaults.killTimeoutMaxMs()))
                 .build();
+    }
+
+    private SortedMap<String, String> meta() {
+        SortedMap<String, String> meta = section.mergedMap("meta");
+        String violation = AmountMeta.OF_NODE.violation(meta);
+        if (!violation.isEmpty()) {
+            section.problem("meta", "has an invalid " + violation);
+        }
+        return meta;
     }
 
     private SortedMap<Path, Path> chrootEnv() {

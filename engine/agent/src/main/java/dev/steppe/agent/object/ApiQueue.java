@@ -68,6 +68,7 @@ public record ApiQueue(long index, List<WaitingJob> jobs, List<Demand> demand) {
             int memoryMb,
             int diskMb,
             Map<String, Double> devices,
+            @Omitted @Nullable Map<String, Long> amounts,
             long allocations,
             int jobs) {
         public static Demand of(QueueStatus.Demand demand) {
@@ -82,6 +83,7 @@ public record ApiQueue(long index, List<WaitingJob> jobs, List<Demand> demand) {
                     resources.memoryMb(),
                     resources.diskMb(),
                     devices,
+                    shape.amounts().isEmpty() ? null : shape.amounts().toMap(),
                     demand.allocationCount(),
                     demand.jobCount());
         }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** A quota, with one limit for each region. */
 @Schema("Quota")
@@ -36,11 +37,24 @@ public record ApiQuota(String name, String description, List<Limit> limits, long
 
     /** The resources that quotas count. */
     public record Amounts(
-            @JsonProperty("CPU") long cpuMhz, long cores, long memoryMb, long memoryMaxMb, List<Device> devices) {
+            @JsonProperty("CPU") long cpuMhz,
+            long cores,
+            long memoryMb,
+            long memoryMaxMb,
+            List<Device> devices,
+
+            @JsonPropertyDescription("by their names") @Omitted @Nullable
+            Map<String, Long> amounts) {
         static Amounts of(QuotaLimit limit) {
             List<Device> devices = new ArrayList<>();
             limit.devices().forEach((name, count) -> devices.add(new Device(name, count)));
-            return new Amounts(limit.cpuMhz(), limit.coreCount(), limit.memoryMb(), limit.memoryMaxMb(), devices);
+            return new Amounts(
+                    limit.cpuMhz(),
+                    limit.coreCount(),
+                    limit.memoryMb(),
+                    limit.memoryMaxMb(),
+                    devices,
+                    limit.amounts().isEmpty() ? null : limit.amounts().toMap());
         }
     }
 
@@ -57,8 +71,18 @@ public record ApiQuota(String name, String description, List<Limit> limits, long
                 devices.add(
                         new Device(name, -Math.floorDiv(-DeviceNames.thousandthsIn(used, name), Usage.WHOLE_DEVICE)));
             }
+            Map<String, Long> named =
+                    new TreeMap<>(row.value().limit().amounts().toMap());
+            named.replaceAll((name, allowed) -> used.amounts().get(name));
             Limit limit = Limit.of(
-                    region, new Amounts(used.cpuMhz(), used.coreCount(), used.memoryMb(), used.memoryMaxMb(), devices));
+                    region,
+                    new Amounts(
+                            used.cpuMhz(),
+                            used.coreCount(),
+                            used.memoryMb(),
+                            used.memoryMaxMb(),
+                            devices,
+                            named.isEmpty() ? null : named));
             return new Consumption(row.key(), Map.of(limit.hash(), limit), row.createIndex(), index);
         }
     }

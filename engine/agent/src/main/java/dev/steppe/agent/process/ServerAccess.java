@@ -20,6 +20,7 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.node.MemberBuild;
+import dev.steppe.rebalance.Rebalancer;
 import dev.steppe.replication.Authority;
 import dev.steppe.server.RegionServer;
 import dev.steppe.state.StateView;
@@ -147,6 +148,11 @@ public final class ServerAccess implements RegionAccess {
     @Override
     public DryRun explain(Job job) {
         return server.explain(job);
+    }
+
+    @Override
+    public Rebalancer rebalancer() {
+        return server.rebalancer();
     }
 
     @Override

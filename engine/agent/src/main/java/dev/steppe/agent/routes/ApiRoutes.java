@@ -67,6 +67,8 @@ final class ApiRoutes {
         routes.addAll(NodePoolRoutes.routes());
         routes.addAll(NamespaceRoutes.routes());
         routes.addAll(QuotaRoutes.routes());
+        routes.addAll(LimitRoutes.routes());
+        routes.addAll(new RebalanceRoutes().routes());
         routes.addAll(AclPolicyRoutes.routes());
         routes.addAll(AclRoleRoutes.routes());
         routes.addAll(new AclLoginRoutes(options.acl(), wallClock).routes());

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.routing.Description;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.quota.QuotaLimit;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ final class QuotaJson {
                             Field.number("MemoryMB"),
                             Field.number("MemoryMaxMB"),
                             Field.list("Devices", Field.text("Name"), Field.number("Count")),
+                            Field.any("Amounts"),
                             Field.any("Storage"),
                             Field.any("NodePools"),
                             Field.any("Networks")),
@@ -65,8 +67,9 @@ final class QuotaJson {
         addIfSet(names, "network", amounts.path("Networks"));
         addIfSet(names, "variables_limit", limit.path("VariablesLimit"));
         if (!names.isEmpty()) {
-            throw Description.refusal("Steppe's quotas limit cpu, cores, memory, memory_max and devices; remove "
-                    + String.join(" and ", names) + " from the specification");
+            throw Description.refusal(
+                    "Steppe's quotas limit cpu, cores, memory, memory_max, devices and named amounts; remove "
+                            + String.join(" and ", names) + " from the specification");
         }
     }
 
@@ -89,16 +92,24 @@ final class QuotaJson {
                 throw Description.refusal("device " + name + " has two limits; keep one");
             }
         }
-        try {
-            return new QuotaLimit(
-                    amount(json, "CPU"),
-                    amount(json, "Cores"),
-                    amount(json, "MemoryMB"),
-                    amount(json, "MemoryMaxMB"),
-                    devices);
-        } catch (IllegalArgumentException invalid) {
-            throw Description.refusal(String.valueOf(invalid.getMessage()));
+        return Description.valid(() -> new QuotaLimit(
+                amount(json, "CPU"),
+                amount(json, "Cores"),
+                amount(json, "MemoryMB"),
+                amount(json, "MemoryMaxMB"),
+                devices,
+                namedAmounts(json.path("Amounts"))));
+    }
+
+    private static NamedAmounts namedAmounts(JsonNode json) {
+        if (!json.isObject() && !json.isNull() && !json.isMissingNode()) {
+            throw Description.refusal("Amounts must be an object of names and numbers");
         }
+        SortedMap<String, Long> amounts = new TreeMap<>();
+        json.fieldNames()
+                .forEachRemaining(name -> amounts.put(
+                        name, new Description(json).whole(name, QuotaLimit.NONE_ALLOWED, NamedAmounts.MAX)));
+        return NamedAmounts.of(amounts);
     }
 
     private static int amount(JsonNode json, String field) {

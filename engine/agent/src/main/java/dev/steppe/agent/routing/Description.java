@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * A namespace, node pool or volume as a request describes it. Fields may be absent or {@code null}; a field of the
@@ -109,6 +110,27 @@ public record Description(JsonNode json) {
                 value.isContainerNode() ? !value.isEmpty() : !value.asText("").isEmpty();
         if (isSet && !value.isNull()) {
             throw refusal(field + " is set: " + why);
+        }
+    }
+
+    /** A number that must be given. */
+    public long whole(String field, long least, long most) {
+        JsonNode value = json.path(field);
+        if (!value.canConvertToExactIntegral()
+                || !value.canConvertToLong()
+                || value.asLong() < least
+                || value.asLong() > most) {
+            throw refusal(field + " must be a whole number from " + least + " to " + most);
+        }
+        return value.asLong();
+    }
+
+    /** The result of a call into the engine; an {@link IllegalArgumentException} becomes the refusal of the request. */
+    public static <T> T valid(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (IllegalArgumentException invalid) {
+            throw refusal(String.valueOf(invalid.getMessage()));
         }
     }
 }

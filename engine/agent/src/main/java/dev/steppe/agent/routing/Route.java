@@ -42,6 +42,7 @@ public record Route(
             "/v1/jobs/parse",
             "/v1/validate/job",
             "/v1/job/{job}/plan",
+            "/v1/operator/rebalance/plan",
             "/v1/rehearsal");
 
     /** A route that reads {@code parameters} of the query, and no body. */

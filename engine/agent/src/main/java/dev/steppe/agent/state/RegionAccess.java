@@ -25,6 +25,7 @@ import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.queue.QueueReport;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.node.MemberBuild;
+import dev.steppe.rebalance.Rebalancer;
 import dev.steppe.replication.Authority;
 import dev.steppe.state.StateView;
 import java.nio.file.Path;
@@ -75,6 +76,11 @@ public interface RegionAccess {
 
     /** What the submission of the job would do here; plans on the calling thread. */
     DryRun explain(Job job);
+
+    /** Plans moves with the scorers and checks of this server. */
+    default Rebalancer rebalancer() {
+        throw new IllegalStateException("only a server plans moves");
+    }
 
     /** The jobs that wait for capacity; reads all of them on the calling thread. */
     default QueueStatus queue() {

@@ -62,7 +62,11 @@ enum EngineMark {
     VOLUME_CLAIMED,
     SYSBATCH_PLACED,
     PERIODIC_LAUNCHED,
-    TASK_STATES_STORED;
+    TASK_STATES_STORED,
+    NODE_SHRUNK,
+    LIMIT_REACHED,
+    DEPENDENCY_MET,
+    MOVE_BEGUN;
 
     static final List<EngineMark> ONLY_BASIC = List.of(CORE_ASSIGNED, LEVEL_RAISED);
     static final List<EngineMark> ONLY_MIXED = List.of(
@@ -72,5 +76,9 @@ enum EngineMark {
             VOLUME_CLAIMED,
             SYSBATCH_PLACED,
             PERIODIC_LAUNCHED,
-            TASK_STATES_STORED);
+            TASK_STATES_STORED,
+            NODE_SHRUNK,
+            LIMIT_REACHED,
+            DEPENDENCY_MET,
+            MOVE_BEGUN);
 }

@@ -59,7 +59,21 @@ final class EvictionChecker {
         }
     }
 
+    private void checkGivenUp(StateView view, Allocation row) {
+        NodeRow node = Objects.requireNonNull(view.node(row.nodeId()));
+        NodeUsage usage = new NodeUsage(node.node());
+        usage.addAmounts(row);
+        view.liveAllocationsOn(node.ordinal()).forEach(usage::addAmounts);
+        findings.check(
+                usage.free().stream().anyMatch(amount -> amount < 0), "PL22", "its node still has room for", row);
+        findings.met(EngineMark.NODE_SHRUNK);
+    }
+
     private void checkVictim(AppliedEntry entry, Allocation row) {
+        if (entry.command() instanceof Command.RegisterNodes) {
+            checkGivenUp(entry.after(), row);
+            return;
+        }
         StateView before = entry.before();
         JobKey job = row.slot().job();
         AllocationId winnerId = row.history().preemptedBy();
@@ -228,7 +242,7 @@ final class EvictionChecker {
             NodeUsage usage = new NodeUsage(node.node());
             boolean isValid = true;
             for (Allocation other : there) {
-                usage.addAmounts(other.resources());
+                usage.addAmounts(other);
                 isValid &= usage.addPorts(other.held()) && usage.addCoresAndDevices(other.held());
             }
             return isValid && usage.free().stream().allMatch(amount -> amount >= 0) ? usage : null;

@@ -1,6 +1,7 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.keyvalue.BatchRun;
+import dev.steppe.keyvalue.JobGate;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -94,7 +95,7 @@ final class JobDemand {
                 return "the node is down of " + row;
             }
         }
-        if (hasUnfinishedDeployment(view, job)) {
+        if (hasUnfinishedDeployment(view, job) || JobGate.of(view, job.key()).isClosed()) {
             return "";
         }
         if (staysDown(job)) {
@@ -181,7 +182,10 @@ final class JobDemand {
     /** A node on which an allocation would fit that is due at log time {@code nowMs}; null if there is none. */
     @Nullable
     String unusedNode(Outlook outlook, long nowMs) {
-        if (job == null || job.stopped() || job.spec().lineage().isParent()) {
+        if (job == null
+                || job.stopped()
+                || job.spec().lineage().isParent()
+                || JobGate.of(view, job.key()).isClosed()) {
             return null;
         }
         if (job.spec().allAtOnce() && (staysDown(job) || !fitsAtOnce(job, outlook))) {

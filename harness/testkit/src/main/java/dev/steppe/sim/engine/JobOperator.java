@@ -3,12 +3,15 @@ package dev.steppe.sim.engine;
 import dev.steppe.command.Command;
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
@@ -16,10 +19,18 @@ import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.workload.Workload;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /** Submits, changes and stops jobs, and steers their deployments. A request that fails is not repeated. */
 final class JobOperator {
+
+    /** What a valid job names may be gone, or still on its way. */
+    private static final Set<RefusalCode> UNKNOWN_NAMES =
+            EnumSet.of(RefusalCode.AMOUNT_UNKNOWN, RefusalCode.DEPENDENCY_UNKNOWN);
+
     private static final int SERVICE_COUNT = 6;
     private static final int BATCH_COUNT = 6;
     private static final int GROUP_COUNT_MAX = 30;
@@ -82,7 +93,8 @@ final class JobOperator {
     void submit(Job job) {
         world.request(id -> new GatewayMessage.Submit(id, job, Command.ANY_INDEX, 0), response -> {
             if (response instanceof GatewayMessage.Refused refused
-                    && refused.refusal().code().category() == RefusalCode.Category.INVALID_JOB) {
+                    && refused.refusal().code().category() == RefusalCode.Category.INVALID_JOB
+                    && !UNKNOWN_NAMES.contains(refused.refusal().code())) {
                 throw new IllegalStateException("the simulation drew an invalid job: " + refused);
             }
         });
@@ -173,6 +185,10 @@ final class JobOperator {
 
     /** Stops the batch jobs that are about as large as the fleet, and lifts the limits of the quotas. */
     void shortenBacklog() {
+        long licences = RegionLimits.amountOf(world.view(), Workload.LICENCES);
+        if (licences > 0 && licences < NamedAmounts.MAX) {
+            propose(RegionLimits.put(Workload.LICENCES, NamedAmounts.MAX));
+        }
         for (String quota : Quota.TABLE.keys(world.view())) {
             if (!Quota.limitOf(world.view(), quota).equals(QuotaLimit.NONE)) {
                 propose(new Command.WriteKeyValues(
@@ -213,5 +229,14 @@ final class JobOperator {
     void propose(Command command) {
         world.tell("operator", command.toString());
         world.propose(command);
+    }
+
+    /** Ends the holds whose release was lost. */
+    void releaseJobs() {
+        for (JobKey job : JobGate.TABLE.keys(world.view())) {
+            if (JobGate.of(world.view(), job).isHeld()) {
+                propose(new Command.HoldJob(job, false));
+            }
+        }
     }
 }

@@ -16,6 +16,7 @@ import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.volume.Volume;
+import dev.steppe.workload.Workload;
 import dev.steppe.workload.Workload.Kind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -77,6 +78,9 @@ final class MixedOperator {
     }
 
     void act(SeededRandom random) {
+        if (work.isSteered() && random.hits(500)) {
+            new WorkOperator(world, fleet, jobs, work).act(random);
+        }
         Kind kind = random.of(KINDS);
         // There are few jobs of each kind, so that requests meet each other.
         int jobCount = kind == Kind.SERVICE || kind == Kind.BATCH || kind == Kind.ALL_AT_ONCE ? 6 : 2;
@@ -169,6 +173,9 @@ final class MixedOperator {
         int cpuMhz = (int) (fleet.cpuMhz() * random.between(5, 50) / 100);
         QuotaLimit limit = QuotaLimit.of(cpuMhz, random.hits(500) ? 2 * cpuMhz : QuotaLimit.UNLIMITED)
                 .withDevices("gpu", random.below(3));
+        if (work.isSteered() && random.hits(500)) {
+            limit = limit.withAmount(Workload.BANDWIDTH, random.between(700, 3_000));
+        }
         write("sets the quota " + quota + " to " + limit, Quota.TABLE.put(quota, Quota.of(limit), Command.ANY_INDEX));
     }
 

@@ -23,7 +23,6 @@ import dev.steppe.model.volume.Volume;
 import dev.steppe.workload.Workload;
 import dev.steppe.workload.Workload.Feature;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -52,12 +51,22 @@ final class MixedWork {
     private static final long RUN_MAX_MS = 15_000;
 
     private final Workload workload;
+    private final boolean isSteered;
 
     MixedWork(long seed) {
         SeededRandom random = new SeededRandom(seed).split().split();
-        Set<Feature> features = EnumSet.allOf(Feature.class);
+        Set<Feature> features = Feature.mixed();
         SEPARATING.stream().filter(feature -> random.hits(300)).forEach(features::remove);
+        isSteered = random.hits(400);
+        if (isSteered) {
+            features.addAll(List.of(Feature.AMOUNTS, Feature.LIMITS, Feature.DEPENDENCIES));
+        }
         workload = Workload.of(seed, features);
+    }
+
+    /** Whether the run has amounts, limits, dependencies and a {@link WorkOperator}. */
+    boolean isSteered() {
+        return isSteered;
     }
 
     List<Command> settings(int nodeCount) {

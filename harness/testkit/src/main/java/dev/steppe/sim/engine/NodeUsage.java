@@ -3,6 +3,7 @@ package dev.steppe.sim.engine;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
@@ -17,6 +18,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.StateView;
+import dev.steppe.workload.Workload;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,6 +42,7 @@ final class NodeUsage {
     private long cpuMhz;
     private long memoryMb;
     private long diskMb;
+    private long bandwidth;
     // Parts that are held without being chosen.
     private long heldPortCount;
     private long heldCoreCount;
@@ -63,7 +66,7 @@ final class NodeUsage {
         Predicate<Allocation> stay = outlook.nodes().stay();
         List<Allocation> live =
                 view.liveAllocationsOn(ordinal).stream().filter(stay).toList();
-        live.forEach(allocation -> usage.addAmounts(allocation.resources()));
+        live.forEach(usage::addAmounts);
         Stream.concat(live.stream(), view.shuttingDownOn(ordinal).stream().filter(stay))
                 .forEach(allocation -> {
                     usage.addPorts(allocation.held());
@@ -158,6 +161,8 @@ final class NodeUsage {
         }
         return hasPorts
                 && row.resources().equals(amounts(group, node))
+                && held.amounts().equals(group.amounts())
+                && held.limits().equals(group.limits())
                 && held.cores().size() == task(group).needs().coreCount()
                 && QuotaUsage.thousandths(held) == gpuThousandths(group);
     }
@@ -197,7 +202,12 @@ final class NodeUsage {
         return port >= range.dynamicMin() && port <= range.dynamicMax();
     }
 
-    void addAmounts(Resources amounts) {
+    void addAmounts(Allocation row) {
+        addAmounts(row.resources(), row.held().amounts());
+    }
+
+    private void addAmounts(Resources amounts, NamedAmounts named) {
+        bandwidth += named.get(Workload.BANDWIDTH);
         cpuMhz += amounts.cpuMhz();
         memoryMb += amounts.memoryMb();
         diskMb += amounts.diskMb();
@@ -206,7 +216,7 @@ final class NodeUsage {
     /** Sets aside the most that so many allocations may take: each share of a device may get a device of its own. */
     private void hold(TaskGroup group, long count) {
         for (long i = 0; i < count; i++) {
-            addAmounts(amounts(group, node));
+            addAmounts(amounts(group, node), group.amounts());
             heldCoreCount += task(group).needs().coreCount();
             heldDeviceCount += (gpuThousandths(group) + WHOLE_DEVICE - 1) / WHOLE_DEVICE;
             for (NetworkAsk.Port port : group.needs().network().ports()) {
@@ -253,7 +263,11 @@ final class NodeUsage {
     /** CPU, memory and disk. */
     List<Long> free() {
         Resources capacity = node.capacity();
-        return List.of(capacity.cpuMhz() - cpuMhz, capacity.memoryMb() - memoryMb, capacity.diskMb() - diskMb);
+        return List.of(
+                capacity.cpuMhz() - cpuMhz,
+                capacity.memoryMb() - memoryMb,
+                capacity.diskMb() - diskMb,
+                node.amounts().get(Workload.BANDWIDTH) - bandwidth);
     }
 
     long fittingCount(TaskGroup group) {
@@ -273,6 +287,7 @@ final class NodeUsage {
                 times(free.get(0), amounts.cpuMhz()),
                 times(free.get(1), amounts.memoryMb()),
                 times(free.get(2), amounts.diskMb()),
+                times(free.get(3), group.amounts().get(Workload.BANDWIDTH)),
                 times(
                         freePortCount,
                         requested.stream().filter(port -> !port.isStatic()).count()),

@@ -72,6 +72,7 @@ final class PlacementChecker {
         }
         jobs.forEach(key -> checkJob(entry, key));
         QuotaUsage.check(entry, findings);
+        WorkChecker.check(entry, findings);
         if (entry.command() instanceof Command.LaunchPeriodic launch) {
             checkLaunch(entry, launch);
         }
@@ -87,14 +88,14 @@ final class PlacementChecker {
         for (Allocation row : live) {
             findings.check(usage.addPorts(row.held()), "PL2", "a port is taken or not offered", row);
             findings.check(usage.addCoresAndDevices(row.held()), "PL3", "a core or device is taken or absent", row);
-            usage.addAmounts(row.resources());
+            usage.addAmounts(row);
         }
         findings.check(
                 usage.free().stream().allMatch(amount -> amount >= 0), "PL1", "a node is overcommitted by", live);
         List<Long> free = List.of(
                 (long) view.freeCpuMhz(ordinal), (long) view.freeMemoryMb(ordinal), (long) view.freeDiskMb(ordinal));
         findings.check(
-                free.equals(usage.free()) && view.liveCountOn(ordinal) == live.size(),
+                free.equals(usage.free().subList(0, free.size())) && view.liveCountOn(ordinal) == live.size(),
                 "H5",
                 "the free capacity contradicts the allocations of",
                 node.id());

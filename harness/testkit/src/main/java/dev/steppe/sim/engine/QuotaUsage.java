@@ -1,6 +1,7 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.keyvalue.Quota;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
@@ -8,6 +9,7 @@ import dev.steppe.model.placement.Held;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.state.AllocationCursor;
 import dev.steppe.state.StateView;
+import dev.steppe.workload.Workload;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -15,15 +17,15 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /** What the live allocations under a quota use, summed from their rows. All devices of the simulation are GPUs. */
-record QuotaUsage(long cpuMhz, long memoryMb, long gpuThousandths) {
-    private static final QuotaUsage NONE = new QuotaUsage(0, 0, 0);
+record QuotaUsage(long cpuMhz, long memoryMb, long gpuThousandths, long bandwidth) {
+    private static final QuotaUsage NONE = new QuotaUsage(0, 0, 0, 0);
 
     static QuotaUsage sum(StateView view, IntPredicate nodes, Predicate<AllocationCursor> isCounted) {
         QuotaUsage sum = NONE;
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             for (AllocationCursor row = view.liveCursorOn(ordinal); nodes.test(ordinal) && row.next(); ) {
                 if (isCounted.test(row)) {
-                    sum = sum.plus(row.resources().cpuMhz(), row.resources().memoryMb(), thousandths(row.held()));
+                    sum = sum.plus(of(row.resources(), row.held()));
                 }
             }
         }
@@ -45,6 +47,14 @@ record QuotaUsage(long cpuMhz, long memoryMb, long gpuThousandths) {
 
     private static QuotaUsage of(String quota, StateView assignments, StateView view) {
         return sum(view, ordinal -> true, isUnder(quota, assignments));
+    }
+
+    private static QuotaUsage of(Resources resources, Held held) {
+        return new QuotaUsage(
+                resources.cpuMhz(),
+                resources.memoryMb(),
+                thousandths(held),
+                held.amounts().get(Workload.BANDWIDTH));
     }
 
     static long thousandths(Held held) {
@@ -89,6 +99,9 @@ record QuotaUsage(long cpuMhz, long memoryMb, long gpuThousandths) {
     /** Whether the quota of the namespace, if it has one, allows one more allocation for each item of the list. */
     static boolean hasRoom(Outlook outlook, String namespace, List<TaskGroup> allocations) {
         StateView view = outlook.view();
+        if (!WorkChecker.hasLicences(view, allocations)) {
+            return false;
+        }
         String quota = quotaOf(view, namespace);
         if (quota.isEmpty()) {
             return true;
@@ -114,13 +127,17 @@ record QuotaUsage(long cpuMhz, long memoryMb, long gpuThousandths) {
     }
 
     QuotaUsage times(int factor) {
-        return new QuotaUsage(factor * cpuMhz, factor * memoryMb, factor * gpuThousandths);
+        return new QuotaUsage(factor * cpuMhz, factor * memoryMb, factor * gpuThousandths, factor * bandwidth);
     }
 
     private QuotaUsage plus(List<TaskGroup> allocations) {
         QuotaUsage sum = this;
         for (TaskGroup group : allocations) {
-            sum = sum.plus(NodeUsage.cpuMhz(group), NodeUsage.memoryMb(group), NodeUsage.gpuThousandths(group));
+            sum = sum.plus(new QuotaUsage(
+                    NodeUsage.cpuMhz(group),
+                    NodeUsage.memoryMb(group),
+                    NodeUsage.gpuThousandths(group),
+                    group.amounts().get(Workload.BANDWIDTH)));
         }
         return sum;
     }
@@ -132,14 +149,14 @@ record QuotaUsage(long cpuMhz, long memoryMb, long gpuThousandths) {
         QuotaUsage before = of(quota, view, view);
         QuotaUsage after = before;
         for (Allocation row : placed) {
-            after = after.plus(row.resources().cpuMhz(), row.resources().memoryMb(), thousandths(row.held()));
+            after = after.plus(of(row.resources(), row.held()));
         }
         for (AllocationId id : gone) { // a sum, in any order
             Allocation row = view.allocation(id);
             if (row != null
                     && !row.isTerminal()
                     && quota.equals(view.quotaOf(row.slot().job().namespace()))) {
-                after = after.plus(-row.resources().cpuMhz(), -row.resources().memoryMb(), -thousandths(row.held()));
+                after = after.plus(of(row.resources(), row.held()).times(-1));
             }
         }
         return after.isWithin(limit(view, quota), before);
@@ -149,8 +166,12 @@ record QuotaUsage(long cpuMhz, long memoryMb, long gpuThousandths) {
         return Quota.TABLE.valueOr(view, quota, Quota.of(QuotaLimit.NONE)).limit();
     }
 
-    private QuotaUsage plus(long moreMhz, long moreMb, long moreThousandths) {
-        return new QuotaUsage(cpuMhz + moreMhz, memoryMb + moreMb, gpuThousandths + moreThousandths);
+    private QuotaUsage plus(QuotaUsage more) {
+        return new QuotaUsage(
+                cpuMhz + more.cpuMhz,
+                memoryMb + more.memoryMb,
+                gpuThousandths + more.gpuThousandths,
+                bandwidth + more.bandwidth);
     }
 
     /** A usage that was above a lowered limit may stay as high. */
@@ -158,6 +179,7 @@ record QuotaUsage(long cpuMhz, long memoryMb, long gpuThousandths) {
         long gpuLimit = (long) NodeUsage.WHOLE_DEVICE * limit.devices().getOrDefault("gpu", QuotaLimit.UNLIMITED);
         return isWithin(cpuMhz, limit.cpuMhz(), before.cpuMhz)
                 && isWithin(memoryMb, limit.memoryMb(), before.memoryMb)
+                && isWithin(bandwidth, limit.amounts().get(Workload.BANDWIDTH), before.bandwidth)
                 && isWithin(gpuThousandths, gpuLimit, before.gpuThousandths);
     }
 

@@ -1,18 +1,26 @@
 package dev.steppe.sim.engine;
 
 import dev.steppe.check.InvariantViolated;
+import dev.steppe.fsm.MoveCommands;
+import dev.steppe.keyvalue.JobGate;
+import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.MoveStatus;
 import dev.steppe.model.placement.QueueStatus;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -86,6 +94,7 @@ final class RestPhase {
             long hash = world.view().stateHash();
             operator.releaseDeployments();
             operator.stopPeriodicJobs();
+            operator.releaseJobs();
             world.run(CHECK_EVERY_MS);
             changedMs = world.view().stateHash() == hash && !unrest.mayTakeMinutes() ? changedMs : world.nowMs();
         }
@@ -151,6 +160,7 @@ final class RestPhase {
                         () -> unrestOfNodes(view),
                         () -> unrestOfEvaluations(view),
                         () -> unrestOfJobs(view),
+                        () -> unrestOfWork(view),
                         () -> unrestOfClients(view),
                         () -> unrestOfServers(view))
                 .map(Supplier::get)
@@ -216,6 +226,31 @@ final class RestPhase {
             }
         }
         return null;
+    }
+
+    private static @Nullable Unrest unrestOfWork(StateView view) {
+        for (JobKey key : JobGate.TABLE.keys(view)) {
+            JobGate gate = JobGate.of(view, key);
+            JobVersion job = view.job(key);
+            if (job != null
+                    && !job.stopped()
+                    && (gate.isHeld() || !gate.equals(gate.settled(view, key.namespace(), new HashMap<>())))) {
+                return new Unrest("PL25", key + " still waits for " + gate.reasons());
+            }
+        }
+        for (Map.Entry<AllocationId, MoveStatus> move :
+                StoredMove.statusIn(view).entrySet()) {
+            if (!move.getValue().isOver()) {
+                Allocation row = Objects.requireNonNull(view.allocation(move.getKey()));
+                if (move.getValue().state() == MoveStatus.State.WAITING && MoveCommands.canSpare(view, row)) {
+                    return new Unrest("PL26", "does not begin: " + move.getValue());
+                }
+                break; // Later moves may await this one.
+            }
+        }
+        return WorkChecker.licences(view, Allocation::isTerminal) == 0
+                ? null
+                : new Unrest("PL24", "stopped allocations keep their licences");
     }
 
     private @Nullable Unrest unrestOfClients(StateView view) {

@@ -17,6 +17,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
@@ -117,6 +118,11 @@ final class SimClient {
         register();
     }
 
+    void offer(String name, long amount) {
+        node = node.withAmount(name, amount);
+        register();
+    }
+
     /** Loses all requests and responses for a while. */
     void fallSilent(long durationMs, boolean losesTasks) {
         silentUntilMs = Math.max(silentUntilMs, durationMs == FOR_EVER ? FOR_EVER : world.nowMs() + durationMs);
@@ -193,6 +199,7 @@ final class SimClient {
                     && changes.sinceIndex() == assignedIndex) {
                 changes.assignments().forEach(this::update);
                 changes.endedIds().forEach(this::withdraw);
+                changes.endedIds().forEach(this::endIfUnknown);
                 assignedIndex = changes.index();
                 watch(assignedIndex);
             } else {
@@ -209,6 +216,19 @@ final class SimClient {
         withdrawn.forEach(this::withdraw);
         List.copyOf(runs.values()).forEach(this::changed);
         assignments.forEach(this::assign);
+        NodeRow own = world.view().node(node.id());
+        if (own != null) {
+            world.view().shuttingDownOn(own.ordinal()).forEach(row -> endIfUnknown(row.id()));
+        }
+    }
+
+    /** What was stopped before this client heard of it holds its limits until the client says that it does not run. */
+    private void endIfUnknown(AllocationId id) {
+        Allocation row = runs.containsKey(id) ? null : world.view().allocation(id);
+        if (row != null && row.isShuttingDown() && !row.held().limits().isEmpty()) {
+            runs.put(id, new Run(id));
+            withdraw(id);
+        }
     }
 
     /** Servers may withhold what they do not know to have started; the production client then requests its state. */

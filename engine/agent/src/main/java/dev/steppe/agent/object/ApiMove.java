@@ -1,0 +1,63 @@
+package dev.steppe.agent.object;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import dev.steppe.jobspec.PublicIds;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Move;
+import dev.steppe.model.placement.MovePlan;
+import dev.steppe.model.placement.MoveStatus;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** The move of an allocation to another node. State and reason are absent until it was asked for. */
+@Schema("Move")
+public record ApiMove(
+        String namespace,
+        String jobId,
+        String taskGroup,
+        int index,
+        String fromNodeId,
+        String toNodeId,
+
+        @JsonPropertyDescription("waiting, moving, done or skipped") @Omitted @Nullable
+        String state,
+
+        @Omitted @Nullable String reason) {
+
+    /** Moves towards a goal, in their order. */
+    @Schema("MovePlan")
+    public record Plan(
+            List<ApiMove> moves,
+
+            @JsonPropertyDescription("false if the goal is not reached with these moves")
+            boolean complete,
+
+            String summary) {
+        public static Plan of(MovePlan plan, PublicIds ids) {
+            return new Plan(
+                    plan.moves().stream()
+                            .map(move -> ApiMove.of(move, ids, null, null))
+                            .toList(),
+                    plan.isComplete(),
+                    plan.summary());
+        }
+    }
+
+    public static ApiMove of(MoveStatus status, PublicIds ids) {
+        return of(status.move(), ids, status.state().name().toLowerCase(Locale.ROOT), status.reason());
+    }
+
+    private static ApiMove of(Move move, PublicIds ids, @Nullable String state, @Nullable String reason) {
+        Allocation.Slot slot = move.slot();
+        return new ApiMove(
+                slot.job().namespace(),
+                slot.job().id(),
+                slot.group(),
+                slot.ordinal(),
+                ids.nodeText(move.fromNodeId()),
+                ids.nodeText(move.toNodeId()),
+                state,
+                reason);
+    }
+}

@@ -1,0 +1,188 @@
+package dev.steppe.agent.routes;
+
+import static dev.steppe.agent.http.HttpStatus.TOO_MANY_REQUESTS;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiMove;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Description;
+import dev.steppe.agent.routing.Field;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.routing.Rule;
+import dev.steppe.agent.state.Found;
+import dev.steppe.agent.state.RegionState;
+import dev.steppe.agent.state.RegionState.Table;
+import dev.steppe.command.Command;
+import dev.steppe.keyvalue.Namespace;
+import dev.steppe.keyvalue.StoredMove;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Move;
+import dev.steppe.model.placement.RebalanceGoal;
+import dev.steppe.rebalance.Rebalancer;
+import dev.steppe.runtime.HaltSwitch;
+import dev.steppe.runtime.NamedThreads;
+import dev.steppe.state.StateView;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Routes that plan moves and carry them out ({@code engine/docs/operate/rebalancing.md}). Any thread. */
+final class RebalanceRoutes {
+    private static final String PATH = "/v1/operator/rebalance";
+    private static final List<Field> GOAL = List.of(
+            Field.text("Goal"),
+            Field.text("Measure"),
+            Field.text("Namespace"),
+            Field.text("JobID"),
+            Field.number("MaxMoves"));
+    private static final List<Field> PLAN = List.of(
+            Field.list(
+                    "Moves",
+                    Field.text("Namespace"),
+                    Field.text("JobID"),
+                    Field.text("TaskGroup"),
+                    Field.number("Index"),
+                    Field.text("FromNodeID"),
+                    Field.text("ToNodeID")),
+            Field.computed("Complete"),
+            Field.computed("Summary"));
+
+    private final ThreadFactory threads = new NamedThreads("api-rebalance", HaltSwitch.log());
+    private final Semaphore turn = new Semaphore(1);
+
+    /** Moves concern every namespace, so only management tokens see or cause them. */
+    List<Route> routes() {
+        return Stream.of(
+                        Route.write(
+                                        "PUT",
+                                        PATH + "/plan",
+                                        "plans moves towards a goal, and changes nothing",
+                                        ApiMove.Plan.class,
+                                        this::plan)
+                                .reading(GOAL),
+                        Route.write("PUT", PATH, "carries out the moves of a plan", void.class, RebalanceRoutes::queue)
+                                .reading(PLAN),
+                        Route.read(
+                                PATH, "shows how far the latest moves are", ApiMove[].class, RebalanceRoutes::status),
+                        Route.write(
+                                "DELETE",
+                                PATH,
+                                "gives up the moves that have not begun",
+                                void.class,
+                                call -> propose(call, Rebalancer::cancel)))
+                .map(route -> route.needs(Rule.MANAGEMENT))
+                .toList();
+    }
+
+    /** A plan for a large fleet takes seconds, so it has a thread of its own. */
+    private CompletionStage<Written> plan(Call call) {
+        Description body = new Description(call.json());
+        int movesMax = (int) body.whole("MaxMoves", 0, StoredMove.MOVES_MAX);
+        Rebalancer rebalancer = call.region().access().rebalancer();
+        return call.region().newestState().thenCompose(state -> {
+            StateView view = state.view();
+            RebalanceGoal goal = goal(body, view);
+            if (!turn.tryAcquire()) {
+                throw new RequestRefused(
+                        TOO_MANY_REQUESTS, "other moves are being planned: try again in a few seconds");
+            }
+            return CompletableFuture.supplyAsync(
+                            () -> Description.valid(() -> rebalancer.plan(view, goal, movesMax)),
+                            task -> threads.newThread(task).start())
+                    .whenComplete((plan, fault) -> turn.release())
+                    .thenApply(plan -> new Written(
+                            view.index(), ApiMove.Plan.of(plan, call.region().ids())));
+        });
+    }
+
+    private static RebalanceGoal goal(Description body, StateView view) {
+        String measure = body.text("Measure");
+        RebalanceGoal goal = switch (body.text("Goal")) {
+            case "even" -> measure.isEmpty() ? RebalanceGoal.even() : RebalanceGoal.even(measure);
+            case "compact" -> RebalanceGoal.compact();
+            case "repair" -> RebalanceGoal.repair();
+            case "room" -> RebalanceGoal.roomFor(submitted(jobOf(body), view));
+            default -> throw Description.refusal("the goal must be even, compact, repair or room");
+        };
+        if (!measure.isEmpty() && goal.measure().isEmpty()) {
+            throw Description.refusal("only the goal even has a measure; leave it out");
+        }
+        if (goal.job().isEmpty() && !(body.text("JobID") + body.text("Namespace")).isEmpty()) {
+            throw Description.refusal("only the goal room names a job and its namespace; leave them out");
+        }
+        return goal;
+    }
+
+    private static JobKey jobOf(Description body) {
+        if (body.text("JobID").isEmpty()) {
+            throw Description.refusal("JobID is missing; name the job");
+        }
+        String namespace = body.text("Namespace");
+        return new JobKey(namespace.isEmpty() ? Namespace.DEFAULT : namespace, body.text("JobID"));
+    }
+
+    private static Job submitted(JobKey key, StateView view) {
+        JobVersion job = view.job(key);
+        if (job == null || job.stopped()) {
+            throw Description.refusal("the goal room needs a job that waits; submit job \"" + key.id() + "\" first");
+        }
+        return job.spec();
+    }
+
+    private static CompletionStage<Written> queue(Call call) {
+        JsonNode moves = call.json().path("Moves");
+        if (!moves.isArray()) {
+            throw Description.refusal("Moves is missing; send the response of " + PATH + "/plan");
+        }
+        return propose(call, view -> {
+            Map<String, String> nodeIds = new HashMap<>(); // by their public text; look-up only
+            for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+                String id = view.nodeAt(ordinal).node().id();
+                nodeIds.put(call.region().ids().nodeText(id), id);
+            }
+            return Rebalancer.queue(
+                    view,
+                    moves.valueStream()
+                            .map(move -> move(new Description(move), nodeIds))
+                            .toList());
+        });
+    }
+
+    private static Move move(Description move, Map<String, String> nodeIds) {
+        String from = move.text("FromNodeID");
+        String to = move.text("ToNodeID");
+        return new Move(
+                new Allocation.Slot(
+                        jobOf(move), move.text("TaskGroup"), (int) move.whole("Index", 0, Integer.MAX_VALUE)),
+                nodeIds.getOrDefault(from, from),
+                nodeIds.getOrDefault(to, to));
+    }
+
+    private static Found status(Call call, RegionState state) {
+        return Found.of(
+                state,
+                () -> StoredMove.statusIn(state.view()).values().stream()
+                        .map(status -> ApiMove.of(status, call.region().ids()))
+                        .toList(),
+                Table.KEY_VALUES,
+                Table.ALLOCATIONS);
+    }
+
+    private static CompletionStage<Written> propose(Call call, Function<StateView, Command> command) {
+        return call.region()
+                .newestState()
+                .thenCompose(state -> call.region().propose(Description.valid(() -> command.apply(state.view()))))
+                .thenApply(done -> new Written(done.index(), null));
+    }
+}

@@ -1,0 +1,28 @@
+package builds;
+
+import dev.steppe.api.*;
+import java.nio.file.Path;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.context.annotation.Bean;
+import org.springframework.scheduling.annotation.EnableScheduling;
+
+/** Hands builds to runners, which ask for them over HTTP. */
+@SpringBootApplication
+@EnableScheduling
+public class BuildService {
+    public static void main(String[] arguments) {
+        SpringApplication.run(BuildService.class, arguments);
+    }
+
+    @Bean
+    EngineConfig engineConfig(@Value("${builds.directory:data}") String directory) {
+        return EngineConfig.in(Path.of(directory));
+    }
+
+    @Bean
+    Engine engine(EngineConfig config) throws Exception {
+        return Engine.open(config); // Spring closes it.
+    }
+}

@@ -1,0 +1,54 @@
+package builds;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.*;
+
+import dev.steppe.api.*;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.autoconfigure.web.servlet.AutoConfigureMockMvc;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.test.context.bean.override.convention.TestBean;
+import org.springframework.test.web.servlet.*;
+
+@SpringBootTest
+@AutoConfigureMockMvc
+class BuildServiceTest {
+    private static volatile Instant now = Instant.parse("2030-01-01T00:00:00Z");
+
+    @Autowired Engine engine;
+    @Autowired MockMvc http;
+    @TestBean EngineConfig engineConfig;
+
+    static EngineConfig engineConfig() {
+        return EngineConfig.builder().inMemory().clock(() -> now).threads(EngineThreads.INVOKED).build();
+    }
+
+    @Test
+    void repeatsAFailedBuildAfterItsDelay(@Autowired EngineMeters meters, @Autowired MeterRegistry registry)
+            throws Exception {
+        send(put("/runners/r1?slots=1"));
+        send(put("/builds/first"));
+        send(put("/builds/second"));
+        assertEquals("[\"first\"]", send(get("/runners/r1")));
+        meters.refresh();
+        assertEquals(1, registry.get("steppe_queue_allocations").gauge().value());
+
+        send(post("/runners/r1/first?exit=2"));
+        send(post("/runners/r1/second?exit=0"));
+        assertEquals("\"SUCCEEDED\"", send(get("/builds/second")));
+        assertEquals("[]", send(get("/runners/r1")));
+
+        now = now.plusSeconds(10);
+        engine.runUntilIdle();
+        assertEquals("[\"first\"]", send(get("/runners/r1")));
+    }
+
+    private String send(RequestBuilder request) throws Exception {
+        MvcResult result = http.perform(request).andReturn();
+        engine.runUntilIdle();
+        return result.getResponse().getContentAsString();
+    }
+}

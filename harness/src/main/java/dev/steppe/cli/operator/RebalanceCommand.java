@@ -1,0 +1,151 @@
+package dev.steppe.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.object.ApiMove;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code steppe operator rebalance} */
+@Command(
+        name = "rebalance",
+        description =
+                "Shows the moves towards a goal, and carries them out if asked. Without a goal, shows how far they are.")
+final class RebalanceCommand extends RemoteCommand {
+    private static final String PATH = "/v1/operator/rebalance";
+    private static final int MOVES_DEFAULT = 100;
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "GOAL", description = "even, compact, repair or room.")
+    private @Nullable String goal;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "WHAT",
+            description = "For even: count (the default), cpu, memory, disk or an amount. For room: the job.")
+    private String subject = "";
+
+    @Option(
+            names = "--max-moves",
+            paramLabel = "COUNT",
+            description = "The greatest number of moves. Default: " + MOVES_DEFAULT + ".")
+    private @Nullable Integer movesMax;
+
+    @Option(
+            names = "--apply",
+            paramLabel = "PLAN",
+            description = "Carry the moves out, if they are still those that were shown under this id.")
+    private @Nullable String shownId;
+
+    @Option(
+            names = {"--yes", "-yes"},
+            description = "Carry the moves out, whichever they are.")
+    private boolean isConfirmed;
+
+    @Option(names = "--cancel", description = "Give up the moves that have not begun.")
+    private boolean cancels;
+
+    RebalanceCommand() {}
+
+    @Override
+    int execute(AgentClient agent) throws OperatingFault, InterruptedException {
+        if (goal == null ? isConfirmed || shownId != null || movesMax != null : cancels) {
+            throw misused("--max-moves, --apply and --yes need a GOAL, and --cancel takes none");
+        }
+        if (goal != null) {
+            plan(agent, goal);
+            return 0;
+        }
+        if (cancels) {
+            agent.delete(PATH);
+        }
+        JsonNode json = agent.read(PATH);
+        List<ApiMove> moves = ApiJson.readList(json, ApiMove.class);
+        print(root -> root.set("moves", json), text -> {
+            table(text, moves);
+            Map<String, Long> counts = moves.stream()
+                    .collect(Collectors.groupingBy(
+                            move -> String.valueOf(move.state()), TreeMap::new, Collectors.counting()));
+            text.line(
+                    moves.isEmpty()
+                            ? "there are no moves; give a goal to plan some"
+                            : counts.entrySet().stream()
+                                    .map(count -> count.getValue() + " " + count.getKey())
+                                    .collect(Collectors.joining(", ")));
+        });
+        return 0;
+    }
+
+    private void plan(AgentClient agent, String kind) throws OperatingFault, InterruptedException {
+        ObjectNode request = JsonNodeFactory.instance
+                .objectNode()
+                .put("Goal", kind)
+                .put("MaxMoves", Objects.requireNonNullElse(movesMax, MOVES_DEFAULT));
+        if (kind.equals("room")) {
+            request.put("Namespace", agent.namespace()).put("JobID", subject);
+        } else {
+            request.put("Measure", subject);
+        }
+        JsonNode json = agent.put(PATH + "/plan", request);
+        ApiMove.Plan plan = ApiJson.read(json, ApiMove.Plan.class);
+        String planId = idOf(json.path("Moves"));
+        if (shownId != null && !shownId.equals(planId)) {
+            throw new OperatingFault(
+                    "the plan is no longer " + shownId + ", and nothing was moved: see the new one without --apply");
+        }
+        boolean starts = (isConfirmed || shownId != null) && !plan.moves().isEmpty();
+        if (starts) {
+            agent.put(PATH, json);
+        }
+        print(root -> root.put("id", planId).put("started", starts).set("plan", json), text -> {
+            table(text, plan.moves());
+            text.line(plan.summary() + (plan.complete() ? "" : "; the goal is not reached"));
+            if (starts) {
+                text.line("the moves have begun: steppe operator rebalance shows how far they are");
+            } else {
+                text.line(
+                        plan.moves().isEmpty()
+                                ? "there is nothing to move"
+                                : "nothing was moved: repeat the command with --apply " + planId);
+            }
+        });
+    }
+
+    private static String idOf(JsonNode moves) {
+        CRC32C sum = new CRC32C();
+        sum.update(moves.toString().getBytes(StandardCharsets.UTF_8));
+        return HexFormat.of().toHexDigits((int) sum.getValue());
+    }
+
+    private void table(ReportText text, List<ApiMove> moves) {
+        if (!moves.isEmpty()) {
+            text.table(
+                    List.of("NAMESPACE", "ALLOCATION", "FROM", "TO", "STATE"),
+                    moves.stream().map(this::row).toList());
+        }
+    }
+
+    private List<String> row(ApiMove move) {
+        String reason = Objects.requireNonNullElse(move.reason(), "");
+        return List.of(
+                move.namespace(),
+                move.jobId() + "." + move.taskGroup() + "[" + move.index() + "]",
+                id(move.fromNodeId()),
+                id(move.toNodeId()),
+                Objects.requireNonNullElse(move.state(), "planned") + (reason.isEmpty() ? "" : ": " + reason));
+    }
+}

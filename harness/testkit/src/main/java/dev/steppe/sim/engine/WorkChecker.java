@@ -1,0 +1,181 @@
+package dev.steppe.sim.engine;
+
+import dev.steppe.command.Command;
+import dev.steppe.keyvalue.JobGate;
+import dev.steppe.keyvalue.RegionLimits;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Move;
+import dev.steppe.state.StateView;
+import dev.steppe.workload.Workload;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Checks limits of the region (PL24), holds and dependencies (PL25), and moves (PL26). */
+final class WorkChecker {
+    private WorkChecker() {}
+
+    static void check(AppliedEntry entry, Findings findings) {
+        StateView before = entry.before();
+        boolean concernsLicences = false;
+        for (Allocation row : entry.after().journal().allocationRows()) {
+            Allocation old = before.allocation(row.id());
+            concernsLicences |= !row.held().limits().isEmpty();
+            if (old == null) {
+                findings.check(
+                        !JobGate.of(before, row.slot().job()).isClosed(), "PL25", "placed for a job that waits", row);
+            } else if (entry.command() instanceof Command.ChangeMoves
+                    && row.history().transition().migrate()
+                    && !old.history().transition().migrate()) {
+                checkBegun(entry.after(), row, findings);
+            }
+        }
+        if (concernsLicences) {
+            checkLicences(entry, findings);
+        }
+        for (String key : entry.after().journal().keys()) {
+            JobKey job = JobGate.TABLE.keyOf(key);
+            if (job != null && entry.command() instanceof Command.SettleDependencies) {
+                checkSettled(entry, job, findings);
+            }
+        }
+    }
+
+    /** The licences of the allocations whose end is not reported. */
+    static long licences(StateView view, Predicate<Allocation> isCounted) {
+        return IntStream.range(0, view.nodeCount())
+                .boxed()
+                .flatMap(node ->
+                        Stream.concat(view.liveAllocationsOn(node).stream(), view.shuttingDownOn(node).stream()))
+                .filter(isCounted)
+                .mapToLong(row -> row.held().limits().get(Workload.LICENCES))
+                .sum();
+    }
+
+    /** Whether the limit has room for one allocation of each of these groups. */
+    static boolean hasLicences(StateView view, List<TaskGroup> allocations) {
+        long need = allocations.stream()
+                .mapToLong(group -> group.limits().get(Workload.LICENCES))
+                .sum();
+        return need == 0 || licences(view, row -> true) + need <= RegionLimits.amountOf(view, Workload.LICENCES);
+    }
+
+    /** A successor inherits licences, and starts only when its predecessor has ended. */
+    private static void checkLicences(AppliedEntry entry, Findings findings) {
+        StateView view = entry.after();
+        long all = licences(view, row -> true);
+        findings.check(
+                all == view.limitUsage().get(Workload.LICENCES), "H5", "the state counts other licences than", all);
+        Predicate<Allocation> isOwner =
+                row -> !row.isTerminal() || row.history().next() == null;
+        long owned = licences(view, isOwner);
+        long limit = RegionLimits.amountOf(view, Workload.LICENCES);
+        findings.check(
+                owned <= Math.max(limit, licences(entry.before(), isOwner)),
+                "PL24",
+                "the limit of " + limit + " is passed by",
+                owned);
+        findings.metIf(owned == limit, EngineMark.LIMIT_REACHED);
+    }
+
+    private static void checkSettled(AppliedEntry entry, JobKey key, Findings findings) {
+        JobGate before = JobGate.of(entry.before(), key);
+        JobGate after = JobGate.of(entry.after(), key);
+        if (!after.failed().isEmpty()) {
+            JobVersion job = entry.after().job(key);
+            findings.check(job != null && job.stopped(), "PL25", "goes on after a failed dependency", key);
+            return;
+        }
+        for (JobKey met : before.awaited(key.namespace())) {
+            JobVersion other = entry.before().job(met);
+            if (other != null
+                    && !other.stopped()
+                    && other.indexes().createIndex() <= before.sinceIndex()
+                    && !after.awaited(key.namespace()).contains(met)) {
+                findings.check(
+                        new JobDemand(entry.before(), met).live().isEmpty(),
+                        "PL25",
+                        key + " no longer awaits the running job",
+                        met);
+                findings.check(
+                        !before.successes().contains(met.id()) || hasSucceeded(entry.before(), other),
+                        "PL25",
+                        key + " goes on without the success of",
+                        met);
+                findings.met(EngineMark.DEPENDENCY_MET);
+            }
+        }
+    }
+
+    private static boolean hasSucceeded(StateView view, JobVersion job) {
+        return view.allocationsOfJob(job.key()).stream()
+                        .filter(row -> row.status().client() == Allocation.ClientStatus.COMPLETE)
+                        .count()
+                >= job.spec().totalCount();
+    }
+
+    private static void checkBegun(StateView view, Allocation row, Findings findings) {
+        TaskGroup group = Objects.requireNonNull(view.job(row.slot().job()))
+                .spec()
+                .group(row.slot().group())
+                .orElseThrow();
+        long stayingCount =
+                NodeUsage.ofGroup(
+                                view.allocationsOfJob(row.slot().job()),
+                                row.slot().job(),
+                                group.name())
+                        .stream()
+                        .filter(other -> !other.isTerminal()
+                                && !other.history().transition().migrate())
+                        .count();
+        findings.check(
+                stayingCount >= group.count() - group.policies().migrate().maxParallel(),
+                "PL26",
+                "its group cannot spare",
+                row);
+        findings.met(EngineMark.MOVE_BEGUN);
+    }
+
+    /** Each move meets the constraints and finds room, once those before it are made. */
+    static void checkPlan(StateView view, List<Move> moves, Findings findings) {
+        Map<String, List<Allocation>> byNode = new HashMap<>(); // look-up only
+        Function<String, List<Allocation>> live = id -> new ArrayList<>(
+                view.liveAllocationsOn(Objects.requireNonNull(view.node(id)).ordinal()));
+        for (Move move : moves) {
+            List<Allocation> source = byNode.computeIfAbsent(move.fromNodeId(), live);
+            List<Allocation> target = byNode.computeIfAbsent(move.toNodeId(), live);
+            Allocation row = source.stream()
+                    .filter(each -> each.slot().equals(move.slot()))
+                    .findFirst()
+                    .orElseThrow();
+            NodeRow node = Objects.requireNonNull(view.node(move.toNodeId()));
+            Job job = Objects.requireNonNull(view.job(row.slot().job())).spec();
+            TaskGroup group = job.group(row.slot().group()).orElseThrow();
+            NodeUsage usage = new NodeUsage(node.node());
+            target.forEach(usage::addAmounts);
+            boolean isApart = !NodeUsage.wantsDistinctHosts(group)
+                    || NodeUsage.ofGroup(target, job.key(), group.name()).isEmpty();
+            findings.check(
+                    NodeUsage.acceptsWork(node)
+                            && NodeUsage.admits(node.node(), job, group)
+                            && isApart
+                            && usage.fittingCount(group) > 0,
+                    "PL26",
+                    "is not valid at its turn",
+                    move);
+            source.remove(row);
+            target.add(row);
+        }
+    }
+}
