@@ -205,11 +205,8 @@ public final class EnumCodec<E extends Enum<E>> implements ValueCodec<E> {
             ChangeVariable.Operation.ACQUIRE_AND_PUT,
             ChangeVariable.Operation.RENEW,
             ChangeVariable.Operation.RELEASE));
-    static final EnumCodec<ChangeMoves.Operation> MOVE_OPERATION = new EnumCodec<>(List.of(
-            ChangeMoves.Operation.QUEUE,
-            ChangeMoves.Operation.FORCE,
-            ChangeMoves.Operation.BEGIN,
-            ChangeMoves.Operation.SKIP));
+    static final EnumCodec<ChangeMoves.Step> MOVE_OPERATION = new EnumCodec<>(
+            List.of(ChangeMoves.Step.QUEUE, ChangeMoves.Step.FORCE, ChangeMoves.Step.BEGIN, ChangeMoves.Step.SKIP));
     static final EnumCodec<Volume.Kind> VOLUME_KIND = new EnumCodec<>(List.of(Volume.Kind.HOST, Volume.Kind.CSI));
 
     private final List<E> byCode;

@@ -777,14 +777,14 @@ public sealed interface Command {
 
     /** Changes the moves of these allocations. */
     @Internal
-    record ChangeMoves(Operation operation, List<Change> changes) implements OfOperator {
+    record ChangeMoves(Step operation, List<Change> changes) implements OfOperator {
         /** {@code text} is the node to move to, or the reason to skip. */
         @Internal
         public record Change(AllocationId id, String text) {}
 
         /** What happens to each of the moves. */
         @Internal
-        public enum Operation {
+        public enum Step {
             /** They replace the earlier moves, of which none may be waiting. */
             QUEUE,
             /** They are added, and begin at once. */

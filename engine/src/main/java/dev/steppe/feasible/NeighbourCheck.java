@@ -27,6 +27,7 @@ public interface NeighbourCheck extends FeasibilityCheck {
     String refusal(Node node, Job job, TaskGroup group, List<Assignment> neighbours);
 
     @Override
+    @SuppressWarnings("FunctionalInterfaceMethodChanged") // Planners find the other method by the type of the check.
     default @Nullable String refusal(Node node, Job job, TaskGroup group) {
         return null;
     }

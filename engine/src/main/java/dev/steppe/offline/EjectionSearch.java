@@ -51,13 +51,13 @@ final class EjectionSearch {
     }
 
     void resetWeights() {
-        Arrays.setAll(weights, item -> packing.items[item].size());
+        Arrays.setAll(weights, item -> packing.items[item].weight());
     }
 
     /** From 0 and below {@code bound}; a linear congruence, of which only the high bits are used. */
     int random(int bound) {
         randomState = randomState * 6364136223846793005L + 1442695040888963407L;
-        return (int) ((randomState >>> Integer.SIZE) * bound >>> Integer.SIZE);
+        return (int) (((randomState >>> Integer.SIZE) * bound) >>> Integer.SIZE);
     }
 
     /** Inserts one item of the pool, if any bin takes it. */
@@ -72,7 +72,7 @@ final class EjectionSearch {
             compare(item, open.getInt(at));
             at = at + 1 == open.size() ? 0 : at + 1;
         }
-        weights[item] += GROWTH * packing.items[item].size();
+        weights[item] += GROWTH * packing.items[item].weight();
         if (bestBin != NONE && exchange(item)) {
             pool.fastUnorderedRemove(position);
             keptUntil[item] = turn + 1 + random(TENURE * (pool.size() + 1));

@@ -34,11 +34,11 @@ final class Packing {
 
     /** {@code hasRules}: more than amounts decides which items may share a bin with it. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Item(long[] needs, double size, int priority, boolean hasRules) {}
+    record Item(long[] needs, double weight, int priority, boolean hasRules) {}
 
     /** {@code isUsed}: it has other work, so that emptying it saves nothing. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Bin(long[] room, double size, boolean isReady, boolean isUsed) {}
+    record Bin(long[] room, double weight, boolean isReady, boolean isUsed) {}
 
     /** What decides besides amounts. Only {@link #isFeasible} is called for items without rules. */
     interface Rules {
@@ -138,7 +138,7 @@ final class Packing {
     double loadOf(int bin) {
         double sum = 0;
         for (int i = 0; i < counts[bin]; i++) {
-            sum += items[contents[bin][i]].size;
+            sum += items[contents[bin][i]].weight;
         }
         return sum;
     }

@@ -68,7 +68,7 @@ final class PackingSearch {
                         && search.open.stream().anyMatch(bin -> packing.couldTake(bin, item)))
                 .boxed()
                 .sorted(Comparator.comparingInt((Integer item) -> -packing.items[item].priority())
-                        .thenComparingDouble(item -> packing.items[item].size()))
+                        .thenComparingDouble(item -> packing.items[item].weight()))
                 .toList();
         for (int i = 0; i < waiting.size() && packing.stepCount < stepsMax; i++) {
             search.pool.clear();
@@ -112,7 +112,7 @@ final class PackingSearch {
 
     /** Closes the two smallest bins for the largest unused one, if that is larger. */
     private boolean exchange(List<Integer> closable) {
-        Comparator<Integer> bySize = Comparator.comparingDouble(bin -> packing.bins[bin].size());
+        Comparator<Integer> bySize = Comparator.comparingDouble(bin -> packing.bins[bin].weight());
         List<Integer> smallest = closable.stream().sorted(bySize).limit(2).toList();
         Optional<Integer> larger = IntStream.range(0, smallest.size() == 2 ? packing.bins.length : 0)
                 .boxed()

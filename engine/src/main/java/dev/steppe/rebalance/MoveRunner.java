@@ -122,7 +122,7 @@ public final class MoveRunner {
     private final class Round {
         private final StateView view;
         private final Set<String> nodeIds = new HashSet<>(); // look-up only
-        private final Map<ChangeMoves.Operation, List<ChangeMoves.Change>> changes = new TreeMap<>();
+        private final Map<ChangeMoves.Step, List<ChangeMoves.Change>> changes = new TreeMap<>();
 
         Round(StateView view) {
             this.view = view;
@@ -150,12 +150,12 @@ public final class MoveRunner {
             String refusal = obstacle == null ? refusal(row, toNodeId) : obstacle;
             NodeRow target = view.node(toNodeId);
             if (refusal == null) {
-                propose(ChangeMoves.Operation.BEGIN, row, toNodeId);
+                propose(ChangeMoves.Step.BEGIN, row, toNodeId);
             } else if (obstacle != null
                     || target == null
                     || view.shuttingDownOn(target.ordinal()).stream()
                             .noneMatch(other -> other.held().hasParts())) {
-                propose(ChangeMoves.Operation.SKIP, row, refusal); // Otherwise an earlier move may still free a port.
+                propose(ChangeMoves.Step.SKIP, row, refusal); // Otherwise an earlier move may still free a port.
             }
         }
 
@@ -173,7 +173,7 @@ public final class MoveRunner {
             }
         }
 
-        private void propose(ChangeMoves.Operation operation, Allocation row, String text) {
+        private void propose(ChangeMoves.Step operation, Allocation row, String text) {
             proposed.add(row.id());
             changes.computeIfAbsent(operation, unused -> new ArrayList<>()).add(new ChangeMoves.Change(row.id(), text));
         }

@@ -95,7 +95,7 @@ public record Rebalancer(List<Scorer> scorers, PluginChecks checks) {
         if (obstacle != null) {
             throw notMovable(row.slot(), obstacle);
         }
-        return new ChangeMoves(ChangeMoves.Operation.FORCE, List.of(new ChangeMoves.Change(row.id(), target)));
+        return new ChangeMoves(ChangeMoves.Step.FORCE, List.of(new ChangeMoves.Change(row.id(), target)));
     }
 
     /** Why the node does not take the successor of {@code row}; null if it does. */
@@ -132,13 +132,13 @@ public record Rebalancer(List<Scorer> scorers, PluginChecks checks) {
             }
             changes.add(new ChangeMoves.Change(live.id(), move.toNodeId()));
         }
-        return new ChangeMoves(ChangeMoves.Operation.QUEUE, changes);
+        return new ChangeMoves(ChangeMoves.Step.QUEUE, changes);
     }
 
     /** The command that gives up the moves that have not begun. */
     public static Command cancel(StateView view) {
         return new ChangeMoves(
-                ChangeMoves.Operation.SKIP,
+                ChangeMoves.Step.SKIP,
                 StoredMove.statusIn(view).entrySet().stream()
                         .filter(move -> move.getValue().state() == MoveStatus.State.WAITING)
                         .map(move -> new ChangeMoves.Change(move.getKey(), "it was canceled"))

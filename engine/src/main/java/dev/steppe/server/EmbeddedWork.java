@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -168,10 +169,10 @@ abstract class EmbeddedWork implements Engine {
     @Override
     public CompletableFuture<EngineAnswer> move(AllocationId allocation, String toNodeId) {
         Required.value("toNodeId", toNodeId);
-        return answered(planned(onAllocation(
+        return answered(onAllocation(
                 Required.value("allocation", allocation),
                 Capability.ALLOC_LIFECYCLE,
-                (row, view) -> proposeChecked(server.rebalancer().moveNow(view, row, toNodeId)))));
+                (row, view) -> proposeChecked(server.rebalancer().moveNow(view, row, toNodeId))));
     }
 
     /** Only a management token learns that an allocation does not exist. */
@@ -289,22 +290,23 @@ abstract class EmbeddedWork implements Engine {
     }
 
     private CompletableFuture<EngineAnswer> asOperator(Function<StateView, CompletableFuture<EngineAnswer>> request) {
-        return answered(
-                planned(view -> sender.rights(view).isManagement() ? request.apply(view) : EngineSender.denied()));
+        return answered(view -> sender.rights(view).isManagement() ? request.apply(view) : EngineSender.denied());
     }
 
     /** Plans on the current view; never on an agent of a cluster, which would do nothing else meanwhile. */
     <T> CompletableFuture<T> planned(Function<StateView, T> planning) {
-        CompletableFuture<StateView> view = leader.current();
+        return leader.current().thenApplyAsync(planning, planners());
+    }
+
+    private Executor planners() {
         return settings.cluster() == null
-                ? view.thenApply(planning)
-                : view.thenApplyAsync(
-                        planning, Objects.requireNonNullElseGet(settings.callbacks(), ForkJoinPool::commonPool));
+                ? Runnable::run
+                : Objects.requireNonNullElseGet(settings.callbacks(), ForkJoinPool::commonPool);
     }
 
     /** What planning has thrown is the reason of a refusal. */
-    private CompletableFuture<EngineAnswer> answered(CompletableFuture<CompletableFuture<EngineAnswer>> request) {
-        return request.thenCompose(answer -> answer).exceptionally(fault -> {
+    private CompletableFuture<EngineAnswer> answered(Function<StateView, CompletableFuture<EngineAnswer>> request) {
+        return leader.current().thenComposeAsync(request, planners()).exceptionally(fault -> {
             Throwable cause = Objects.requireNonNullElse(fault.getCause(), fault);
             return cause instanceof CancellationException
                     ? leader.busyOrEnded()

@@ -203,7 +203,7 @@ final class CommandGoldenTest {
                                 job(), List.of(new Command.AdoptJobs.Running("web", 2, "node-1", amounts)))),
                         61_000),
                 new Command.ChangeMoves(
-                        Command.ChangeMoves.Operation.BEGIN, List.of(new Command.ChangeMoves.Change(id, "node-2"))));
+                        Command.ChangeMoves.Step.BEGIN, List.of(new Command.ChangeMoves.Change(id, "node-2"))));
     }
 
     private static List<Command> frequentCommands() {

@@ -211,7 +211,7 @@ final class OddRowsTest {
                 new Command.HoldJob(key, false),
                 new Command.SettleDependencies(List.of(key)),
                 new Command.ChangeMoves(
-                        Command.ChangeMoves.Operation.QUEUE, List.of(new Command.ChangeMoves.Change(id, "n2"))),
+                        Command.ChangeMoves.Step.QUEUE, List.of(new Command.ChangeMoves.Change(id, "n2"))),
                 new Command.AdoptJobs(
                         List.of(new Command.AdoptJobs.Adopted(
                                 plain, List.of(new Command.AdoptJobs.Running("web", 0, "n1", Held.NONE)))),
