@@ -22,6 +22,7 @@
     <!-- Peers, for comparison only; never shipped. -->
     <aeron.version>1.51.0</aeron.version>
     <fenzo.version>1.0.1</fenzo.version>
+    <jaxb.version>4.0.4</jaxb.version>
     <jraft.version>1.3.15</jraft.version>
     <mesos.version>0.21.0</mesos.version>
     <microraft.version>0.7</microraft.version>
@@ -42,6 +43,11 @@
         <scope>import</scope>
       </dependency>
       <!-- The peers use different versions; the newest works for all. -->
+      <dependency>
+        <groupId>jakarta.xml.bind</groupId>
+        <artifactId>jakarta.xml.bind-api</artifactId>
+        <version>${jaxb.version}</version>
+      </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
