@@ -47,7 +47,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 state.proposal   | DETERMINISTIC | model.* state
                 feasible         | DETERMINISTIC | pattern model.* capacity state state.proposal state.table
                 verify           | DETERMINISTIC | model.* capacity feasible keyvalue reconcile state state.proposal
-                fsm              | DETERMINISTIC | model.* codec command keyvalue feasible raft.api.machine reconcile state state.table verify
+                fsm              | DETERMINISTIC | model.* capacity codec command keyvalue feasible raft.api.machine reconcile state state.table verify
                 applier          | DETERMINISTIC | model.* command state
                 archive          | IO            | codec fsm model.job model.keyvalue model.placement model.retention raft.api.machine runtime
                 gateway          | DETERMINISTIC | model.* codec command transport

@@ -20,7 +20,8 @@ import picocli.CommandLine.Option;
 @Command(
         description = "Packs every instance in a directory, checks the result, and prints the nodes used.",
         footer = {
-            "Instances in the format VBP, which Steppe does not contain. Those of the paper \"Classification and evaluation of the algorithms for vector bin packing\" are published at",
+            "Instances in the format VBP, which Steppe does not contain. Those of the paper \"Classification"
+                    + " and evaluation of the algorithms for vector bin packing\" are published at",
             VectorPackingMain.SOURCE
         })
 @Positional("--directory")
