@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "rebalance",
         description =
-                "Shows the moves towards a goal, and carries them out if asked. Without a goal, shows how far they are.")
+                "Shows the moves towards a goal, and carries them out if asked. Without a goal, shows their state.")
 final class RebalanceCommand extends RemoteCommand {
     private static final String PATH = "/v1/operator/rebalance";
     private static final int MOVES_DEFAULT = 100;
