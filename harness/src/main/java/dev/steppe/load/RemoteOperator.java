@@ -40,8 +40,8 @@ final class RemoteOperator {
     /** The features that a run can set up without changing how the region schedules the jobs of others. */
     static Set<Feature> features(boolean hasNodes, boolean allowsOtherWork) {
         // The first two are settings of the whole region, and no route registers a CSI volume.
-        Set<Feature> features =
-                EnumSet.complementOf(EnumSet.of(Feature.PREEMPTION, Feature.RESERVATIONS, Feature.CSI_VOLUMES));
+        Set<Feature> features = Feature.mixed();
+        features.removeAll(EnumSet.of(Feature.PREEMPTION, Feature.RESERVATIONS, Feature.CSI_VOLUMES));
         if (!hasNodes) { // Nomad has none, and gets the same jobs as Steppe.
             features.removeAll(EnumSet.of(Feature.QUOTAS, Feature.WEIGHTS, Feature.GPUS));
         }
