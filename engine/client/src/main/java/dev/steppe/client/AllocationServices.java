@@ -2,14 +2,12 @@ package dev.steppe.client;
 
 import dev.steppe.client.AllocationProgress.ServiceProgress;
 import dev.steppe.client.driver.DriverFault;
-import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.provider.ServiceInstance;
 import dev.steppe.client.provider.ServiceInstance.CheckState;
 import dev.steppe.client.provider.ServiceInstance.Health;
 import dev.steppe.client.provider.Workload;
 import dev.steppe.jobspec.ConsulOptions;
 import dev.steppe.jobspec.GroupSettings;
-import dev.steppe.jobspec.GroupSettings.AddressMode;
 import dev.steppe.jobspec.GroupSettings.Check;
 import dev.steppe.jobspec.GroupSettings.Labels;
 import dev.steppe.jobspec.GroupSettings.Service;
@@ -20,7 +18,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -41,6 +38,7 @@ final class AllocationServices {
 
     private final ClientParts parts;
     private final GroupTasks tasks;
+    private final ServiceAddresses addresses;
     /** What each provider was told last. */
     private final SortedMap<String, List<ServiceInstance>> published = new TreeMap<>();
 
@@ -79,12 +77,10 @@ final class AllocationServices {
     /** A service with the values of its targets. */
     private record Resolved(
             String name,
-            String portLabel,
-            String address,
+            ServiceAddresses.Declared address,
             Labels labels,
             ConsulOptions consul,
             List<Check> checks,
-            List<TaskLaunch.Port> ports,
             SortedMap<String, String> variables) {}
 
     /** {@code earlier}: what an earlier client did; null if none. */
@@ -97,6 +93,7 @@ final class AllocationServices {
         this.parts = parts;
         this.allocation = allocation;
         this.tasks = tasks;
+        addresses = new ServiceAddresses(parts, tasks);
         SortedMap<String, ServiceProgress> stored = earlier == null ? null : earlier.services();
         known = stored == null ? Collections.emptySortedMap() : stored;
         update(allocation, settings);
@@ -193,8 +190,16 @@ final class AllocationServices {
         }
         entry.resolved = service;
         String id = entry.declaration.id(
-                parts.publicId(allocation.id()), allocation.slot().group(), service.name(), service.portLabel(), ids);
-        Endpoint endpoint = endpoint(entry, service, known.get(id));
+                parts.publicId(allocation.id()),
+                allocation.slot().group(),
+                service.name(),
+                service.address().portLabel(),
+                ids);
+        ServiceProgress before = known.get(id);
+        Endpoint endpoint = addresses.ofService(
+                service.address(),
+                before == null ? null : new Endpoint(before.address(), before.port()),
+                problem -> recordProblem(entry, problem));
         if (endpoint == null) {
             return null;
         }
@@ -206,7 +211,7 @@ final class AllocationServices {
                 endpoint.port(),
                 service.labels().tags(),
                 service.labels().meta(),
-                checkStates(entry, service, checks, known.get(id)),
+                checkStates(entry, service, checks, before),
                 service.consul());
     }
 
@@ -218,12 +223,15 @@ final class AllocationServices {
         return new Resolved(
                 values.apply(entry.declaration.name(
                         allocation.job(), allocation.slot().group())),
-                values.apply(service.portLabel()),
-                values.apply(service.address()),
+                new ServiceAddresses.Declared(
+                        entry.declaration,
+                        entry.task(),
+                        values.apply(service.portLabel()),
+                        values.apply(service.address()),
+                        setup.ports()),
                 (allocation.isCanary() ? service.canaryLabels() : service.labels()).replaced(values),
                 service.consul().replaced(values),
                 service.checks().stream().map(check -> check.replaced(values)).toList(),
-                setup.ports(),
                 variables);
     }
 
@@ -241,47 +249,12 @@ final class AllocationServices {
         return variables;
     }
 
-    private @Nullable Endpoint endpoint(Entry entry, Resolved service, @Nullable ServiceProgress before) {
-        Optional<String> own = Optional.empty();
-        if (entry.service().addressMode() == AddressMode.OWN) {
-            own = tasks.ownAddress(entry.task());
-            boolean isPending = tasks.isAddressPending(entry.task());
-            if (isPending || (own.isEmpty() && mayGetAddress(entry))) {
-                return before != null && (isPending || isAnyRecovering())
-                        ? new Endpoint(before.address(), before.port())
-                        : null;
-            }
-        }
-        if (service.portLabel().isEmpty()) {
-            return new Endpoint(own.orElse(""), 0).at(service.address());
-        }
-        Optional<Endpoint> found = Endpoint.of(service.portLabel(), service.ports(), own, parts.nodeAddress());
-        if (found.isEmpty()) {
-            recordProblem(entry, "the group has no port \"" + service.portLabel() + "\"");
-            return null;
-        }
-        return found.get().at(service.address());
-    }
-
-    /** Whether a task that the service depends on has yet to start. */
-    private boolean mayGetAddress(Entry entry) {
-        return tasks.byName().values().stream()
-                .filter(task -> entry.task().isEmpty()
-                        ? task.life().phase() == Phase.MAIN
-                        : task.name().equals(entry.task()))
-                .anyMatch(task -> task.running().isEmpty() && !task.isDead());
-    }
-
-    private boolean isAnyRecovering() {
-        return tasks.byName().values().stream().anyMatch(TaskRunner::isRecovering);
-    }
-
     private List<CheckState> checkStates(
             Entry entry, Resolved service, ServiceChecks checks, @Nullable ServiceProgress before) {
         // A restart of the client or an update in place must not take a healthy service out of a balancer.
         boolean keepsHealth = before != null
                 && before.checks().size() == service.checks().size()
-                && (checks.isActive() || isAnyRecovering());
+                && (checks.isActive() || tasks.isAnyRecovering());
         long startedAtMs = entry.isOfGroup()
                 ? 0
                 : tasks.scope(entry.task()).history().state().startedAtMs();
@@ -295,10 +268,7 @@ final class AllocationServices {
             if (health == Health.PENDING) {
                 health = keepsHealth && before != null ? before.checks().get(i) : initialHealth(check);
             }
-            Optional<String> own = check.isAtTask()
-                    ? tasks.ownAddress(check.task().isEmpty() ? entry.task() : check.task())
-                    : Optional.empty();
-            Endpoint target = ServiceChecks.target(check, service.portLabel(), service.address(), service.ports(), own);
+            Endpoint target = addresses.ofCheck(check, service.address());
             states.add(new CheckState(
                     check,
                     target.address(),

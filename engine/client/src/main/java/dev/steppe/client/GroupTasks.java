@@ -54,6 +54,11 @@ final class GroupTasks {
         return named != null ? named : byName.values().iterator().next();
     }
 
+    /** Whether a task of an earlier client has yet to be found. */
+    boolean isAnyRecovering() {
+        return byName.values().stream().anyMatch(TaskRunner::isRecovering);
+    }
+
     /** The address in the network of the named or the only task, or else in that of the allocation. */
     Optional<String> ownAddress(String task) {
         AddressLookup lookup = lookup(task);
