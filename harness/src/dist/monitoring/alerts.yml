@@ -106,6 +106,17 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The certificate {{ $labels.file }} of {{ $labels.instance }} expires within two weeks. Renew it.
+      - alert: SteppeAgentFailing
+        expr: steppe_health_problems{severity="failure"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Agent {{ $labels.instance }} fails because of its {{ $labels.part }}. Read its /v1/agent/health.
+      - alert: SteppeAgentWarning
+        expr: steppe_health_problems{severity="warning"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Agent {{ $labels.instance }} warns about its {{ $labels.part }}. Read its /v1/agent/health.
       - alert: SteppeHeapNearlyFull
         expr: >-
           min_over_time(jvm_memory_used_bytes{area="heap"}[15m]) / jvm_memory_max_bytes{area="heap"} > 0.85

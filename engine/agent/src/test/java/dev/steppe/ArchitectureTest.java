@@ -17,9 +17,10 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.object   | IO |
             agent.api      | IO | agent.object
             agent.catalog  | IO | agent.object
+            agent.health   | IO |
             agent.log      | IO |
             agent.snapshot | IO |
-            agent.tls      | IO |
+            agent.tls      | IO | agent.health
             agent.variable | IO |
             agent.config   | IO | agent.log agent.tls
             agent.http     | IO | agent.log agent.tls
@@ -31,7 +32,7 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.audit    | IO | agent.config agent.http agent.log agent.routing agent.state
             agent.metrics  | IO | agent.api agent.http agent.object agent.state
             agent.ui       | IO | agent.config agent.http
-            agent.routes   | IO | agent.api agent.audit agent.catalog agent.config agent.event agent.filter agent.http agent.identity agent.log agent.metrics agent.object agent.routing agent.snapshot agent.state agent.tls agent.ui agent.variable
+            agent.routes   | IO | agent.api agent.audit agent.catalog agent.config agent.event agent.filter agent.health agent.http agent.identity agent.log agent.metrics agent.object agent.routing agent.snapshot agent.state agent.tls agent.ui agent.variable
             agent.process  | IO | agent.audit agent.config agent.event agent.log agent.object agent.routes agent.snapshot agent.state agent.tls agent.variable
             """);
     }

@@ -1,7 +1,7 @@
 package dev.steppe.agent.object;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import java.util.stream.Stream;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The health of those parts that an agent has, or that were requested. */
@@ -9,7 +9,14 @@ import org.jspecify.annotations.Nullable;
 public record AgentHealth(
         @JsonProperty("server") @Omitted @Nullable Part server,
         @JsonProperty("client") @Omitted @Nullable Part client,
-        @JsonProperty("certificates") @Omitted @Nullable Part certificates) {
+        @JsonProperty("certificates") @Omitted @Nullable Part certificates,
+        @JsonProperty("problems") @Omitted @Nullable List<Finding> problems) {
+    /** A problem of a part, with the severity {@code warning} or {@code failure}. */
+    public record Finding(
+            @JsonProperty("part") String part,
+            @JsonProperty("severity") String severity,
+            @JsonProperty("message") String message) {}
+
     /** The health of one part. */
     public record Part(
             @JsonProperty("ok") boolean ok,
@@ -22,9 +29,5 @@ public record AgentHealth(
         public static Part of(String fault) {
             return new Part(fault.isEmpty(), fault);
         }
-    }
-
-    public boolean isOk() {
-        return Stream.of(server, client, certificates).allMatch(part -> part == null || part.ok());
     }
 }

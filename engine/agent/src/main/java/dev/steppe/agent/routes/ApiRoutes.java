@@ -1,5 +1,6 @@
 package dev.steppe.agent.routes;
 
+import dev.steppe.agent.health.HealthSources;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.metrics.HttpMetrics;
 import dev.steppe.agent.object.ApiEvent;
@@ -33,6 +34,9 @@ final class ApiRoutes {
     /** {@code feeds} follows the regions, and {@code files} reads the files of tasks. */
     record Threads(ScheduledExecutorService feeds, ScheduledExecutorService files) {}
 
+    /** What the agent knows about itself. */
+    record Monitoring(HttpMetrics http, HealthSources health) {}
+
     /** The routes over {@code regions}. */
     static RouteTable table(
             Regions regions,
@@ -40,8 +44,9 @@ final class ApiRoutes {
             Threads threads,
             LongSupplier wallClock,
             ApiOptions options,
-            HttpMetrics http,
+            Monitoring monitoring,
             IdentityServices identities) {
+        HealthSources health = monitoring.health();
         ScheduledExecutorService executor = threads.feeds();
         ScheduledExecutorService files = threads.files();
         CertificateWatch certificates = options.certificates();
@@ -80,7 +85,7 @@ final class ApiRoutes {
         routes.addAll(VolumeDirectories.routes());
         routes.addAll(SearchRoutes.routes());
         routes.add(FuzzySearch.route());
-        routes.addAll(new ServerRoutes(new HealthRoute(regions, certificates, executor), options.ui()).routes());
+        routes.addAll(new ServerRoutes(new HealthRoute(regions, health, executor), options.ui()).routes());
         routes.add(new MonitorRoute(executor).route());
         routes.addAll(JoinRoutes.routes());
         routes.addAll(OperatorRoutes.routes());
@@ -89,7 +94,7 @@ final class ApiRoutes {
         routes.addAll(ScalingPolicyRoutes.routes());
         routes.add(SubmissionRoutes.route());
         routes.addAll(new SnapshotRoutes(wallClock, new StatePoller(executor)).routes());
-        routes.add(new MetricsRoute(wallClock, certificates, http).route());
+        routes.add(new MetricsRoute(wallClock, certificates, health, monitoring.http()).route());
         routes.add(events(streams));
         OpenApi openApi = new OpenApi(routes);
         routes.add(openApi.route());

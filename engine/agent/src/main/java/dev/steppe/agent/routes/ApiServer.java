@@ -6,6 +6,8 @@ import static dev.steppe.agent.http.HttpStatus.OK;
 import static dev.steppe.agent.routes.ApiWorkers.compute;
 
 import dev.steppe.agent.audit.AuditTrail;
+import dev.steppe.agent.health.HealthSources;
+import dev.steppe.agent.health.Problem;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.Destination;
 import dev.steppe.agent.http.Forwarder;
@@ -78,7 +80,7 @@ public final class ApiServer implements AutoCloseable {
     private static final int FILE_THREADS = 4;
     private static final int HELD_MAX = 20_000;
 
-    private static final long CERTIFICATE_CHECK_SECONDS = TimeUnit.HOURS.toSeconds(12);
+    private static final long PROBLEM_LOG_SECONDS = 5;
 
     private final FeedExecutor feeds = new FeedExecutor();
     private final FeedExecutor files = new FeedExecutor("api-files", FILE_THREADS);
@@ -98,6 +100,7 @@ public final class ApiServer implements AutoCloseable {
     private final RouteTable routes;
     private final OpenConnections connections;
     private final CertificateWatch certificates;
+    private final HealthSources health = new HealthSources();
     private final IdentityServices identities;
     private final TokenCheck tokens;
     private final @Nullable AuditTrail audit;
@@ -115,6 +118,9 @@ public final class ApiServer implements AutoCloseable {
         tls = options.tls() == null ? null : new HttpTls(options.tls(), options.clientCertificates());
         certificateCheck = new ClientCertificateCheck(options.clientCertificates());
         certificates = options.certificates();
+        if (!certificates.terms().isEmpty()) {
+            health.add(HealthSources.CERTIFICATES, certificates::problems);
+        }
         ui = new UiHandler(options.ui(), wallClock);
         connections = new OpenConnections(options.connectionsMax(), options.connectionsPerAddressMax());
         forwarder = Forwarder.start(loops, tls);
@@ -156,10 +162,10 @@ public final class ApiServer implements AutoCloseable {
                 new ApiRoutes.Threads(feeds, files),
                 wallClock,
                 options,
-                http,
+                new ApiRoutes.Monitoring(http, health),
                 identities);
         audit = options.audit() == null ? null : new AuditTrail(options.audit(), routes, tokens::rights);
-        repeat(this::warn, CERTIFICATE_CHECK_SECONDS);
+        repeat(this::warn, PROBLEM_LOG_SECONDS);
     }
 
     private void repeat(Runnable task, long periodSeconds) {
@@ -185,8 +191,8 @@ public final class ApiServer implements AutoCloseable {
     }
 
     private void warn() {
-        for (String warning : certificates.warnings()) {
-            System.getLogger("dev.steppe").log(System.Logger.Level.WARNING, "{0}", warning);
+        for (Problem problem : health.dueForLog(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()))) {
+            System.getLogger("dev.steppe").log(System.Logger.Level.WARNING, "{0}", problem.message());
         }
     }
 

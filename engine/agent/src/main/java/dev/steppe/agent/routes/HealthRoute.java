@@ -4,6 +4,8 @@ import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 import static dev.steppe.agent.http.HttpStatus.ERROR;
 import static dev.steppe.agent.http.HttpStatus.OK;
 
+import dev.steppe.agent.health.HealthSources;
+import dev.steppe.agent.health.Problem;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.AgentHealth;
@@ -15,8 +17,8 @@ import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.Regions;
-import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.raft.api.RaftStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,8 +27,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Whether an agent works: its server is current and can write, its client is known, its certificates are valid. */
+/** Whether an agent works: its server is current and can write, its client is known, and no part has failed. */
 final class HealthRoute {
 
     private static final String SERVER = "server";
@@ -37,12 +41,12 @@ final class HealthRoute {
     /** Less than the timeout of a typical probe, which should get the reason. */
     private static final long CONFIRMATION_WAIT_MS = 2_000;
 
-    private final CertificateWatch certificates;
+    private final HealthSources sources;
     private final Map<String, WriteWatch> watches = new TreeMap<>();
 
     /** Begins to watch the servers of this process on {@code executor}. */
-    HealthRoute(Regions regions, CertificateWatch certificates, ScheduledExecutorService executor) {
-        this.certificates = certificates;
+    HealthRoute(Regions regions, HealthSources sources, ScheduledExecutorService executor) {
+        this.sources = sources;
         for (String name : regions.names()) {
             RegionAccess access = regions.named(name).access();
             if (access.isServer()) {
@@ -62,7 +66,7 @@ final class HealthRoute {
         return new Route(
                         "GET",
                         "/v1/agent/health",
-                        "tells whether this agent works; status 500 if not",
+                        "names the problems of this agent; status 500 if it does not work",
                         List.of("type"),
                         AgentHealth.class,
                         new Route.Later(this::response))
@@ -84,15 +88,29 @@ final class HealthRoute {
         boolean isOfServer = types.isEmpty() ? access.isServer() : types.contains(SERVER);
         boolean isOfClient = types.isEmpty() ? !access.clients().isEmpty() : types.contains(CLIENT);
         return (isOfServer ? serverFault(call) : CompletableFuture.completedFuture("")).thenApply(serverFault -> {
+            String clientFault = isOfClient ? clientFault(access) : "";
+            Map<String, List<Problem>> parts = isOfServer ? sources.withServer(access.region()) : sources.ofAgent();
+            List<AgentHealth.Finding> findings = new ArrayList<>();
+            parts.forEach((part, problems) -> problems.forEach(problem -> findings.add(
+                    new AgentHealth.Finding(part, problem.severity().label(), problem.message()))));
             AgentHealth health = new AgentHealth(
                     isOfServer ? AgentHealth.Part.of(serverFault) : null,
-                    isOfClient ? AgentHealth.Part.of(clientFault(access)) : null,
-                    certificates.terms().isEmpty()
-                            ? null
-                            : new AgentHealth.Part(
-                                    !certificates.hasEnded(), String.join("; ", certificates.warnings())));
-            return Responses.json(health.isOk() ? OK : ERROR, health, call.query(), Map.of());
+                    isOfClient ? AgentHealth.Part.of(clientFault) : null,
+                    summary(parts.get(HealthSources.CERTIFICATES)),
+                    findings.isEmpty() ? null : findings);
+            boolean isOk = serverFault.isEmpty()
+                    && clientFault.isEmpty()
+                    && parts.values().stream().flatMap(List::stream).noneMatch(Problem::isFailure);
+            return Responses.json(isOk ? OK : ERROR, health, call.query(), Map.of());
         });
+    }
+
+    private static AgentHealth.@Nullable Part summary(@Nullable List<Problem> problems) {
+        return problems == null
+                ? null
+                : new AgentHealth.Part(
+                        problems.stream().noneMatch(Problem::isFailure),
+                        problems.stream().map(Problem::message).collect(Collectors.joining("; ")));
     }
 
     /** A follower passes writes on, so they hang as well if its leader takes none. */

@@ -2,6 +2,8 @@ package dev.steppe.agent.routes;
 
 import static dev.steppe.agent.http.HttpStatus.OK;
 
+import dev.steppe.agent.health.HealthSources;
+import dev.steppe.agent.health.Problem;
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.metrics.HttpMetrics;
@@ -51,9 +53,11 @@ final class MetricsRoute {
 
     private final LongSupplier wallClock;
     private final CertificateWatch certificates;
+    private final HealthSources health;
     private final HttpMetrics http;
 
-    MetricsRoute(LongSupplier wallClock, CertificateWatch certificates, HttpMetrics http) {
+    MetricsRoute(LongSupplier wallClock, CertificateWatch certificates, HealthSources health, HttpMetrics http) {
+        this.health = health;
         this.http = http;
         this.wallClock = wallClock;
         this.certificates = certificates;
@@ -91,6 +95,15 @@ final class MetricsRoute {
             Map<String, String> file = Map.of("file", String.valueOf(term.file().getFileName()));
             scrape.gauges().add("steppe_certificate_end_seconds", file, term.endMs() / 1_000.0);
         }
+        health.withServer(region.name()).forEach((part, problems) -> {
+            for (Problem.Severity severity : Problem.Severity.values()) {
+                double count = (double) problems.stream()
+                        .filter(problem -> problem.severity() == severity)
+                        .count();
+                scrape.gauges()
+                        .add("steppe_health_problems", Map.of("part", part, "severity", severity.label()), count);
+            }
+        });
         ServerMeter meter = region.access().meter();
         if (meter != null) {
             scrape.gauges().addServer(region.access().status(), meter);

@@ -1,5 +1,6 @@
 package dev.steppe.agent.tls;
 
+import dev.steppe.agent.health.Problem;
 import dev.steppe.base.OperatingFault;
 import java.io.IOException;
 import java.io.InputStream;
@@ -88,21 +89,17 @@ public final class CertificateWatch {
         return wallClock.getAsLong();
     }
 
-    /** Whether a certificate has ended. */
-    public boolean hasEnded() {
-        long nowMs = nowMs();
-        return terms.stream().anyMatch(term -> nowMs >= term.endMs());
-    }
-
-    /** A message for each certificate that ends soon, or has ended. */
-    public List<String> warnings() {
+    /** A warning for each certificate that ends soon, and a failure for each that has ended. */
+    public List<Problem> problems() {
         long nowMs = nowMs();
         return terms.stream()
                 .filter(term -> term.endsSoon(nowMs))
-                .map(term -> "the certificate in " + term.file()
-                        + (nowMs >= term.endMs() ? " has ended on " : " ends on ")
-                        + Instant.ofEpochMilli(term.endMs())
-                        + ": replace the file, and send SIGHUP to the agent")
+                .map(term -> new Problem(
+                        nowMs >= term.endMs() ? Problem.Severity.FAILURE : Problem.Severity.WARNING,
+                        "the certificate in " + term.file()
+                                + (nowMs >= term.endMs() ? " has ended on " : " ends on ")
+                                + Instant.ofEpochMilli(term.endMs())
+                                + ": replace the file, and send SIGHUP to the agent"))
                 .toList();
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.steppe.agent.health.HealthSources;
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.Forwarder;
 import dev.steppe.agent.http.OpenConnections;
@@ -72,7 +73,7 @@ final class RouteInputsTest {
                     new ApiRoutes.Threads(executor, executor),
                     () -> 0,
                     ApiOptions.DEFAULT,
-                    http,
+                    new ApiRoutes.Monitoring(http, new HealthSources()),
                     new IdentityServices(List.of(), ApiOptions.DEFAULT.identities(), () -> 0, executor));
         } finally {
             executor.shutdownNow();
