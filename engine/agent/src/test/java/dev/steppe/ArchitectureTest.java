@@ -8,7 +8,7 @@ final class ArchitectureTest extends ArchitectureContract {
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
             access api archive budget client client.artifact client.consul client.driver client.fingerprint client.link client.provider
-            client.network client.session client.vault command der download feasible fsm gateway hcl ip jobfile jobspec keyvalue metrics model.config
+            client.network client.session client.vault command connect der download feasible fsm gateway hcl ip jobfile jobspec keyvalue metrics model.config
             model.acl model.job model.job.need model.job.policy model.keyvalue model.node model.placement model.quota
             model.refusal model.retention model.rollout model.time model.timetable model.volume pattern planner queue raft.api
             raft.log raft.node raft.quorum raft.recovery raft.storage raft.storage.file rebalance reconcile

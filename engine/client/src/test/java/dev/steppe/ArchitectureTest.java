@@ -14,8 +14,9 @@ final class ArchitectureTest extends ArchitectureContract {
             client.files       | IO |
             client.link        | IO |
             client.provider    | IO |
-            download           | IO |
-            client.consul      | IO | client.provider download
+            connect            | IO |
+            download           | IO | connect
+            client.consul      | IO | client.provider connect
             client.template    | IO | client.provider
             client.archive     | IO | client.files
             client.fingerprint | IO | client.driver
@@ -24,8 +25,8 @@ final class ArchitectureTest extends ArchitectureContract {
             client.process     | IO | client.driver client.files
             client.artifact    | IO | client.archive client.files download
             client.qemu        | IO | client.driver client.files client.process
-            client.vault       | IO | client.driver client.provider download
-            client             | IO | client.archive client.artifact client.consul client.driver client.files client.fingerprint client.network client.provider client.template client.vault download
+            client.vault       | IO | client.driver client.provider connect
+            client             | IO | client.archive client.artifact client.consul client.driver client.files client.fingerprint client.network client.provider client.template client.vault connect download
             client.session     | IO | client client.driver client.link client.network client.provider download
             """);
     }

@@ -1,11 +1,11 @@
 package dev.steppe.client;
 
-import dev.steppe.download.EventLoops;
+import dev.steppe.connect.HttpClients;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.RequestOptions;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.Objects;
@@ -16,11 +16,9 @@ import java.util.function.Function;
 
 /**
  * Connects HTTP and gRPC checks with their services. The JDK's client can neither send a {@code Host} of the caller's
- * choice nor begin with HTTP/2 in plain text. One event loop, started by the first such check, serves the whole JVM.
+ * choice nor begin with HTTP/2 in plain text.
  */
 final class CheckConnections {
-    private static final Vertx VERTX = EventLoops.single();
-
     private CheckConnections() {}
 
     /** @param isTrusting whether any certificate is accepted */
@@ -32,23 +30,21 @@ final class CheckConnections {
     }
 
     /**
-     * Runs {@code exchange} on the event loop, over a connection of its own, and waits for its result.
+     * Runs {@code exchange} on the event loop, over a connection of its own to {@code host}, and waits for its result.
      *
      * @param deadlineNs by {@link System#nanoTime}
      */
-    static <T> T await(HttpClientOptions options, long deadlineNs, Function<HttpClient, Future<T>> exchange)
+    static <T> T await(
+            HttpClientOptions options,
+            String host,
+            RequestOptions request,
+            long deadlineNs,
+            Function<HttpClientRequest, Future<T>> exchange)
             throws IOException, InterruptedException {
-        HttpClient client = VERTX.httpClientBuilder()
-                .with(options)
-                // The result has the fault; without a handler it would be logged as well.
-                .withConnectHandler(connection -> connection.exceptionHandler(fault -> {}))
-                .build();
-        Promise<T> result = Promise.promise();
-        VERTX.runOnContext(
-                ready -> Future.succeededFuture(client).compose(exchange).onComplete(result));
+        HttpClient client = HttpClients.create(options, 1);
+        Future<T> result = HttpClients.request(client, host, request).compose(exchange);
         try {
-            return result.future()
-                    .toCompletionStage()
+            return result.toCompletionStage()
                     .toCompletableFuture()
                     .get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {

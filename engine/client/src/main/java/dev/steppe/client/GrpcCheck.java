@@ -8,7 +8,6 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +45,6 @@ final class GrpcCheck {
         RequestOptions call = new RequestOptions()
                 .setMethod(HttpMethod.POST)
                 .setSsl(isTls)
-                .setServer(SocketAddress.inetSocketAddress(address.getPort(), address.getHostString()))
                 .setHost(request.serverName().isEmpty() ? address.getHostString() : request.serverName())
                 .setPort(address.getPort())
                 .setURI(METHOD)
@@ -54,10 +52,10 @@ final class GrpcCheck {
                 .putHeader("te", "trailers");
         return CheckConnections.await(
                 options,
+                address.getHostString(),
+                call,
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs),
-                client -> client.request(call)
-                        .compose(open -> open.send(message(request.path())))
-                        .compose(GrpcCheck::read));
+                open -> open.send(message(request.path())).compose(GrpcCheck::read));
     }
 
     private static Buffer message(String service) {

@@ -4,12 +4,12 @@ import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.ExecCommand;
 import dev.steppe.client.driver.ExecSession;
 import dev.steppe.client.driver.RunningTask;
+import dev.steppe.connect.HostAddresses;
 import dev.steppe.jobspec.GroupSettings.Check;
 import dev.steppe.jobspec.GroupSettings.Request;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -86,10 +86,10 @@ final class HealthProbe {
     }
 
     private static Result tcp(Check check, InetSocketAddress address) throws IOException {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.getHostString(), address.getPort()), timeoutMs(check));
-            return new Result(true, false, "connected to " + address);
-        }
+        HostAddresses.of(address.getHostString(), address.getPort())
+                .connect(check.timeoutMs())
+                .close();
+        return new Result(true, false, "connected to " + address);
     }
 
     private static Result http(Check check, InetSocketAddress address) throws IOException, InterruptedException {

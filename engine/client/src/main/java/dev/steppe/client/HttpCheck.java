@@ -3,7 +3,6 @@ package dev.steppe.client;
 import dev.steppe.jobspec.GroupSettings.Request;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
@@ -83,7 +82,6 @@ final class HttpCheck {
         RequestOptions options = new RequestOptions()
                 .setMethod(HttpMethod.valueOf(method))
                 .setSsl(isTls)
-                .setServer(SocketAddress.inetSocketAddress(port, host))
                 .setHost(serverName.isEmpty() ? host : serverName)
                 .setPort(port)
                 .setURI((ascii.getRawPath().isEmpty() ? "/" : ascii.getRawPath())
@@ -93,9 +91,10 @@ final class HttpCheck {
         boolean hasBody = !body.isEmpty() || !(method.equals("GET") || method.equals("HEAD"));
         return CheckConnections.await(
                 CheckConnections.options(request.isTrusting()).setKeepAlive(false),
+                host,
+                options,
                 deadlineNs,
-                client -> client.request(options)
-                        .compose(open -> hasBody ? open.send(body) : open.send())
+                open -> (hasBody ? open.send(body) : open.send())
                         .map(response -> new Response(
                                 response.exceptionHandler(closedEarly -> {}).statusCode(),
                                 Objects.requireNonNullElse(response.getHeader("Location"), ""))));

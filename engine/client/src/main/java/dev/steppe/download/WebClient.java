@@ -1,19 +1,13 @@
 package dev.steppe.download;
 
-import io.vertx.core.Vertx;
+import dev.steppe.connect.HttpClients;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.ProxyOptions;
-import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** Sends GET requests to servers of the web. Has no thread before the first request. Any thread. */
 public final class WebClient implements AutoCloseable {
@@ -33,7 +27,7 @@ public final class WebClient implements AutoCloseable {
      */
     private final Map<Boolean, HttpClientAgent> clients = new TreeMap<>();
 
-    private @Nullable Vertx loop;
+    private boolean isClosed;
 
     /** A client that uses the proxies which {@code environment} names. */
     public WebClient(Map<String, String> environment) {
@@ -58,43 +52,31 @@ public final class WebClient implements AutoCloseable {
                 .putHeader("User-Agent", "steppe")
                 .putHeader("Accept", "*/*");
         headers.forEach(request::putHeader);
-        ProxyOptions proxy = proxies.of(isHttps, address.getHost(), port);
-        // Names are resolved as for every other program of the machine, not by the resolver of Vert.x.
-        if (proxy == null) {
-            InetAddress server = InetAddress.getByName(address.getHost());
-            request.setServer(SocketAddress.inetSocketAddress(new InetSocketAddress(server, port)));
-        } else {
-            request.setProxyOptions(
-                    proxy.setHost(InetAddress.getByName(proxy.getHost()).getHostAddress()));
-        }
-        return ResponseStream.send(client(isTrusting).request(request), SILENCE_MAX_MS);
+        request.setProxyOptions(proxies.of(isHttps, address.getHost(), port));
+        return ResponseStream.send(HttpClients.request(client(isTrusting), address.getHost(), request), SILENCE_MAX_MS);
     }
 
-    private synchronized HttpClientAgent client(boolean isTrusting) {
-        if (loop == null) {
-            loop = EventLoops.single();
+    private synchronized HttpClientAgent client(boolean isTrusting) throws IOException {
+        if (isClosed) {
+            throw new IOException("the client has ended");
         }
-        HttpClientAgent client = clients.get(isTrusting);
-        if (client == null) {
-            client = loop.createHttpClient(
-                    new HttpClientOptions()
-                            .setTrustAll(isTrusting)
-                            .setVerifyHost(!isTrusting)
-                            .setConnectTimeout(CONNECT_MAX_MS)
-                            .setKeepAlive(false)
-                            .setMaxChunkSize(PIECE_MAX_BYTES)
-                            .setMaxHeaderSize(HEADERS_MAX_BYTES),
-                    new PoolOptions().setHttp1MaxSize(CONNECTIONS_MAX));
-            clients.put(isTrusting, client);
-        }
-        return client;
+        return clients.computeIfAbsent(
+                isTrusting,
+                unused -> HttpClients.create(
+                        new HttpClientOptions()
+                                .setTrustAll(isTrusting)
+                                .setVerifyHost(!isTrusting)
+                                .setConnectTimeout(CONNECT_MAX_MS)
+                                .setKeepAlive(false)
+                                .setMaxChunkSize(PIECE_MAX_BYTES)
+                                .setMaxHeaderSize(HEADERS_MAX_BYTES),
+                        CONNECTIONS_MAX));
     }
 
     /** Ends all downloads. */
     @Override
     public synchronized void close() {
-        if (loop != null) {
-            loop.close();
-        }
+        isClosed = true;
+        clients.values().forEach(HttpClientAgent::close);
     }
 }

@@ -1,8 +1,8 @@
 package dev.steppe.agent.routes;
 
+import dev.steppe.connect.HostAddresses;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -40,8 +40,7 @@ final class ServerProbe {
     }
 
     private static boolean responds(String host, int port) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(host, port), TIMEOUT_MS);
+        try (Socket socket = HostAddresses.of(host, port).connect(TIMEOUT_MS)) {
             socket.setSoTimeout(TIMEOUT_MS);
             socket.shutdownOutput();
             InputStream input = socket.getInputStream();

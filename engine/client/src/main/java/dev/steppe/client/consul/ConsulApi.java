@@ -1,25 +1,19 @@
 package dev.steppe.client.consul;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.steppe.download.EventLoops;
+import dev.steppe.connect.HostAddresses;
+import dev.steppe.connect.HttpClients;
 import dev.steppe.jobspec.Jackson;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
-import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
-import java.lang.System.Logger.Level;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -39,19 +33,17 @@ final class ConsulApi implements AutoCloseable {
     /** Requests that may block at a time. By default Consul takes 200 connections from one address. */
     static final int BLOCKING_MAX = 100;
 
-    private static final System.Logger LOG = System.getLogger(ConsulApi.class.getName());
     private static final int OK = 200;
     private static final int FORBIDDEN = 403;
     private static final int QUICK_CONNECTIONS_MAX = 8;
     private static final int QUOTE_MAX_CHARS = 200;
 
     private final ConsulConfig config;
-    private @Nullable Vertx loop;
     private @Nullable Connections connections;
-    private boolean isClosed;
+    private volatile boolean isClosed;
 
     /** Blocking queries have a pool of their own, so that no other request waits for one. */
-    private record Connections(Vertx loop, HttpClient quick, HttpClient blocking) {}
+    private record Connections(HttpClient quick, HttpClient blocking) {}
 
     /** @param index of the data, for the next blocking query; 0 if the response has none */
     record Response(int status, long index, String text) {
@@ -100,7 +92,7 @@ final class ConsulApi implements AutoCloseable {
         knock();
         CompletableFuture<Response> response = send(method, target, body, false);
         try {
-            // An event loop that is closed meanwhile may never complete it.
+            // A client that is closed meanwhile may never complete it.
             return response.get(3 * config.timeoutMs(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException(unreachable(e), e);
@@ -114,18 +106,13 @@ final class ConsulApi implements AutoCloseable {
                 return;
             }
         }
-        try (Socket socket = new Socket()) {
-            socket.connect(server(), (int) Math.min(Integer.MAX_VALUE, config.timeoutMs()));
+        try {
+            HostAddresses.of(config.address().getHost(), config.address().getPort())
+                    .connect(config.timeoutMs())
+                    .close();
         } catch (IOException e) {
             throw new IOException(unreachable(e), e);
         }
-    }
-
-    /** Names are resolved as for every other program of the machine, not by the resolver of Vert.x. */
-    private InetSocketAddress server() throws IOException {
-        return new InetSocketAddress(
-                InetAddress.getByName(config.address().getHost()),
-                config.address().getPort());
     }
 
     /** Sends a request; {@code isBlocking} if Consul may hold it for {@link #WAIT_S}. Does not block. */
@@ -135,9 +122,7 @@ final class ConsulApi implements AutoCloseable {
         try {
             Connections open = connections();
             HttpClient client = isBlocking ? open.blocking : open.quick;
-            return open.loop
-                    .executeBlocking(this::server)
-                    .compose(server -> client.request(options(method, target, server, silenceMaxMs)))
+            return HttpClients.request(client, config.address().getHost(), options(method, target, silenceMaxMs))
                     .compose(request ->
                             (body == null ? request.send() : request.send(content)).compose(ConsulApi::whole))
                     .toCompletionStage()
@@ -147,12 +132,11 @@ final class ConsulApi implements AutoCloseable {
         }
     }
 
-    private RequestOptions options(HttpMethod method, String target, InetSocketAddress server, long silenceMaxMs) {
+    private RequestOptions options(HttpMethod method, String target, long silenceMaxMs) {
         RequestOptions options = new RequestOptions()
                 .setMethod(method)
-                .setServer(SocketAddress.inetSocketAddress(server))
                 .setHost(config.address().getHost())
-                .setPort(server.getPort())
+                .setPort(config.address().getPort())
                 .setURI("/v1/" + target)
                 .setConnectTimeout(config.timeoutMs())
                 .setIdleTimeout(silenceMaxMs);
@@ -175,32 +159,23 @@ final class ConsulApi implements AutoCloseable {
 
     /** Runs {@code action} on the event loop after {@code delayMs}, unless the client ends before. */
     void after(long delayMs, Runnable action) {
-        try {
-            loop().setTimer(Math.max(1, delayMs), timer -> action.run());
-        } catch (RejectedExecutionException closed) {
-            LOG.log(Level.DEBUG, "the client has ended", closed);
-        }
-    }
-
-    private synchronized Vertx loop() {
-        if (isClosed) {
-            throw new RejectedExecutionException("the client has ended");
-        } else if (loop == null) {
-            loop = EventLoops.single();
-        }
-        return loop;
+        HttpClients.after(delayMs, () -> {
+            if (!isClosed) {
+                action.run();
+            }
+        });
     }
 
     private synchronized Connections connections() {
-        Vertx running = loop();
-        if (connections == null) {
-            connections =
-                    new Connections(running, client(running, QUICK_CONNECTIONS_MAX), client(running, BLOCKING_MAX));
+        if (isClosed) {
+            throw new RejectedExecutionException("the client has ended");
+        } else if (connections == null) {
+            connections = new Connections(client(QUICK_CONNECTIONS_MAX), client(BLOCKING_MAX));
         }
         return connections;
     }
 
-    private HttpClient client(Vertx running, int connectionsMax) {
+    private HttpClient client(int connectionsMax) {
         ConsulConfig.Tls tls = config.tls();
         HttpClientOptions options = new HttpClientOptions();
         if (config.address().getScheme().equals("https")) {
@@ -213,20 +188,15 @@ final class ConsulApi implements AutoCloseable {
                         new PemKeyCertOptions().setCertPath(tls.certFile()).setKeyPath(tls.keyFile()));
             }
         }
-        return running.httpClientBuilder()
-                .with(options)
-                .with(new PoolOptions().setHttp1MaxSize(connectionsMax))
-                // The request has the fault; without a handler it would be logged as well.
-                .withConnectHandler(connection -> connection.exceptionHandler(fault -> {}))
-                .build();
+        return HttpClients.create(options, connectionsMax);
     }
 
     /** Ends all requests. */
     @Override
     public synchronized void close() {
         isClosed = true;
-        if (loop != null) {
-            Future<Void> unused = loop.close();
+        if (connections != null) {
+            Future<?> unused = Future.join(connections.quick.close(), connections.blocking.close());
         }
     }
 }

@@ -4,22 +4,17 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import dev.steppe.download.EventLoops;
+import dev.steppe.connect.HttpClients;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
-import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,9 +41,9 @@ final class VaultConnections implements AutoCloseable {
     private static final int REDIRECTION = 307;
 
     private final VaultConfig config;
-    private final Vertx vertx = EventLoops.single();
 
     private @Nullable HttpClientAgent client;
+    private boolean isClosed;
     private @Nullable Pem pem;
     /** Set by any thread when a connection fails, which a renewed certificate may cure. */
     private volatile boolean hasFailed;
@@ -81,9 +76,7 @@ final class VaultConnections implements AutoCloseable {
         Buffer body = request.fields() == null
                 ? Buffer.buffer()
                 : Buffer.buffer(JSON.valueToTree(request.fields()).toString());
-        // Names are resolved as for every other program of the machine, not by the resolver of Vert.x.
-        return vertx.executeBlocking(() -> InetAddress.getByName(url.getHost()))
-                .compose(server -> via.request(options(url, server, request)))
+        return HttpClients.request(via, url.getHost(), options(url, request))
                 .compose(open -> (body.length() == 0 ? open.send() : open.send(body))
                         .compose(response -> response.body().compose(bytes -> {
                             URI active = redirectionCount == 0 ? null : redirection(url, response);
@@ -93,13 +86,12 @@ final class VaultConnections implements AutoCloseable {
                         })));
     }
 
-    private RequestOptions options(URI url, InetAddress server, VaultRequest request) {
+    private RequestOptions options(URI url, VaultRequest request) {
         boolean isHttps = url.getScheme().equals("https");
         int port = url.getPort() >= 0 ? url.getPort() : isHttps ? 443 : 80;
         String serverName = config.tls().serverName();
         RequestOptions options = new RequestOptions()
                 .setMethod(request.fields() == null ? HttpMethod.GET : HttpMethod.POST)
-                .setServer(SocketAddress.inetSocketAddress(new InetSocketAddress(server, port)))
                 .setHost(isHttps && !serverName.isEmpty() ? serverName : url.getHost())
                 .setPort(port)
                 .setSsl(isHttps)
@@ -147,19 +139,16 @@ final class VaultConnections implements AutoCloseable {
         return VaultResponse.none("Vault at " + config.address() + " is out of reach: " + reason);
     }
 
-    private HttpClientAgent client() throws IOException {
-        if (client != null && !hasFailed) {
+    private synchronized HttpClientAgent client() throws IOException {
+        if (isClosed) {
+            throw new IOException("the client has ended");
+        } else if (client != null && !hasFailed) {
             return client;
         }
         Pem files = read(config.tls());
         if (client == null || !files.equals(pem)) {
             HttpClientAgent before = client;
-            client = vertx.httpClientBuilder()
-                    .with(clientOptions(files))
-                    .with(new PoolOptions().setHttp1MaxSize(CONNECTIONS_MAX))
-                    // The request has the fault; without a handler it would be logged as well.
-                    .withConnectHandler(connection -> connection.exceptionHandler(fault -> {}))
-                    .build();
+            client = HttpClients.create(clientOptions(files), CONNECTIONS_MAX);
             pem = files;
             if (before != null) {
                 Future<Void> unused = before.shutdown(RESPONSE_MAX_MS, TimeUnit.MILLISECONDS);
@@ -216,7 +205,10 @@ final class VaultConnections implements AutoCloseable {
 
     /** Abandons all requests. Any thread. */
     @Override
-    public void close() {
-        Future<Void> unused = vertx.close();
+    public synchronized void close() {
+        isClosed = true;
+        if (client != null) {
+            Future<Void> unused = client.close();
+        }
     }
 }
