@@ -3,12 +3,14 @@ package dev.steppe.leader;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.CreateEvaluations.Asked;
 import dev.steppe.deadline.DeadlineQueue;
+import dev.steppe.keyvalue.UnhealthyReason;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History.Transition;
+import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.Deployment.GroupState;
 import dev.steppe.model.rollout.DeploymentStatus;
@@ -319,7 +321,7 @@ public final class DeploymentWatcher {
         return Math.max(bakedMs, watched.notCompletedBeforeMs);
     }
 
-    /** Names the allocation, or else the group. */
+    /** Names the allocation with the reason of its client, or else the group. */
     private String detail(Deployment deployment, String group) {
         StateView current = view;
         if (group.isEmpty() || current == null) {
@@ -329,7 +331,8 @@ public final class DeploymentWatcher {
             if (allocation.origin().deploymentId() == deployment.id()
                     && allocation.group().equals(group)
                     && allocation.status().health() == Allocation.Health.UNHEALTHY) {
-                return "allocation " + allocation.id() + " of group " + group;
+                String reason = UnhealthyReason.of(current.keyValue(TaskStateKeys.of(allocation.id())));
+                return "allocation " + allocation.id() + " of group " + group + (reason.isEmpty() ? "" : ": " + reason);
             }
         }
         return "group " + group;

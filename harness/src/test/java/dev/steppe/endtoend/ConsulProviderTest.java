@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -63,10 +64,37 @@ final class ConsulProviderTest {
 
     /** Registers one service, named like its allocation. */
     private static void register(Provider provider, String name) {
+        register(provider, name, name, "");
+    }
+
+    /** Replaces the services of an allocation by one. Returns the latest outcome. */
+    private static AtomicReference<String> register(Provider provider, String allocation, String name, String about) {
+        AtomicReference<String> outcome = new AtomicReference<>();
+        TreeMap<String, String> meta = new TreeMap<>(Map.of("about", about));
         provider.register(
-                allocation(name),
-                List.of(new ServiceInstance(
-                        name, name, "", "", 80, List.of(), new TreeMap<>(), List.of(), ConsulOptions.DEFAULT)));
+                allocation(allocation),
+                List.of(new ServiceInstance(name, name, "", "", 80, List.of(), meta, List.of(), ConsulOptions.DEFAULT)),
+                outcome::set);
+        return outcome;
+    }
+
+    private static void awaitOutcome(String part, AtomicReference<String> outcome) {
+        Eventually.value(outcome::get, text -> text != null && text.contains(part));
+    }
+
+    @Test
+    void tellsWhyAServiceIsNotRegisteredAndKeepsItsPredecessor() throws Exception {
+        try (ConsulAgent consul = new ConsulAgent(directory);
+                Provider provider = start(ConsulConfig.at(URI.create("http://" + consul.address())), "n")) {
+            awaitOutcome("cannot be reached", register(provider, "a", "old", ""));
+            consul.start("");
+            Eventually.equal("", register(provider, "a", "old", "")::get);
+
+            awaitOutcome("\"new\" is not registered: Consul responds 400", register(provider, "a", "new", "x".repeat(600)));
+            assertEquals(List.of("old"), consul.serviceNames());
+            Eventually.equal("", register(provider, "a", "new", "")::get);
+            assertEquals(List.of("new"), consul.serviceNames());
+        }
     }
 
     private static AtomicReference<DataResult> watch(Provider provider, String key) {
@@ -87,7 +115,7 @@ final class ConsulProviderTest {
             }
             try (Provider second = start(config, "n", "alive", "emptied")) {
                 Eventually.equal(List.of("alive", "emptied", "other"), consul::serviceNames);
-                second.register(allocation("emptied"), List.of());
+                second.register(allocation("emptied"), List.of(), outcome -> {});
                 Eventually.equal(List.of("alive", "other"), consul::serviceNames);
             }
         }
@@ -121,6 +149,9 @@ final class ConsulProviderTest {
                 register(provider, "web");
                 Eventually.equal(List.of("web"), () -> consul.serviceNames(AS_ROOT));
                 assertEquals("n1", provider.attributes().get("unique.consul.name"));
+            }
+            try (Provider provider = start(new ConsulConfig(address, "", "", tls, 30_000), "n")) {
+                awaitOutcome("403", register(provider, "a", "denied", ""));
             }
             assertResult("Present", address, "root", new ConsulConfig.Tls("", cert, key, false));
             assertResult("403", address, "", tls);

@@ -10,6 +10,7 @@ import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.job.need.TaskLife.Phase;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.TaskStateKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -85,8 +86,8 @@ final class AllocationRunner {
         }
         tasks.values().forEach(task -> task.groupDelayChanged(settings.shutdownDelayMs()));
         groupTasks = new GroupTasks(parts, tasks, network::address, this::advance);
+        services = new AllocationServices(parts, allocation, settings, groupTasks, earlier, this::servicesChanged);
         checks = newChecks();
-        services = new AllocationServices(parts, allocation, settings, groupTasks, earlier);
     }
 
     /**
@@ -105,7 +106,13 @@ final class AllocationRunner {
     }
 
     private ServiceChecks newChecks() {
-        return new ServiceChecks(parts, allocation, settings, groupTasks, this::advance);
+        return new ServiceChecks(parts, allocation, settings, groupTasks, services::target, this::advance);
+    }
+
+    private void servicesChanged() {
+        if (health.health() == Health.UNKNOWN && !isEnding()) {
+            advance();
+        }
     }
 
     private void refreshServices() {
@@ -324,6 +331,7 @@ final class AllocationRunner {
         }
         refreshServices();
         services.publish();
+        watchHealth();
         changed.accept(this);
     }
 
@@ -341,7 +349,6 @@ final class AllocationRunner {
                 begin();
             }
         }
-        watchHealth();
     }
 
     /** Whether requests to the group's services may still reach the task. */
@@ -457,7 +464,7 @@ final class AllocationRunner {
     private void watchHealth() {
         parts.loop().cancel(healthTimer);
         healthTimer = null;
-        if (isStopping) {
+        if (isStopping || !isChecked) {
             return;
         }
         boolean tasksRun = all(task -> switch (task.life().phase()) {
@@ -465,10 +472,22 @@ final class AllocationRunner {
             case PRESTART, POSTSTART -> task.life().sidecar() ? task.isRunning() : task.isDead();
             case POSTSTOP -> true;
         });
+        String ofServices = services.problem();
+        String ofChecks = checks.problem();
+        boolean isUndecided = health.health() == Health.UNKNOWN;
         long againMs = health.observe(
-                tasksRun, checks.pass(), hasFailed(), parts.loop().nowMs());
+                tasksRun && ofServices.isEmpty(), ofChecks.isEmpty(), hasFailed(), parts.loop().nowMs());
         if (againMs >= 0) {
             healthTimer = parts.loop().after(againMs, this::advance);
+        } else if (isUndecided && health.health() == Health.UNHEALTHY && tasksRun) {
+            recordUnhealthy(ofServices.isEmpty() && health.needsChecks() ? ofChecks : ofServices);
+        }
+    }
+
+    /** The events of a task that does not run have the reason already. */
+    private void recordUnhealthy(String problem) {
+        if (allocation.deploymentId() != 0 && !problem.isEmpty()) {
+            groupTasks.scope("").history().add(TaskStateKeys.UNHEALTHY_EVENT, problem);
         }
     }
 

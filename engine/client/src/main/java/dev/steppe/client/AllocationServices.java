@@ -2,6 +2,8 @@ package dev.steppe.client;
 
 import dev.steppe.client.AllocationProgress.ServiceProgress;
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.provider.Provider;
+import dev.steppe.client.provider.ResolvedCheck;
 import dev.steppe.client.provider.ServiceInstance;
 import dev.steppe.client.provider.ServiceInstance.CheckState;
 import dev.steppe.client.provider.ServiceInstance.Health;
@@ -17,11 +19,14 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +45,9 @@ final class AllocationServices {
     private final GroupTasks tasks;
     private final ServiceAddresses addresses;
     /** What each provider was told last. */
-    private final SortedMap<String, List<ServiceInstance>> published = new TreeMap<>();
+    private final SortedMap<String, Publication> published = new TreeMap<>();
+
+    private final Runnable changed;
 
     private AssignedAllocation allocation;
     private boolean hasGroupDelay;
@@ -50,6 +57,28 @@ final class AllocationServices {
 
     private SortedMap<String, List<ServiceInstance>> current = Collections.emptySortedMap();
     private List<Registration> registrations = List.of();
+
+    /** Why the latest {@link #refresh} has left out a service; empty if it has not. */
+    private String omission = "";
+
+    private static final class Publication {
+        private final List<ServiceInstance> instances;
+        /** Why an instance is not registered; empty if all are. */
+        private String problem;
+
+        Publication(List<ServiceInstance> instances, String problem) {
+            this.instances = instances;
+            this.problem = problem;
+        }
+
+        boolean isLike(List<ServiceInstance> others) {
+            return withoutResults(instances).equals(withoutResults(others));
+        }
+
+        private static List<ServiceInstance> withoutResults(List<ServiceInstance> instances) {
+            return instances.stream().map(ServiceInstance::withoutResults).toList();
+        }
+    }
 
     private static final class Entry {
         private final ServiceDeclaration declaration;
@@ -83,14 +112,19 @@ final class AllocationServices {
             List<Check> checks,
             SortedMap<String, String> variables) {}
 
-    /** {@code earlier}: what an earlier client did; null if none. */
+    /**
+     * @param earlier what an earlier client did; null if none
+     * @param changed called when a provider has accepted or refused the services
+     */
     AllocationServices(
             ClientParts parts,
             AssignedAllocation allocation,
             GroupSettings settings,
             GroupTasks tasks,
-            @Nullable AllocationProgress earlier) {
+            @Nullable AllocationProgress earlier,
+            Runnable changed) {
         this.parts = parts;
+        this.changed = changed;
         this.allocation = allocation;
         this.tasks = tasks;
         addresses = new ServiceAddresses(parts, tasks);
@@ -111,6 +145,32 @@ final class AllocationServices {
         return registrations;
     }
 
+    /** For people, why a service that is due is not registered; empty if all are. As of the latest {@link #publish}. */
+    String problem() {
+        return Stream.concat(Stream.of(omission), published.values().stream().map(told -> told.problem))
+                .filter(problem -> !problem.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    /** See {@link ServiceChecks.Targets}. A check goes on while its service is not registered. */
+    ServiceChecks.@Nullable Target target(ServiceDeclaration declaration, int ordinal) throws DriverFault {
+        Entry entry = entries.stream()
+                .filter(candidate -> candidate.declaration.equals(declaration))
+                .findFirst()
+                .orElseThrow();
+        Resolved service = resolved(entry);
+        return addresses.isPending(service.checks().get(ordinal), service.address())
+                ? null
+                : new ServiceChecks.Target(service.name(), check(service, ordinal));
+    }
+
+    private ResolvedCheck check(Resolved service, int ordinal) {
+        Check check = service.checks().get(ordinal);
+        Endpoint endpoint = addresses.ofCheck(check, service.address());
+        return new ResolvedCheck(check, endpoint.address(), endpoint.port());
+    }
+
     SortedMap<String, ServiceProgress> progress() {
         return known;
     }
@@ -121,6 +181,7 @@ final class AllocationServices {
      * @param isGroupActive whether the allocation has begun, and its end has not
      */
     void refresh(boolean isGroupActive, ServiceChecks checks) {
+        omission = "";
         if (entries.isEmpty() && current.isEmpty()) {
             return;
         }
@@ -137,6 +198,9 @@ final class AllocationServices {
             entry.resolved = isActive ? entry.resolved : null; // The next run may have other variables.
             ServiceInstance instance = isActive ? instance(entry, checks, ids) : null;
             if (instance == null) {
+                if (isActive) {
+                    omit(entry, "its address is not known yet");
+                }
                 continue;
             }
             instances.add(instance);
@@ -169,9 +233,29 @@ final class AllocationServices {
     }
 
     private void register(String provider, List<ServiceInstance> instances) {
-        if (!instances.equals(published.put(provider, instances))) {
-            Workload workload = new Workload(allocation.id(), parts.publicId(allocation.id()), allocation.job(), "");
-            parts.providers().find(provider).ifPresent(found -> found.register(workload, List.copyOf(instances)));
+        Publication before = published.get(provider);
+        if (before != null && before.instances.equals(instances)) {
+            return;
+        }
+        Optional<Provider> found = parts.providers().find(provider);
+        // The catalog receives the instances in the same report as the health.
+        boolean isAwaited = found.isPresent() && !instances.isEmpty() && !provider.equals(Service.CATALOG);
+        String awaited = isAwaited ? "the provider " + provider + " has yet to register the services" : "";
+        Publication told = new Publication(
+                List.copyOf(instances), before != null && before.isLike(instances) ? before.problem : awaited);
+        published.put(provider, told);
+        Workload workload = new Workload(allocation.id(), parts.publicId(allocation.id()), allocation.job(), "");
+        found.ifPresent(target -> target.register(workload, told.instances, problem -> {
+            if (isAwaited) {
+                parts.loop().execute(() -> onOutcome(provider, told, problem));
+            }
+        }));
+    }
+
+    private void onOutcome(String provider, Publication told, String problem) {
+        if (told.equals(published.get(provider)) && !told.problem.equals(problem)) {
+            told.problem = problem;
+            changed.run();
         }
     }
 
@@ -181,9 +265,9 @@ final class AllocationServices {
 
     /** Null while the service has no endpoint. */
     private @Nullable ServiceInstance instance(Entry entry, ServiceChecks checks, Set<String> ids) {
-        Resolved service = entry.resolved;
+        Resolved service;
         try {
-            service = service == null ? resolve(entry) : service;
+            service = resolved(entry);
         } catch (DriverFault fault) {
             recordProblem(entry, TaskRunner.message(fault));
             return null;
@@ -215,11 +299,21 @@ final class AllocationServices {
                 service.consul());
     }
 
+    private Resolved resolved(Entry entry) throws DriverFault {
+        return entry.resolved != null ? entry.resolved : resolve(entry);
+    }
+
     private Resolved resolve(Entry entry) throws DriverFault {
         Service service = entry.service();
         TaskSetup setup = tasks.scope(entry.task()).setup();
         SortedMap<String, String> variables = templateVariables(entry);
         UnaryOperator<String> values = setup.replacement(variables);
+        List<Check> checks = new ArrayList<>();
+        for (Check check : service.checks()) {
+            boolean isOfOtherTask = !check.task().isEmpty() && !check.task().equals(entry.task());
+            checks.add(check.replaced(
+                    isOfOtherTask ? tasks.scope(check.task()).setup().replacement(Map.of()) : values));
+        }
         return new Resolved(
                 values.apply(entry.declaration.name(
                         allocation.job(), allocation.slot().group())),
@@ -231,7 +325,7 @@ final class AllocationServices {
                         setup.ports()),
                 (allocation.isCanary() ? service.canaryLabels() : service.labels()).replaced(values),
                 service.consul().replaced(values),
-                service.checks().stream().map(check -> check.replaced(values)).toList(),
+                checks,
                 variables);
     }
 
@@ -268,13 +362,7 @@ final class AllocationServices {
             if (health == Health.PENDING) {
                 health = keepsHealth && before != null ? before.checks().get(i) : initialHealth(check);
             }
-            Endpoint target = addresses.ofCheck(check, service.address());
-            states.add(new CheckState(
-                    check,
-                    target.address(),
-                    target.port(),
-                    health,
-                    isCurrent ? status.result().output() : ""));
+            states.add(new CheckState(check(service, i), health, isCurrent ? status.result().output() : ""));
         }
         return List.copyOf(states);
     }
@@ -315,13 +403,19 @@ final class AllocationServices {
     }
 
     private void recordProblem(Entry entry, String problem) {
+        omit(entry, problem);
         if (!entry.isProblemRecorded) {
             entry.isProblemRecorded = true;
-            String name =
-                    entry.declaration.name(allocation.job(), allocation.slot().group());
-            tasks.scope(entry.task())
-                    .history()
-                    .add(EVENT, "The service \"" + name + "\" is not registered: " + problem);
+            tasks.scope(entry.task()).history().add(EVENT, "The " + notRegistered(entry, problem));
         }
+    }
+
+    private void omit(Entry entry, String problem) {
+        omission = omission.isEmpty() ? "the " + notRegistered(entry, problem) : omission;
+    }
+
+    private String notRegistered(Entry entry, String problem) {
+        String name = entry.declaration.name(allocation.job(), allocation.slot().group());
+        return "service \"" + name + "\" is not registered: " + problem;
     }
 }

@@ -4,6 +4,7 @@ import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.ExecCommand;
 import dev.steppe.client.driver.ExecSession;
 import dev.steppe.client.driver.RunningTask;
+import dev.steppe.client.provider.ResolvedCheck;
 import dev.steppe.connect.HostAddresses;
 import dev.steppe.jobspec.GroupSettings.Check;
 import dev.steppe.jobspec.GroupSettings.Request;
@@ -42,25 +43,23 @@ final class HealthProbe {
     /**
      * Runs a check once.
      *
-     * @param check with the values of its targets
-     * @param target to which it connects; {@link Endpoint#NONE} if it names no port
      * @param task in which a script runs; null if it does not run
      */
-    static Result probe(Check check, Endpoint target, @Nullable RunningTask task) {
+    static Result probe(ResolvedCheck target, @Nullable RunningTask task) {
+        Check check = target.check();
         try {
-            if (check.kind().equals("script")) {
+            if (target.isScript()) {
                 return task == null
                         ? Result.failed("the task does not run")
                         : script(check.command(), check.timeoutMs(), task);
             }
-            if (target.equals(Endpoint.NONE)) {
+            if (target.port() <= 0) {
                 return Result.failed("the check has no port; name one by PortLabel");
             }
-            InetSocketAddress address = InetSocketAddress.createUnresolved(target.address(), target.port());
             return switch (check.kind()) {
-                case "http" -> http(check, address);
-                case "grpc" -> grpc(check, address);
-                default -> tcp(check, address);
+                case "http" -> http(target);
+                case "grpc" -> grpc(target);
+                default -> tcp(target);
             };
         } catch (IOException | DriverFault | IllegalArgumentException e) {
             return Result.failed(String.valueOf(e.getMessage()));
@@ -77,28 +76,25 @@ final class HealthProbe {
         return isNumber && Integer.parseInt(label) < 1 << 16 ? Integer.parseInt(label) : -1;
     }
 
-    private static Result grpc(Check check, InetSocketAddress address) throws IOException, InterruptedException {
-        String status = GrpcCheck.status(check.request(), address, check.timeoutMs());
-        return new Result(
-                status.equals(GrpcCheck.SERVING),
-                false,
-                "gRPC " + address.getHostString() + ":" + address.getPort() + ": " + status);
+    private static Result grpc(ResolvedCheck target) throws IOException, InterruptedException {
+        String status = GrpcCheck.status(
+                target.check().request(),
+                InetSocketAddress.createUnresolved(target.address(), target.port()),
+                target.check().timeoutMs());
+        return new Result(status.equals(GrpcCheck.SERVING), false, "gRPC " + target.endpoint() + ": " + status);
     }
 
-    private static Result tcp(Check check, InetSocketAddress address) throws IOException {
-        HostAddresses.of(address.getHostString(), address.getPort())
-                .connect(check.timeoutMs())
+    private static Result tcp(ResolvedCheck target) throws IOException {
+        HostAddresses.of(target.address(), target.port())
+                .connect(target.check().timeoutMs())
                 .close();
-        return new Result(true, false, "connected to " + address);
+        return new Result(true, false, "connected to " + target.endpoint());
     }
 
-    private static Result http(Check check, InetSocketAddress address) throws IOException, InterruptedException {
-        Request request = check.request();
-        String host =
-                address.getHostString().contains(":") ? "[" + address.getHostString() + "]" : address.getHostString();
-        String path = request.path().startsWith("/") ? request.path() : "/" + request.path();
-        URI uri = URI.create(request.protocol() + "://" + host + ":" + address.getPort() + path);
-        int status = new HttpCheck(request, timeoutMs(check)).status(uri);
+    private static Result http(ResolvedCheck target) throws IOException, InterruptedException {
+        Request request = target.check().request();
+        URI uri = URI.create(target.url());
+        int status = new HttpCheck(request, timeoutMs(target.check())).status(uri);
         return new Result(
                 status >= 200 && status < 300,
                 status == TOO_MANY_REQUESTS,

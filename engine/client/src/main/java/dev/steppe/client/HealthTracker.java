@@ -30,10 +30,14 @@ final class HealthTracker {
         return health;
     }
 
+    boolean needsChecks() {
+        return policy.health() != HealthSource.TASK_STATES;
+    }
+
     /**
      * Takes the present state into account.
      *
-     * @param tasksRun whether every task is where it should be
+     * @param tasksRun whether every task is where it should be, with its services registered
      * @param checksPass whether every check passes
      * @param hasFailed whether a task has failed for good
      * @return milliseconds after which it must be polled again; -1 = only after a change
@@ -42,7 +46,7 @@ final class HealthTracker {
         if (health != Health.UNKNOWN || policy.health() == HealthSource.MANUAL) {
             return NEVER;
         }
-        boolean isWell = tasksRun && (checksPass || policy.health() == HealthSource.TASK_STATES);
+        boolean isWell = tasksRun && (checksPass || !needsChecks());
         wellSinceMs = !isWell ? NEVER : wellSinceMs == NEVER ? nowMs : wellSinceMs;
         long healthyAtMs = isWell ? wellSinceMs + policy.minHealthyTimeMs() : Long.MAX_VALUE;
         if (hasFailed || (nowMs >= deadlineMs && nowMs < healthyAtMs)) {

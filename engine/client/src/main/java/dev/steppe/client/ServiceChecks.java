@@ -2,20 +2,17 @@ package dev.steppe.client;
 
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.RunningTask;
-import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.client.provider.ResolvedCheck;
 import dev.steppe.client.provider.ServiceInstance.Health;
 import dev.steppe.jobspec.GroupSettings;
-import dev.steppe.jobspec.GroupSettings.AddressMode;
 import dev.steppe.jobspec.GroupSettings.Check;
 import dev.steppe.jobspec.GroupSettings.CheckRestart;
 import dev.steppe.jobspec.GroupSettings.Effect;
-import dev.steppe.jobspec.GroupSettings.Service;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,17 +22,28 @@ import org.jspecify.annotations.Nullable;
 final class ServiceChecks {
     private final ClientParts parts;
     private final GroupTasks tasks;
+    private final Targets targets;
     private final Runnable changed;
     private final List<Watched> checks = new ArrayList<>();
     private final Map<ServiceDeclaration, List<Watched>> byService = new HashMap<>(); // look-up only
     private boolean isActive;
 
+    /** Where the checks are resolved. */
+    interface Targets {
+        /** The check with this ordinal among those of {@code service}; null while its address is not known. */
+        @Nullable
+        Target of(ServiceDeclaration service, int ordinal) throws DriverFault;
+    }
+
+    /** What to probe, and the name under which its service is registered. */
+    record Target(String serviceName, ResolvedCheck resolved) {}
+
     /** A check and its latest answers. */
     private static final class Watched {
         private final ServiceDeclaration service;
+        private final int ordinal;
         private final Check check;
         private final String task;
-        private final String writtenServiceName;
         /** With the values of their targets, once the check has run. */
         private String serviceName;
 
@@ -52,12 +60,13 @@ final class ServiceChecks {
         private Health health = Health.PENDING;
         private EventLoop.@Nullable Timer timer;
 
-        Watched(ServiceDeclaration service, String serviceName, Check check, String task) {
+        Watched(ServiceDeclaration service, String serviceName, int ordinal, String onlyTask) {
             this.service = service;
-            this.check = check;
-            this.task = task;
+            this.ordinal = ordinal;
+            check = service.service().checks().get(ordinal);
+            String owner = service.owner().isEmpty() ? onlyTask : service.owner();
+            task = check.task().isEmpty() ? owner : check.task();
             this.serviceName = serviceName;
-            writtenServiceName = serviceName;
             name = check.name();
             result = new CheckResult(serviceName, check.name(), false, "", 0, check.effect() == Effect.IGNORE);
         }
@@ -76,41 +85,21 @@ final class ServiceChecks {
             AssignedAllocation allocation,
             GroupSettings settings,
             GroupTasks tasks,
+            Targets targets,
             Runnable changed) {
         this.parts = parts;
         this.tasks = tasks;
+        this.targets = targets;
         this.changed = changed;
         String only = settings.tasks().size() == 1 ? settings.tasks().firstKey() : "";
         for (ServiceDeclaration service : ServiceDeclaration.allOf(settings)) {
             String name = service.name(allocation.job(), allocation.slot().group());
-            String owner = service.owner().isEmpty() ? only : service.owner();
-            List<Watched> own = service.service().checks().stream()
-                    .map(check -> new Watched(service, name, check, check.task().isEmpty() ? owner : check.task()))
+            List<Watched> own = IntStream.range(0, service.service().checks().size())
+                    .mapToObj(ordinal -> new Watched(service, name, ordinal, only))
                     .toList();
             checks.addAll(own);
             byService.put(service, own);
         }
-    }
-
-    /**
-     * Where a check connects; {@link Endpoint#NONE} for a script, and if it names no port.
-     *
-     * @param check with the values of its targets, as are the port and the address of its service
-     * @param own the address in the task's or the allocation's own network, if the check is to use that
-     */
-    static Endpoint target(
-            Check check,
-            String serviceLabel,
-            String serviceAddress,
-            List<TaskLaunch.Port> ports,
-            Optional<String> own) {
-        if (check.kind().equals("script")) {
-            return Endpoint.NONE;
-        }
-        String label = check.portLabel().isEmpty() ? serviceLabel : check.portLabel();
-        return Endpoint.of(label, ports, own, "127.0.0.1")
-                .map(found -> check.addressMode() == AddressMode.AUTO ? found.at(serviceAddress) : found)
-                .orElse(Endpoint.NONE);
     }
 
     boolean isActive() {
@@ -138,9 +127,14 @@ final class ServiceChecks {
         }
     }
 
-    /** Whether all of them pass that must. */
-    boolean pass() {
-        return checks.stream().allMatch(watched -> watched.result.passes() || watched.check.effect() == Effect.IGNORE);
+    /** For people, about the first check that must pass and does not; empty if there is none. */
+    String problem() {
+        return checks.stream()
+                .map(watched -> watched.result)
+                .filter(result -> !result.passes() && !result.isIgnored())
+                .findFirst()
+                .map(result -> "the check \"" + result.check() + "\" does not pass")
+                .orElse("");
     }
 
     List<CheckResult> results() {
@@ -152,36 +146,25 @@ final class ServiceChecks {
             return;
         }
         TaskRunner runner = tasks.byName().get(watched.task);
-        // Until the task of an earlier client is found, a script would fail. Until the address of a task is known, the
-        // probe would reach the node's.
-        watched.isIdle = runner != null
-                && (watched.check.kind().equals("script")
-                        ? runner.isResuming()
-                        : watched.check.isAtTask() && (runner.isResuming() || tasks.isAddressPending(watched.task)));
-        if (watched.isIdle) {
-            return;
-        }
-        RunningTask task = runner == null ? null : runner.running().orElse(null);
-        Service service = watched.service.service();
-        Check check;
-        Endpoint target;
+        Target target;
         try {
-            UnaryOperator<String> values = tasks.scope(watched.task).setup().replacement(Map.of());
-            check = watched.check.replaced(values);
-            watched.serviceName = values.apply(watched.writtenServiceName);
-            target = target(
-                    check,
-                    values.apply(service.portLabel()),
-                    values.apply(service.address()),
-                    tasks.scope(watched.task).setup().ports(),
-                    check.isAtTask() ? tasks.ownAddress(watched.task) : Optional.empty());
+            // Until the task of an earlier client is found, a script would fail.
+            boolean isEarly = runner != null && runner.isResuming() && watched.check.kind().equals("script");
+            target = isEarly ? null : targets.of(watched.service, watched.ordinal);
         } catch (DriverFault fault) {
+            watched.isIdle = false;
             parts.loop().execute(() -> answered(watched, HealthProbe.Result.failed(TaskRunner.message(fault))));
             return;
         }
-        watched.name = check.name();
+        watched.isIdle = target == null;
+        if (target == null) {
+            return;
+        }
+        RunningTask task = runner == null ? null : runner.running().orElse(null);
+        watched.serviceName = target.serviceName();
+        watched.name = target.resolved().check().name();
         parts.checkers().execute(() -> {
-            HealthProbe.Result result = HealthProbe.probe(check, target, task);
+            HealthProbe.Result result = HealthProbe.probe(target.resolved(), task);
             parts.loop().execute(() -> answered(watched, result));
         });
     }

@@ -42,14 +42,17 @@ record ServiceDeclaration(String owner, Service service) {
                         .replace("${TASK}", owner.isEmpty() ? "group" : owner);
     }
 
-    /** Whether the registration, apart from its checks, may show the value of a variable. */
+    /** Whether the registration or the output of a check may show the value of a variable. */
     boolean shows(String variable) {
         return Stream.of(
                         List.of(service.name(), service.portLabel(), service.address()),
                         service.labels().tags(),
                         service.labels().meta().values(),
                         service.canaryLabels().tags(),
-                        service.canaryLabels().meta().values())
+                        service.canaryLabels().meta().values(),
+                        service.checks().stream()
+                                .flatMap(check -> Stream.of(check.name(), check.portLabel(), check.request().path()))
+                                .toList())
                 .flatMap(Collection::stream)
                 .anyMatch(text -> text.contains("${" + variable + "}"));
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.steppe.client.TaskState.Phase;
 import dev.steppe.client.provider.DataQuery;
 import dev.steppe.client.provider.DataResult;
@@ -13,10 +14,13 @@ import dev.steppe.client.provider.Workload;
 import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.Allocation.Slot;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
 import dev.steppe.processes.StartsProcesses;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,6 +32,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which services an allocation with real tasks registers, and when. */
 @StartsProcesses
@@ -46,6 +53,7 @@ final class AllocationServicesTest {
     private Path directory;
 
     private ClientFixture fixture;
+    private volatile Consumer<String> latestOutcome = problem -> {};
 
     private final class RecordingProvider implements Provider {
         @Override
@@ -54,7 +62,8 @@ final class AllocationServicesTest {
         }
 
         @Override
-        public void register(Workload allocation, List<ServiceInstance> instances) {
+        public void register(Workload allocation, List<ServiceInstance> instances, Consumer<String> outcome) {
+            latestOutcome = outcome;
             lists.add(instances);
         }
 
@@ -89,7 +98,7 @@ final class AllocationServicesTest {
                   'Tasks': [{'Name': 'main', %s 'Driver': 'raw_exec',
                     'Config': {'command': 'sleep', 'args': ['600']}}]}]}
                 """.formatted(group, task).replace('\'', '"'));
-        fixture.run(new AssignedAllocation(ID, new Slot(job.key(), "web", 2), job, 0, 0, PORT, List.of(), isCanary));
+        fixture.run(new AssignedAllocation(ID, new Slot(job.key(), "web", 2), job, 0, 1, PORT, List.of(), isCanary));
     }
 
     private <T> AllocationUpdate await(Function<Registration, T> field, List<T> expected) throws InterruptedException {
@@ -146,6 +155,62 @@ final class AllocationServicesTest {
         String row = TaskStates.text(update.tasks(), update.registrations(), 1 << 20);
         assertEquals(update.registrations(), StoredRegistrations.read(row));
         assertEquals(row.indexOf("\"State\":"), row.lastIndexOf("\"State\":"), "servers search for this text");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"checks", "task_states"})
+    void isHealthyOnlyOnceTheProviderHasAcceptedTheServices(String source) throws Exception {
+        run("'Update': {'MinHealthyTime': 0, 'HealthCheck': '" + source + "'}, 'Services': [{}],", "", false);
+        assertEquals(Health.UNKNOWN, fixture.await(ID, ClientStatus.RUNNING).health());
+        latestOutcome.accept("");
+        fixture.await(ID, update -> update.health() == Health.HEALTHY);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'Name': 'a'} | the provider refuses
+            {'Name': 'a', 'Provider': 'nomad', 'PortLabel': 'admin'} | "a" is not registered: the group has no port
+            {'Name': 'a', 'Provider': 'nomad', 'Tags': ['LONG']} | "a" is not registered: an allocation may register
+            """)
+    void isUnhealthyWithTheReasonIfAServiceIsNotRegistered(String service, String reason) throws Exception {
+        String services = service.replace("LONG", "x".repeat(StoredRegistrations.MAX_BYTES));
+        run("'Update': {'MinHealthyTime': 0, 'HealthyDeadline': '1m'}, 'Services': [" + services + "],", "", false);
+        fixture.await(ID, ClientStatus.RUNNING);
+        latestOutcome.accept("the provider refuses");
+        fixture.advanceMs(60_000);
+
+        AllocationUpdate update = fixture.await(ID, report -> report.health() == Health.UNHEALTHY);
+        TaskEvent last = main(update).events().get(main(update).events().size() - 1);
+        assertEquals("Alloc Unhealthy", last.type());
+        assertTrue(last.message().contains(reason), last.message());
+    }
+
+    @Test
+    void theProviderGetsTheCheckThatTheClientProbes() throws Exception {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/up/main", exchange -> {
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        server.start();
+        try {
+            int port = server.getAddress().getPort();
+            run("", """
+                    'Templates': [{'DestPath': 'local/env', 'Envvars': true, 'EmbeddedTmpl': 'PORT=%d\\nPAGE=up'}],
+                    'Services': [{'PortLabel': '${PORT}', 'Checks': [
+                      {'Type': 'http', 'Path': '${PAGE}/${NOMAD_TASK_NAME}', 'Interval': '5s', 'Timeout': '1m'}]}],
+                    """.formatted(port), false);
+            AllocationUpdate update =
+                    fixture.await(ID, report -> report.checks().get(0).timeMs() > 0);
+
+            String url = "http://127.0.0.1:" + port + "/up/main";
+            assertEquals("HTTP GET " + url + ": 200", update.checks().get(0).output());
+            assertEquals(
+                    url,
+                    lists.get(lists.size() - 1).get(0).checks().get(0).resolved().url());
+        } finally {
+            server.stop(0);
+        }
     }
 
     @Test

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.client.provider.DataQuery;
 import dev.steppe.client.provider.DataResult;
 import dev.steppe.client.provider.Provider;
-import dev.steppe.client.provider.ServiceInstance;
 import dev.steppe.client.provider.Workload;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
@@ -71,9 +70,6 @@ final class ProviderTemplateTest {
         public String name() {
             return name;
         }
-
-        @Override
-        public void register(Workload allocation, List<ServiceInstance> instances) {}
 
         @Override
         public synchronized Watch watch(Workload reader, DataQuery query, Consumer<DataResult> listener) {

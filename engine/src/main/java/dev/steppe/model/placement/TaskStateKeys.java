@@ -16,6 +16,9 @@ public final class TaskStateKeys {
     /** Longest value. */
     public static final int VALUE_MAX_BYTES = 32_768;
 
+    /** The type of the event that tells why an allocation with running tasks is unhealthy. */
+    public static final String UNHEALTHY_EVENT = "Alloc Unhealthy";
+
     private TaskStateKeys() {}
 
     public static String of(AllocationId allocation) {

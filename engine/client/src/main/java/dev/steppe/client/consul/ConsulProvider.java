@@ -25,7 +25,7 @@ final class ConsulProvider implements Provider {
         api = new ConsulApi(config);
         fingerprint = new AgentFingerprint(
                 api, context.directory().resolve("consul-attributes.json"), context.attributesChanged());
-        registrar = new Registrar(api, fingerprint, context);
+        registrar = new Registrar(api, fingerprint, context, config.isDefault());
         Semaphore blockingPermits = new Semaphore(ConsulApi.BLOCKING_MAX);
         watches = new SharedWatches<>((query, listener) ->
                 new QueryWatch(api, query, fingerprint::nodeName, blockingPermits, listener).start());
@@ -53,8 +53,8 @@ final class ConsulProvider implements Provider {
     }
 
     @Override
-    public void register(Workload allocation, List<ServiceInstance> instances) {
-        registrar.register(allocation, instances);
+    public void register(Workload allocation, List<ServiceInstance> instances, Consumer<String> outcome) {
+        registrar.register(allocation, instances, outcome);
     }
 
     @Override

@@ -9,15 +9,19 @@ import dev.steppe.jobspec.Jackson;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the Consul agent have the services of this node's allocations, and no others with the node's prefix. Sends each
@@ -50,6 +54,11 @@ final class Registrar implements AutoCloseable {
     /** The prefixes of the restored allocations that have not registered their services yet. */
     private final Set<String> awaited = new HashSet<>();
 
+    /** The allocations that have services, by their prefix. */
+    private final Map<String, Follower> followers = new TreeMap<>();
+    /** Whether nothing says that this node has Consul: no setting, and no response to this or an earlier client. */
+    private boolean isAbsent;
+
     private long awaitedUntilMs;
     private long compareAtMs;
     private boolean isOldAgent;
@@ -58,13 +67,27 @@ final class Registrar implements AutoCloseable {
 
     private String logged = "";
 
-    private record Services(Workload allocation, List<ServiceInstance> instances) {}
+    private record Services(Workload allocation, List<ServiceInstance> instances, Consumer<String> outcome) {}
+
+    /** Learns whether the services of an allocation are registered. */
+    private static final class Follower {
+        private final Consumer<String> outcome;
+        private final List<Wanted> services = new ArrayList<>();
+        private @Nullable String told;
+
+        Follower(Consumer<String> outcome) {
+            this.outcome = outcome;
+        }
+    }
 
     /** A service, and what Consul has of it. */
     private static final class Wanted {
         private final Workload allocation;
         /** What was passed on last, by the ID of the check. */
         private final Map<String, Sent> results = new HashMap<>();
+
+        /** The IDs of the services that it replaces. They remain until Consul has accepted it. */
+        private final Set<String> predecessors = new HashSet<>();
 
         private ServiceInstance instance;
         private ServiceDefinition definition;
@@ -89,7 +112,9 @@ final class Registrar implements AutoCloseable {
 
     private record Sent(Result result, long atMs) {}
 
-    Registrar(ConsulApi api, AgentFingerprint fingerprint, ProviderConfig.Context context) {
+    /** @param isDefault whether the operator has set nothing about Consul */
+    Registrar(ConsulApi api, AgentFingerprint fingerprint, ProviderConfig.Context context, boolean isDefault) {
+        isAbsent = isDefault && fingerprint.load().isEmpty();
         this.api = api;
         this.fingerprint = fingerprint;
         this.context = context;
@@ -105,9 +130,9 @@ final class Registrar implements AutoCloseable {
     }
 
     /** Any thread. */
-    void register(Workload allocation, List<ServiceInstance> instances) {
+    void register(Workload allocation, List<ServiceInstance> instances, Consumer<String> outcome) {
         synchronized (news) {
-            news.put(allocation.publicId(), new Services(allocation, instances));
+            news.put(allocation.publicId(), new Services(allocation, instances, outcome));
             news.notifyAll();
         }
     }
@@ -145,6 +170,8 @@ final class Registrar implements AutoCloseable {
         }
         Set<String> gone = new HashSet<>(wanted.keySet());
         gone.removeIf(id -> !id.startsWith(prefix));
+        Set<String> had = Set.copyOf(gone);
+        Follower follower = new Follower(services.outcome);
         for (ServiceInstance instance : services.instances) {
             ServiceDefinition definition = new ServiceDefinition(prefix, instance, isOldAgent);
             Wanted service = wanted.computeIfAbsent(
@@ -154,10 +181,29 @@ final class Registrar implements AutoCloseable {
             service.definition = definition;
             gone.remove(definition.id());
             strays.remove(definition.id());
+            follower.services.add(service);
+        }
+        for (Wanted service : follower.services) {
+            if (!had.contains(service.definition.id())) {
+                gone.forEach(id -> inherit(service, Objects.requireNonNull(wanted.get(id))));
+            }
+        }
+        if (follower.services.isEmpty()) {
+            followers.remove(prefix);
+            services.outcome.accept("");
+        } else {
+            followers.put(prefix, follower);
         }
         wanted.keySet().removeAll(gone);
         if (outage.isEmpty()) { // Otherwise a comparison comes first, and a node without Consul would collect them.
             strays.addAll(gone);
+        }
+    }
+
+    private static void inherit(Wanted service, Wanted gone) {
+        if (gone.instance.task().equals(service.instance.task())) {
+            service.predecessors.add(gone.definition.id());
+            service.predecessors.addAll(gone.predecessors);
         }
     }
 
@@ -173,8 +219,8 @@ final class Registrar implements AutoCloseable {
             if (nowMs() >= compareAtMs || !outage.isEmpty()) {
                 compareAtMs = nowMs() + COMPARE_MS;
                 fingerprint.refresh();
+                isAbsent = false;
                 compare();
-                deregisterStrays();
             }
             for (Wanted service : wanted.values()) {
                 if (service.state == State.DUE) {
@@ -184,6 +230,7 @@ final class Registrar implements AutoCloseable {
                     passOnResults(service);
                 }
             }
+            deregisterStrays();
             outage = "";
         } catch (IOException e) {
             outage = String.valueOf(e.getMessage());
@@ -193,6 +240,21 @@ final class Registrar implements AutoCloseable {
                     .forEach(service -> report(service, outage));
         }
         log();
+        followers.values().forEach(this::tell);
+    }
+
+    /** A node without Consul could never complete a deployment, so its allocations do not wait. */
+    private void tell(Follower follower) {
+        String problem = follower.services.stream()
+                .filter(service -> !isAbsent && (!outage.isEmpty() || service.state != State.REGISTERED))
+                .findFirst()
+                .map(service -> "the service \"" + service.instance.name() + "\" is not registered: "
+                        + (outage.isEmpty() ? service.problem : outage))
+                .orElse("");
+        if (!problem.equals(follower.told)) {
+            follower.told = problem;
+            follower.outcome.accept(problem);
+        }
     }
 
     /** A node that has neither Consul nor a service for it has nothing to say. */
@@ -238,7 +300,9 @@ final class Registrar implements AutoCloseable {
 
     /** One that Consul keeps is found again by the next comparison. */
     private void deregisterStrays() throws IOException, InterruptedException {
-        for (String id : List.copyOf(strays)) {
+        Set<String> due = new TreeSet<>(strays);
+        wanted.values().forEach(service -> due.removeAll(service.predecessors));
+        for (String id : due) {
             ConsulApi.Response response =
                     api.call(HttpMethod.PUT, "agent/service/deregister/" + ConsulApi.encoded(id), null);
             strays.remove(id);
@@ -257,7 +321,10 @@ final class Registrar implements AutoCloseable {
         }
         service.results.clear();
         service.state = response.isOk() ? State.REGISTERED : State.REFUSED;
-        service.wasRegistered |= response.isOk();
+        if (response.isOk()) {
+            service.wasRegistered = true;
+            service.predecessors.clear();
+        }
         if (!response.isOk()) {
             report(service, response.refusal());
         } else if (!service.problem.isEmpty()) {

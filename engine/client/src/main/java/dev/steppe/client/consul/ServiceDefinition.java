@@ -3,6 +3,7 @@ package dev.steppe.client.consul;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.client.provider.ResolvedCheck;
 import dev.steppe.client.provider.ServiceInstance;
 import dev.steppe.client.provider.ServiceInstance.CheckState;
 import dev.steppe.client.provider.ServiceInstance.Health;
@@ -56,7 +57,7 @@ final class ServiceDefinition {
         addOptions(instance.consul());
         ArrayNode checks = fields.putArray("Checks");
         for (CheckState check : instance.checks()) {
-            ObjectNode definition = check(check);
+            ObjectNode definition = check(check.resolved());
             List<String> notes = instance.consul().checkNotes();
             definition.put("Notes", checks.size() < notes.size() ? notes.get(checks.size()) : "");
             // Consul keeps the status of a check whose ID it knows, which must not outlast a change of the check.
@@ -109,10 +110,10 @@ final class ServiceDefinition {
         });
     }
 
-    private ObjectNode check(CheckState state) {
-        Check check = state.check();
+    private ObjectNode check(ResolvedCheck resolved) {
+        Check check = resolved.check();
         ObjectNode definition = Jackson.MAPPER.createObjectNode().put("Name", check.name());
-        if (isPassedOn(state)) {
+        if (isPassedOn(resolved)) {
             return definition.put("TTL", check.intervalMs() + TTL_GRACE_MS + "ms");
         }
         definition.put("Interval", check.intervalMs() + "ms").put("Timeout", check.timeoutMs() + "ms");
@@ -121,8 +122,7 @@ final class ServiceDefinition {
                     .put("SuccessBeforePassing", check.passesNeeded())
                     .put("FailuresBeforeCritical", check.failuresNeeded());
         }
-        String host = state.address().contains(":") ? "[" + state.address() + "]" : state.address();
-        String endpoint = host + ":" + state.port();
+        String endpoint = resolved.endpoint();
         if (check.kind().equals("tcp")) {
             return definition.put("TCP", endpoint);
         }
@@ -141,17 +141,14 @@ final class ServiceDefinition {
         if (!request.body().isEmpty()) {
             definition.put("Body", request.body());
         }
-        String path = request.path().startsWith("/") ? request.path() : "/" + request.path();
-        return definition
-                .put("HTTP", request.protocol() + "://" + endpoint + path)
-                .put("Method", request.method());
+        return definition.put("HTTP", resolved.url()).put("Method", request.method());
     }
 
     /** Whether the client runs the check for Consul. Without a port there is only the client's failure to show. */
-    private boolean isPassedOn(CheckState state) {
-        return state.check().kind().equals("script")
-                || state.port() <= 0
-                || (isOldAgent && !state.check().request().serverName().isEmpty());
+    private boolean isPassedOn(ResolvedCheck resolved) {
+        return resolved.isScript()
+                || resolved.port() <= 0
+                || (isOldAgent && !resolved.check().request().serverName().isEmpty());
     }
 
     String id() {
@@ -186,14 +183,14 @@ final class ServiceDefinition {
 
     List<Result> results() {
         return IntStream.range(0, instance.checks().size())
-                .filter(i -> isPassedOn(instance.checks().get(i)))
+                .filter(i -> isPassedOn(instance.checks().get(i).resolved()))
                 .mapToObj(i -> {
                     CheckState state = instance.checks().get(i);
                     return new Result(
                             checkId(fields.path("Checks").path(i)),
                             status(state.health()),
                             state.output(),
-                            state.check().intervalMs());
+                            state.resolved().check().intervalMs());
                 })
                 .toList();
     }

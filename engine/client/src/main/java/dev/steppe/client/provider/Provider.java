@@ -31,12 +31,17 @@ public interface Provider extends AutoCloseable {
     }
 
     /**
-     * Replaces everything that is registered for an allocation. Called on the client's thread.
+     * Replaces everything that is registered for an allocation. Called on the client's thread. By default the provider
+     * has nothing to send.
      *
      * @param allocation without a task
      * @param instances empty to deregister
+     * @param outcome receives why an instance is not registered, or an empty text if all are: after the first attempt,
+     *     and at each change until the next call for the allocation; on any thread; must not block
      */
-    void register(Workload allocation, List<ServiceInstance> instances);
+    default void register(Workload allocation, List<ServiceInstance> instances, Consumer<String> outcome) {
+        outcome.accept("");
+    }
 
     /**
      * Follows the result of a query, with the rights of {@code reader}. Any thread.

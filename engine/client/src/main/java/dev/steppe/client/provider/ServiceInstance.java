@@ -1,7 +1,6 @@
 package dev.steppe.client.provider;
 
 import dev.steppe.jobspec.ConsulOptions;
-import dev.steppe.jobspec.GroupSettings.Check;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -32,10 +31,14 @@ public record ServiceInstance(
         CRITICAL
     }
 
-    /**
-     * A check of the service, with the target that it probes and the client's latest result.
-     *
-     * @param port 0 for a script
-     */
-    public record CheckState(Check check, String address, int port, Health health, String output) {}
+    /** A check of the service, with the client's latest result. */
+    public record CheckState(ResolvedCheck resolved, Health health, String output) {}
+
+    /** The same without the results of its checks, which do not make another registration. */
+    public ServiceInstance withoutResults() {
+        List<CheckState> pending = checks.stream()
+                .map(state -> new CheckState(state.resolved(), Health.PENDING, ""))
+                .toList();
+        return new ServiceInstance(id, name, task, address, port, tags, meta, pending, consul);
+    }
 }

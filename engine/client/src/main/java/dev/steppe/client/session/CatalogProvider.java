@@ -6,7 +6,6 @@ import dev.steppe.client.provider.DataQuery;
 import dev.steppe.client.provider.DataResult;
 import dev.steppe.client.provider.Provider;
 import dev.steppe.client.provider.Providers;
-import dev.steppe.client.provider.ServiceInstance;
 import dev.steppe.client.provider.SharedWatches;
 import dev.steppe.client.provider.Workload;
 import dev.steppe.gateway.GatewayMessage;
@@ -27,7 +26,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The catalog of the region as a provider. One request waits at the leader for all templates of the node, and is
- * answered with the services that have changed. Any thread, except that the session's calls {@link #doWork}.
+ * answered with the services that have changed. Registrations do not pass here: they are part of the allocation's report. Any thread, except that the session's calls {@link #doWork}.
  */
 final class CatalogProvider implements Provider {
     /** Between two requests, so that the changes of a rolling service arrive together. */
@@ -69,11 +68,6 @@ final class CatalogProvider implements Provider {
     @Override
     public String name() {
         return Providers.NOMAD;
-    }
-
-    @Override
-    public void register(Workload allocation, List<ServiceInstance> instances) {
-        // They are part of the allocation's report, so that they share a log entry with the states of its tasks.
     }
 
     @Override

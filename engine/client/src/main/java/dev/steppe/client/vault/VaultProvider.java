@@ -6,11 +6,9 @@ import dev.steppe.client.provider.DataResult;
 import dev.steppe.client.provider.Provider;
 import dev.steppe.client.provider.ProviderConfig;
 import dev.steppe.client.provider.Providers;
-import dev.steppe.client.provider.ServiceInstance;
 import dev.steppe.client.provider.Workload;
 import dev.steppe.jobspec.TaskVault;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -65,9 +63,6 @@ public final class VaultProvider implements Provider {
     }
 
     /** Does nothing: Vault lists no services. */
-    @Override
-    public void register(Workload allocation, List<ServiceInstance> instances) {}
-
     /** Obtains a token for a task, or continues with that of an earlier client, and keeps it valid. */
     public void logIn(Workload task, TaskVault settings, TokenListener listener) {
         parts.thread().execute(() -> {
