@@ -14,8 +14,8 @@ public final class UnhealthyReason {
     public static String of(@Nullable KeyValue taskStates) {
         String reason = "";
         try {
-            JsonFields tasks =
-                    JsonFields.parse(taskStates == null ? "{}" : taskStates.value().text());
+            JsonFields tasks = JsonFields.parse(
+                    taskStates == null ? "{}" : taskStates.value().text());
             for (String task : tasks.names()) {
                 for (JsonFields event : tasks.object(task).objects("Events")) {
                     if (event.text("Type").equals(TaskStateKeys.UNHEALTHY_EVENT)) {

@@ -90,7 +90,8 @@ final class ConsulProviderTest {
             consul.start("");
             Eventually.equal("", register(provider, "a", "old", "")::get);
 
-            awaitOutcome("\"new\" is not registered: Consul responds 400", register(provider, "a", "new", "x".repeat(600)));
+            awaitOutcome(
+                    "\"new\" is not registered: Consul responds 400", register(provider, "a", "new", "x".repeat(600)));
             assertEquals(List.of("old"), consul.serviceNames());
             Eventually.equal("", register(provider, "a", "new", "")::get);
             assertEquals(List.of("new"), consul.serviceNames());

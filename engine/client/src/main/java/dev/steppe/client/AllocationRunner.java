@@ -476,7 +476,10 @@ final class AllocationRunner {
         String ofChecks = checks.problem();
         boolean isUndecided = health.health() == Health.UNKNOWN;
         long againMs = health.observe(
-                tasksRun && ofServices.isEmpty(), ofChecks.isEmpty(), hasFailed(), parts.loop().nowMs());
+                tasksRun && ofServices.isEmpty(),
+                ofChecks.isEmpty(),
+                hasFailed(),
+                parts.loop().nowMs());
         if (againMs >= 0) {
             healthTimer = parts.loop().after(againMs, this::advance);
         } else if (isUndecided && health.health() == Health.UNHEALTHY && tasksRun) {

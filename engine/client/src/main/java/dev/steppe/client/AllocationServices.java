@@ -362,7 +362,8 @@ final class AllocationServices {
             if (health == Health.PENDING) {
                 health = keepsHealth && before != null ? before.checks().get(i) : initialHealth(check);
             }
-            states.add(new CheckState(check(service, i), health, isCurrent ? status.result().output() : ""));
+            states.add(new CheckState(
+                    check(service, i), health, isCurrent ? status.result().output() : ""));
         }
         return List.copyOf(states);
     }

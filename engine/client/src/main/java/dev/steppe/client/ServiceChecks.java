@@ -149,7 +149,9 @@ final class ServiceChecks {
         Target target;
         try {
             // Until the task of an earlier client is found, a script would fail.
-            boolean isEarly = runner != null && runner.isResuming() && watched.check.kind().equals("script");
+            boolean isEarly = runner != null
+                    && runner.isResuming()
+                    && watched.check.kind().equals("script");
             target = isEarly ? null : targets.of(watched.service, watched.ordinal);
         } catch (DriverFault fault) {
             watched.isIdle = false;

@@ -51,7 +51,10 @@ record ServiceDeclaration(String owner, Service service) {
                         service.canaryLabels().tags(),
                         service.canaryLabels().meta().values(),
                         service.checks().stream()
-                                .flatMap(check -> Stream.of(check.name(), check.portLabel(), check.request().path()))
+                                .flatMap(check -> Stream.of(
+                                        check.name(),
+                                        check.portLabel(),
+                                        check.request().path()))
                                 .toList())
                 .flatMap(Collection::stream)
                 .anyMatch(text -> text.contains("${" + variable + "}"));

@@ -84,7 +84,8 @@ public final class Dialer<T> {
 
     private Future<T> dial(String host, int port) {
         CompletableFuture<HostAddresses> found = new CompletableFuture<>();
-        Executor executor = NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host) ? Runnable::run : LOOKUPS;
+        Executor executor =
+                NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host) ? Runnable::run : LOOKUPS;
         executor.execute(() -> {
             try {
                 found.complete(HostAddresses.of(host, port));

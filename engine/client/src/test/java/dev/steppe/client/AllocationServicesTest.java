@@ -207,7 +207,12 @@ final class AllocationServicesTest {
             assertEquals("HTTP GET " + url + ": 200", update.checks().get(0).output());
             assertEquals(
                     url,
-                    lists.get(lists.size() - 1).get(0).checks().get(0).resolved().url());
+                    lists.get(lists.size() - 1)
+                            .get(0)
+                            .checks()
+                            .get(0)
+                            .resolved()
+                            .url());
         } finally {
             server.stop(0);
         }

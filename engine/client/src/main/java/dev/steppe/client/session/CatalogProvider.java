@@ -26,7 +26,8 @@ import java.util.function.LongSupplier;
 
 /**
  * The catalog of the region as a provider. One request waits at the leader for all templates of the node, and is
- * answered with the services that have changed. Registrations do not pass here: they are part of the allocation's report. Any thread, except that the session's calls {@link #doWork}.
+ * answered with the services that have changed. Registrations do not pass here: they are part of the allocation's
+ * report. Any thread, except that the session's calls {@link #doWork}.
  */
 final class CatalogProvider implements Provider {
     /** Between two requests, so that the changes of a rolling service arrive together. */
