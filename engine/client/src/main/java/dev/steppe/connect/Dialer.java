@@ -60,26 +60,34 @@ public final class Dialer<T> {
     public static Future<HttpClientRequest> request(
             Vertx loops, HttpClient client, String host, RequestOptions options) {
         ProxyOptions proxy = options.getProxyOptions();
-        Dialer<HttpClientRequest> dialer =
-                new Dialer<>(loops, address -> client.request(at(address, options)), request -> {
-                    Future<Void> unused = request.exceptionHandler(reset -> {}).reset();
-                });
+        Dialer<HttpClientRequest> dialer = ofRequest(loops, client, options);
         return proxy == null ? dialer.dial(host, options.getPort()) : dialer.dial(proxy.getHost(), proxy.getPort());
+    }
+
+    static Dialer<HttpClientRequest> ofRequest(Vertx loops, HttpClient client, RequestOptions options) {
+        return new Dialer<>(loops, address -> client.request(at(address, options)), request -> {
+            Future<Void> unused = request.exceptionHandler(reset -> {}).reset();
+        });
+    }
+
+    /** Without the name, by which Vert.x would take all addresses of a host for the first one. */
+    private static SocketAddress nameless(InetSocketAddress address) {
+        return SocketAddress.inetSocketAddress(
+                new InetSocketAddress(address.getAddress().getHostAddress(), address.getPort()));
     }
 
     private static RequestOptions at(InetSocketAddress address, RequestOptions options) {
         RequestOptions copy = new RequestOptions(options);
         ProxyOptions proxy = options.getProxyOptions();
         return proxy == null
-                ? copy.setServer(SocketAddress.inetSocketAddress(address))
+                ? copy.setServer(nameless(address))
                 : copy.setProxyOptions(
                         new ProxyOptions(proxy).setHost(address.getAddress().getHostAddress()));
     }
 
     /** The result of the first attempt that succeeds. An attempt begins only when the previous one has failed. */
     public static <T> Future<T> inTurn(Vertx loops, String host, int port, Function<SocketAddress, Future<T>> attempt) {
-        return new Dialer<T>(loops, address -> attempt.apply(SocketAddress.inetSocketAddress(address)), null)
-                .dial(host, port);
+        return new Dialer<T>(loops, address -> attempt.apply(nameless(address)), null).dial(host, port);
     }
 
     private Future<T> dial(String host, int port) {

@@ -7,6 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientAgent;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.RequestOptions;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -34,7 +38,7 @@ final class DialerTest {
     }
 
     private static InetAddress loopback(int last) throws IOException {
-        return InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) last});
+        return InetAddress.getByAddress("name.test", new byte[] {127, 0, 0, (byte) last});
     }
 
     private static HostAddresses host(String name, int port) throws IOException {
@@ -80,6 +84,26 @@ final class DialerTest {
                 ExecutionException.class,
                 () -> dial("c.test", last -> last == 2 ? Future.failedFuture(new SSLException("name")) : refused()));
         assertInstanceOf(SSLException.class, fault.getCause());
+    }
+
+    @Test
+    void sendsARequestWithTheNameToTheAddressThatListens() throws Exception {
+        int port = loops.createHttpServer()
+                .requestHandler(
+                        request -> request.response().end(request.authority().host()))
+                .listen(0, "127.0.0.3")
+                .await()
+                .actualPort();
+        HostAddresses host = host("name.test", port);
+        HttpClientAgent client = loops.createHttpClient();
+        RequestOptions options = new RequestOptions().setHost("name.test").setPort(port);
+        Promise<Buffer> body = Promise.promise();
+        loops.runOnContext(ready -> Dialer.ofRequest(loops, client, options)
+                .dial(host)
+                .compose(request -> request.send().compose(HttpClientResponse::body))
+                .onComplete(body));
+        assertEquals("name.test", body.future().await().toString());
+        client.close().await();
     }
 
     @Test
