@@ -312,6 +312,8 @@ final class AllocationServices {
         for (Check check : service.checks()) {
             boolean isOfOtherTask = !check.task().isEmpty() && !check.task().equals(entry.task());
             checks.add(check.replaced(
+                    entry.declaration.checkName(
+                            check, allocation.job(), allocation.slot().group()),
                     isOfOtherTask ? tasks.scope(check.task()).setup().replacement(Map.of()) : values));
         }
         return new Resolved(

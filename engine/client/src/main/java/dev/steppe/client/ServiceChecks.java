@@ -60,15 +60,15 @@ final class ServiceChecks {
         private Health health = Health.PENDING;
         private EventLoop.@Nullable Timer timer;
 
-        Watched(ServiceDeclaration service, String serviceName, int ordinal, String onlyTask) {
+        Watched(ServiceDeclaration service, AssignedAllocation allocation, int ordinal, String onlyTask) {
             this.service = service;
             this.ordinal = ordinal;
             check = service.service().checks().get(ordinal);
             String owner = service.owner().isEmpty() ? onlyTask : service.owner();
             task = check.task().isEmpty() ? owner : check.task();
-            this.serviceName = serviceName;
-            name = check.name();
-            result = new CheckResult(serviceName, check.name(), false, "", 0, check.effect() == Effect.IGNORE);
+            serviceName = service.name(allocation.job(), allocation.slot().group());
+            name = service.checkName(check, allocation.job(), allocation.slot().group());
+            result = new CheckResult(serviceName, name, false, "", 0, check.effect() == Effect.IGNORE);
         }
     }
 
@@ -93,9 +93,8 @@ final class ServiceChecks {
         this.changed = changed;
         String only = settings.tasks().size() == 1 ? settings.tasks().firstKey() : "";
         for (ServiceDeclaration service : ServiceDeclaration.allOf(settings)) {
-            String name = service.name(allocation.job(), allocation.slot().group());
             List<Watched> own = IntStream.range(0, service.service().checks().size())
-                    .mapToObj(ordinal -> new Watched(service, name, ordinal, only))
+                    .mapToObj(ordinal -> new Watched(service, allocation, ordinal, only))
                     .toList();
             checks.addAll(own);
             byService.put(service, own);

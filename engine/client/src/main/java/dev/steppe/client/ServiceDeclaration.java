@@ -1,7 +1,9 @@
 package dev.steppe.client;
 
 import dev.steppe.jobspec.GroupSettings;
+import dev.steppe.jobspec.GroupSettings.Check;
 import dev.steppe.jobspec.GroupSettings.Service;
+import dev.steppe.jobspec.ServiceNames;
 import dev.steppe.model.job.Job;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,21 +27,14 @@ record ServiceDeclaration(String owner, Service service) {
         return all;
     }
 
-    /**
-     * The name with the values of {@code ${JOB}}, {@code ${TASKGROUP}}, {@code ${TASK}} and {@code ${BASE}}, which is
-     * the default. The children of a periodic or dispatched job share the names of their parent.
-     */
+    /** The name before the variables of its task are replaced. */
     String name(Job job, String group) {
-        String jobName =
-                job.lineage().parentId().isEmpty() ? job.name() : job.lineage().parentId();
-        String base = jobName + "-" + group + (owner.isEmpty() ? "" : "-" + owner);
-        return service.name().isEmpty()
-                ? base
-                : service.name()
-                        .replace("${BASE}", base)
-                        .replace("${JOB}", jobName)
-                        .replace("${TASKGROUP}", group)
-                        .replace("${TASK}", owner.isEmpty() ? "group" : owner);
+        return ServiceNames.of(job, group, owner).service(service.name());
+    }
+
+    /** The same for one of its checks. */
+    String checkName(Check check, Job job, String group) {
+        return ServiceNames.of(job, group, owner).check(check.name(), service.name());
     }
 
     /** Whether the registration or the output of a check may show the value of a variable. */

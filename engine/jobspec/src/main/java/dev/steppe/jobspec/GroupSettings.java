@@ -289,8 +289,13 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
 
         /** The same check with {@code replacement} applied to each text that may have targets. */
         public Check replaced(UnaryOperator<String> replacement) {
+            return replaced(name, replacement);
+        }
+
+        /** The same under another name, which may have targets too. */
+        public Check replaced(String newName, UnaryOperator<String> replacement) {
             return new Check(
-                    replacement.apply(name),
+                    replacement.apply(newName),
                     kind,
                     replacement.apply(portLabel),
                     task,

@@ -357,7 +357,7 @@ public final class GroupSettingsReader {
             return List.of();
         }
         CheckDefaults defaults = new CheckDefaults(
-                "service: \"" + service.text("Name", "") + "\" check",
+                ServiceNames.defaultCheck(service.text("Name", "")),
                 service.text("TaskName", ""),
                 service.word("OnUpdate", Effect.class, Effect.REQUIRE_HEALTHY),
                 restart(service.part("CheckRestart"), NO_RESTART));

@@ -10,8 +10,8 @@ import java.util.Set;
 
 /**
  * Gives a submitted job the bytes of its stored version wherever both mean the same. The engine compares kept fields by
- * their bytes, and the stored version may have been spelled by an earlier release, or may name a default that the new
- * one leaves out. Neither must make a new version or restart a task.
+ * their bytes, and the stored version may have been spelled by an earlier release, or only one of them may name a
+ * default, or have the names of its services filled in. Neither must make a new version or restart a task.
  */
 public final class StoredSpelling {
     private StoredSpelling() {}
@@ -25,6 +25,17 @@ public final class StoredSpelling {
             boolean restarts =
                     !new Kept(destructive, Opaque.NONE).meansSame(new Kept(stored.destructive, Opaque.NONE), type);
             return restarts ? this : new Kept(stored.destructive, inPlace);
+        }
+
+        /** The same for a group or task, whose services may have the same names in other words. */
+        Kept spelledAs(Kept stored, BlockType type, ServiceNames names) {
+            return equals(stored) || named(names).meansSame(stored.named(names), type)
+                    ? stored
+                    : spelledAs(stored, type);
+        }
+
+        private Kept named(ServiceNames names) {
+            return new Kept(destructive, names.filledIn(inPlace));
         }
 
         private boolean meansSame(Kept other, BlockType type) {
@@ -49,27 +60,33 @@ public final class StoredSpelling {
                 .opaque(kept.destructive())
                 .groups(job.groups().stream()
                         .map(group -> stored.group(group.name())
-                                .map(before -> of(group, before))
+                                .map(before -> of(job, group, before))
                                 .orElse(group))
                         .toList())
                 .build();
     }
 
-    private static TaskGroup of(TaskGroup group, TaskGroup stored) {
+    private static TaskGroup of(Job job, TaskGroup group, TaskGroup stored) {
         Kept kept = new Kept(group.opaque(), group.loose())
-                .spelledAs(new Kept(stored.opaque(), stored.loose()), JobBlocks.GROUP);
+                .spelledAs(
+                        new Kept(stored.opaque(), stored.loose()),
+                        JobBlocks.GROUP,
+                        ServiceNames.of(job, group.name(), ""));
         return group.toBuilder()
                 .opaque(kept.destructive())
                 .loose(kept.inPlace())
-                .tasks(group.tasks().stream().map(task -> of(task, stored)).toList())
+                .tasks(group.tasks().stream().map(task -> of(job, task, stored)).toList())
                 .build();
     }
 
-    private static Task of(Task task, TaskGroup storedGroup) {
+    private static Task of(Job job, Task task, TaskGroup storedGroup) {
         for (Task stored : storedGroup.tasks()) {
             if (stored.name().equals(task.name())) {
                 Kept kept = new Kept(task.opaque(), task.loose())
-                        .spelledAs(new Kept(stored.opaque(), stored.loose()), JobBlocks.TASK);
+                        .spelledAs(
+                                new Kept(stored.opaque(), stored.loose()),
+                                JobBlocks.TASK,
+                                ServiceNames.of(job, storedGroup.name(), task.name()));
                 return task.toBuilder()
                         .opaque(kept.destructive())
                         .loose(kept.inPlace())

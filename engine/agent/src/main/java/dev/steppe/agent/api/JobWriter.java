@@ -9,6 +9,7 @@ import dev.steppe.agent.object.ApiScalingPolicy;
 import dev.steppe.agent.object.JobScale;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.jobspec.JobDocumentWriter;
+import dev.steppe.jobspec.ServiceNames;
 import dev.steppe.jobspec.Times;
 import dev.steppe.keyvalue.ScalingEvent;
 import dev.steppe.keyvalue.ScalingHistory;
@@ -73,10 +74,10 @@ public final class JobWriter {
         return versions;
     }
 
-    /** The specification alone, as it was submitted, with defaults. */
+    /** The specification alone, as it was submitted, with defaults and the names of its services. */
     static ObjectNode specification(Job job) {
         try {
-            return (ObjectNode) EXACT_NUMBERS.readTree(JobDocumentWriter.write(job));
+            return (ObjectNode) EXACT_NUMBERS.readTree(JobDocumentWriter.write(ServiceNames.filledIn(job)));
         } catch (OperatingFault unreadable) {
             // Stored by an embedder whose uninterpreted fields are no JSON: shown without them.
             return specification(job.toBuilder()
