@@ -51,7 +51,10 @@ final class ConsulTest {
                       options = { "driver.allowlist" = "raw_exec" }
                     }
                     plugin "raw_exec" { config { enabled = true } }
-                    consul { address = "%s" }
+                    consul {
+                      address = "%s"
+                      auto_advertise = false
+                    }
                     """.formatted(port + 3, port, consul.address()));
             api = LocalAgents.ready(servers.start(
                     "server",

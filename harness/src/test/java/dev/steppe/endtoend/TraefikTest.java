@@ -28,21 +28,20 @@ import org.junit.jupiter.api.io.TempDir;
 /** The real Traefik follows the catalog while {@code wrk} sends requests through it. */
 @Tag("extended")
 @StartsProcesses
-@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class TraefikTest {
-    /** Traefik reads no health, so it retries the connections to an instance that does not listen yet. */
+    /** An instance takes three seconds to listen, and Traefik repeats no request. */
     private static final String JOB = """
             {'Job': {'ID': 'shop', 'TaskGroups': [{'Name': 'web', 'Count': 3, 'ShutdownDelay': '5s',
               'Spreads': [{'Attribute': '${node.unique.id}', 'Weight': 100}],
-              'Update': {'Canary': 1, 'MaxParallel': 1, 'MinHealthyTime': '1s'},
+              'Update': {'Canary': 1, 'MaxParallel': 2, 'MinHealthyTime': '1s'},
               'Networks': [{'DynamicPorts': [{'Label': 'http'}]}],
               'Services': [{'Name': 'shop', 'Provider': 'nomad', 'PortLabel': 'http', 'CanaryTags': ['canary'],
-                'Tags': ['traefik.enable=true', 'traefik.http.routers.shop.rule=PathPrefix(`/`)',
-                  'traefik.http.routers.shop.middlewares=again', 'traefik.http.middlewares.again.retry.attempts=100'],
+                'Tags': ['traefik.enable=true', 'traefik.http.routers.shop.rule=PathPrefix(`/`)'],
                 'Checks': [{'Type': 'http', 'Path': '/', 'Interval': '1s', 'Timeout': '10s'}]}],
               'Tasks': [{'Name': 'main', 'Driver': 'raw_exec', 'Resources': {'CPU': 20, 'MemoryMB': 256},
                 'Config': {'command': '%s', 'args': ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx32m',
-                  '-Dsun.net.httpserver.nodelay=true', '-cp', '%s', '%s', '${NOMAD_PORT_http}', '%s']}}]}]}}
+                  '-Dsun.net.httpserver.nodelay=true', '-cp', '%s', '%s', '${NOMAD_PORT_http}', '%s', '3000']}}]}]}}
             """;
 
     private static final String CLIENT = """
@@ -55,7 +54,15 @@ final class TraefikTest {
             }
             plugin "raw_exec" { config { enabled = true } }
             """;
+    private static final String SERVER = """
+            server {
+              enabled                    = true
+              members                    = { "1" = "127.0.0.1:%d" }
+              list_only_passing_services = true
+            }
+            """;
     private static final int PORTS_OF_CLIENT = 8;
+    private static final int UPDATE_COUNT = 10;
 
     private final List<Process> programs = new ArrayList<>();
 
@@ -96,19 +103,18 @@ final class TraefikTest {
     }
 
     @Test
-    void noRequestFailsDuringACanaryUpdateAndADrain() throws Exception {
+    void noRequestFailsDuringTenCanaryUpdatesAndADrain() throws Exception {
         String traefik = program("traefik");
         String wrk = program("wrk");
         int port = LocalAgents.firstOf(2);
         try (LocalAgents agents = new LocalAgents(directory)) {
-            AgentProcess server = agents.start(
-                    "server", "server {\nenabled = true\nmembers = { \"1\" = \"127.0.0.1:%d\" }\n}\n".formatted(port));
+            AgentProcess server = agents.start("server", SERVER.formatted(port));
             ApiClient api = LocalAgents.ready(server);
             for (String name : List.of("left", "right")) {
                 int first = LocalAgents.firstOf(PORTS_OF_CLIENT);
                 LocalAgents.ready(agents.start(name, CLIENT.formatted(port, first, first + PORTS_OF_CLIENT - 1)));
             }
-            api.write("/v1/jobs", job("one"));
+            api.write("/v1/jobs", job("v0"));
             awaitSettled(api, 3);
 
             String front = "127.0.0.1:" + LocalAgents.firstOf(1);
@@ -126,12 +132,14 @@ final class TraefikTest {
                     "--providers.nomad.watch=true");
             ApiClient balancer = new ApiClient("http://" + front);
             Eventually.holds("Traefik listens", () -> isListening(balancer));
-            Eventually.equal(Set.of("one"), () -> versions(balancer));
+            Eventually.equal(Set.of("v0"), () -> versions(balancer));
             Files.writeString(directory.resolve("paced.lua"), "function delay() return 10 end\n");
             Process load =
-                    start("wrk.log", wrk, "-t1", "-c4", "-d10m", "--timeout=60s", "-s", "paced.lua", "http://" + front);
+                    start("wrk.log", wrk, "-t1", "-c4", "-d15m", "--timeout=60s", "-s", "paced.lua", "http://" + front);
 
-            update(api, balancer);
+            for (int version = 1; version <= UPDATE_COUNT; version++) {
+                update(api, balancer, version);
+            }
             drain(api);
 
             start("kill.log", "sh", "-c", "kill -INT " + load.pid());
@@ -142,29 +150,33 @@ final class TraefikTest {
             assertFalse(
                     report.contains("Non-2xx") || report.contains("Socket errors"),
                     report + Files.readString(directory.resolve("traefik.log")));
-            assertEquals(Set.of("two"), versions(balancer));
+            assertEquals(Set.of("v" + UPDATE_COUNT), versions(balancer));
         } finally {
             programs.forEach(process -> process.destroyForcibly().onExit().join());
             TaskProcesses.kill(directory);
         }
     }
 
-    private static void update(ApiClient api, ApiClient balancer) throws Exception {
-        api.write("/v1/jobs", job("two"));
+    private static void update(ApiClient api, ApiClient balancer, int version) throws Exception {
+        api.write("/v1/jobs", job("v" + version));
         JsonNode deployment = api.await(
                 "/v1/job/shop/deployment",
-                row -> row.at("/TaskGroups/web/HealthyAllocs").asInt() == 1);
-        assertEquals(4, api.read("/v1/service/shop").size());
-        assertEquals(Set.of("one"), versions(balancer), "a canary gets no request");
+                row -> row.path("JobVersion").asInt() == version
+                        && row.at("/TaskGroups/web/HealthyAllocs").asInt() == 1);
+        api.await("/v1/service/shop", rows -> rows.size() == 4);
+        assertEquals(Set.of("v" + (version - 1)), versions(balancer), "a canary gets no request");
         api.write("/v1/deployment/promote/" + deployment.path("ID").asText(), "{\"All\": true}");
-        awaitSettled(api, 6);
+        awaitSettled(api, 3 * (version + 1));
     }
 
     private static void drain(ApiClient api) throws Exception {
         List<String> nodes = api.read("/v1/service/shop").findValuesAsText("NodeID");
         String node = nodes.get(0);
         api.write("/v1/node/" + node + "/drain", "{\"DrainSpec\": {\"Deadline\": 300000000000}}");
-        awaitSettled(api, 6 + (int) nodes.stream().filter(node::equals).count());
+        awaitSettled(
+                api,
+                3 * (UPDATE_COUNT + 1)
+                        + (int) nodes.stream().filter(node::equals).count());
         assertFalse(api.read("/v1/service/shop").findValuesAsText("NodeID").contains(node));
     }
 

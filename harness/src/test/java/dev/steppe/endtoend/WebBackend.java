@@ -9,13 +9,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A task that serves its version; the arguments are the port and the version. From its stop signal on it responds with
- * status 500 for a second, so that a balancer which still uses it cannot hide that by a retry.
+ * A task that serves its version; the arguments are the port, the version, and the milliseconds before it listens. From
+ * its stop signal on it responds with status 500 for a second, so that a balancer which still uses it cannot hide that
+ * by a retry.
  */
 final class WebBackend {
     private WebBackend() {}
 
     public static void main(String[] arguments) throws IOException {
+        LockSupport.parkNanos(Long.parseLong(arguments[2]) * 1_000_000);
         AtomicBoolean isStopping = new AtomicBoolean();
         byte[] body = arguments[1].getBytes(StandardCharsets.UTF_8);
         HttpServer server = HttpServer.create(

@@ -30,8 +30,8 @@ public final class ServiceCatalog {
     private record Listed(ServiceInstances.Source source, List<ApiService> instances) {}
 
     /** The catalog of {@code view}; reads the task states of all allocations. */
-    public ServiceCatalog(String region, StateView view) {
-        instances = new ServiceInstances(region);
+    public ServiceCatalog(String region, boolean listsOnlyPassing, StateView view) {
+        instances = new ServiceInstances(region, listsOnlyPassing);
         services = new ServiceIndex(sourceIndex(view));
         afterGap(view);
     }
@@ -55,7 +55,7 @@ public final class ServiceCatalog {
                         .takeWhile(service -> service.key().namespace().equals(namespace));
     }
 
-    /** The instances of an allocation, in the order of its job. */
+    /** The instances of an allocation, in the order of its job, whatever their health. */
     public List<ApiService> instancesOf(AllocationId id) {
         Listed listed = byAllocation.get(id);
         return listed == null ? List.of() : listed.instances();
@@ -114,23 +114,23 @@ public final class ServiceCatalog {
     private void refresh(AllocationId id, StateView view) {
         Listed before = byAllocation.get(id);
         Listed now = listed(id, before, view);
-        if (before != null) {
-            for (ApiService instance : before.instances()) {
-                if (now == null || ServiceInstances.find(now.instances(), instance) == null) {
-                    services.remove(instance);
-                }
+        List<ApiService> old = before == null ? List.of() : instances.listed(before.instances());
+        List<ApiService> fresh = now == null ? List.of() : instances.listed(now.instances());
+        for (ApiService instance : old) {
+            if (ServiceInstances.find(fresh, instance) == null) {
+                services.remove(instance);
+            }
+        }
+        for (ApiService instance : fresh) {
+            if (!instance.equals(ServiceInstances.find(old, instance))) {
+                services.put(instance);
             }
         }
         if (now == null) {
             byAllocation.remove(id);
-            return;
+        } else {
+            byAllocation.put(id, now);
         }
-        for (ApiService instance : now.instances()) {
-            if (before == null || !instance.equals(ServiceInstances.find(before.instances(), instance))) {
-                services.put(instance);
-            }
-        }
-        byAllocation.put(id, now);
     }
 
     /** Null if the allocation has ended, or has no registrations. */

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceInstances {
     private final String region;
     private final PublicIds ids;
+    private final boolean listsOnlyPassing;
 
     /** Which registrations of an allocation count. */
     enum Visibility {
@@ -39,7 +40,9 @@ public final class ServiceInstances {
     /** All that can change the instances of an allocation. */
     record Source(KeyValue row, Visibility visibility, String datacenter) {}
 
-    public ServiceInstances(String region) {
+    /** {@code listsOnlyPassing}: whether a service lacks the instances with another health. */
+    public ServiceInstances(String region, boolean listsOnlyPassing) {
+        this.listsOnlyPassing = listsOnlyPassing;
         this.region = region;
         ids = new PublicIds(region);
     }
@@ -52,8 +55,9 @@ public final class ServiceInstances {
         if (Objects.equals(oldSource, source)) {
             return;
         }
-        List<ApiService> old = oldSource == null ? List.of() : of(id, oldSource, registrations(oldSource), before);
-        List<ApiService> now = source == null ? List.of() : of(id, source, registrations(source), view);
+        List<ApiService> old =
+                oldSource == null ? List.of() : listed(of(id, oldSource, registrations(oldSource), before));
+        List<ApiService> now = source == null ? List.of() : listed(of(id, source, registrations(source), view));
         old.stream().filter(instance -> find(now, instance) == null).forEach(gone);
         for (ApiService instance : now) {
             ApiService earlier = find(old, instance);
@@ -97,6 +101,15 @@ public final class ServiceInstances {
             }
         }
         return List.copyOf(instances);
+    }
+
+    /** Those of an allocation's {@code instances} that their services have. */
+    List<ApiService> listed(List<ApiService> instances) {
+        return listsOnlyPassing
+                ? instances.stream()
+                        .filter(instance -> instance.health().equals("passing"))
+                        .toList()
+                : instances;
     }
 
     static @Nullable ApiService find(List<ApiService> instances, ApiService wanted) {

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param client null if this is no client
  * @param tls null for plaintext, which is for loopback addresses only
  * @param audit null if there is no audit log
+ * @param advertisement null if the agent does not register itself in Consul
  * @param logLevel the least severe lines that the log shows
  */
 public record AgentConfig(
@@ -43,6 +44,7 @@ public record AgentConfig(
         ClientCertificates clientCertificates,
         @Nullable AuditConfig audit,
         UiConfig ui,
+        @Nullable ConsulAdvertisement advertisement,
         System.Logger.Level logLevel) {
 
     /** The same with another log level. */
@@ -62,6 +64,7 @@ public record AgentConfig(
                 clientCertificates,
                 audit,
                 ui,
+                advertisement,
                 newLevel);
     }
 
@@ -80,6 +83,7 @@ public record AgentConfig(
      * @param maxLevel the apply level beyond which the region is not raised
      * @param watcher the plugin that rolls jobs out over regions
      * @param authoritativeRegion whose ACLs, namespaces, quotas and node pools all regions copy; empty if none
+     * @param listsOnlyPassing whether a service has only the instances whose checks pass
      */
     public record Server(
             int id,
@@ -98,6 +102,7 @@ public record AgentConfig(
             String authoritativeRegion,
             @Nullable ReservationConfig reservation,
             EventConfig events,
+            boolean listsOnlyPassing,
             IdentityConfig identities) {
         /** Takes ordered copies. */
         public Server {

@@ -173,7 +173,9 @@ public final class AgentConfigReader {
         HostAddress advertised = advertised(http, server);
         List<Path> agentFiles = new ArrayList<>(files);
         agentFiles.add(Path.of(directory));
-        Client client = new ClientSection(root, addresses).read(server, tls, agentFiles);
+        ConsulSection consul = new ConsulSection(root);
+        Client client = new ClientSection(root, addresses, consul).read(server, tls, agentFiles);
+        ConsulAdvertisement advertisement = consul.advertisement();
         if (client == null && !root.section("server").flag("enabled", false)) {
             sources.violation("the agent is neither a server nor a client: set server.enabled or client.enabled");
         }
@@ -187,11 +189,7 @@ public final class AgentConfigReader {
         AuditConfig audit = AuditConfig.read(root.section("audit"), Path.of(directory));
         UiConfig ui = UiConfig.read(root.section("ui"));
         System.Logger.Level logLevel = logLevel();
-        for (String service : List.of("rpc", "serf")) {
-            root.section("advertise")
-                    .ignore(service, "servers are reached at their address in server.members and the port after it");
-            root.section("addresses").ignore(service, "only a server listens there");
-        }
+        ignoreUnreadAddresses();
         NomadSettings.judge(root);
         return sources.problems().isEmpty()
                 ? new AgentConfig(
@@ -209,8 +207,17 @@ public final class AgentConfigReader {
                         clientCertificates,
                         audit,
                         ui,
+                        advertisement,
                         logLevel)
                 : null;
+    }
+
+    private void ignoreUnreadAddresses() {
+        for (String service : List.of("rpc", "serf")) {
+            root.section("advertise")
+                    .ignore(service, "servers are reached at their address in server.members and the port after it");
+            root.section("addresses").ignore(service, "only a server listens there");
+        }
     }
 
     private static Limits limits(ConfigSection section) {
@@ -395,6 +402,7 @@ public final class AgentConfigReader {
         IdentityConfig identities =
                 IdentityConfig.read(section, root.defaultSection("vault").section("default_identity"));
         EventConfig events = EventConfig.read(section);
+        boolean listsOnlyPassing = section.flag("list_only_passing_services", false);
         if (!isEnabled) {
             return null;
         }
@@ -421,6 +429,7 @@ public final class AgentConfigReader {
                 authoritativeRegion,
                 reservation,
                 events,
+                listsOnlyPassing,
                 identities);
     }
 

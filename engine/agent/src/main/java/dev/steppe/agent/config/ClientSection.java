@@ -32,10 +32,10 @@ final class ClientSection {
     private final DriverSections drivers;
     private final VaultSection vault;
 
-    ClientSection(ConfigSection root, Addresses addresses) {
+    ClientSection(ConfigSection root, Addresses addresses, ConsulSection consul) {
         section = root.section("client");
         this.addresses = addresses;
-        consul = new ConsulSection(root);
+        this.consul = consul;
         drivers = new DriverSections(root);
         vault = new VaultSection(root);
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the {@code consul} block of an agent. Consul's own variables of the environment provide the defaults. Without
- * an address from either, the client uses no Consul.
+ * an address from either, the agent uses no Consul.
  */
 public final class ConsulSection {
     private static final String ADDRESS_VARIABLE = "CONSUL_HTTP_ADDR";
@@ -27,6 +27,7 @@ public final class ConsulSection {
 
     private final ConfigSection section;
     private final List<Path> secretFiles = new ArrayList<>();
+    private @Nullable ConsulConfig consul;
 
     ConsulSection(ConfigSection root) {
         section = root.defaultSection("consul");
@@ -52,9 +53,20 @@ public final class ConsulSection {
 
     /** Adds Consul to the settings of a client, and hides its key and token from tasks. */
     ClientSettings.Builder addTo(ClientSettings.Builder settings, Addresses addresses) {
-        Optional.ofNullable(read(addresses)).ifPresent(settings::provider);
+        consul = read(addresses);
+        Optional.ofNullable(consul).ifPresent(settings::provider);
         secretFiles.forEach(settings::hide);
         return settings;
+    }
+
+    /** Null if the agent does not register itself. Follows {@link #addTo}. */
+    @Nullable
+    ConsulAdvertisement advertisement() {
+        // Without Consul the settings are still validated.
+        ConsulAdvertisement advertisement = ConsulAdvertisement.read(
+                section,
+                consul != null ? consul : ConsulConfig.at(URI.create("http://" + ConsulConfig.DEFAULT_ADDRESS)));
+        return section.flag("auto_advertise", true) && consul != null ? advertisement : null;
     }
 
     /** Null if the client is to use no Consul. */
@@ -133,12 +145,6 @@ public final class ConsulSection {
     }
 
     private void warnOfTheRest() {
-        ignore(
-                "auto_advertise checks_use_advertise tags client_service_name client_http_check_name"
-                        + " client_failures_before_critical client_failures_before_warning server_service_name"
-                        + " server_http_check_name server_serf_check_name server_rpc_check_name"
-                        + " server_failures_before_critical server_failures_before_warning",
-                "agents do not register themselves in Consul");
         ignore("client_auto_join server_auto_join", "agents do not find servers through Consul");
         ignore("grpc_address grpc_ca_file share_ssl", "Steppe has no service mesh");
         ignore(

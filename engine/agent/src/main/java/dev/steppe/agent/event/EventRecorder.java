@@ -61,12 +61,13 @@ public final class EventRecorder {
     private record Queued(StateView view, long heapBytes) {}
 
     /** Records the entries after {@code first}. {@code wallClock} in Unix milliseconds. */
-    public EventRecorder(String region, StateView first, long maxBytes, LongSupplier wallClock) {
+    public EventRecorder(
+            String region, StateView first, long maxBytes, boolean listsOnlyPassing, LongSupplier wallClock) {
         this.region = region;
         this.maxBytes = maxBytes;
         this.wallClock = wallClock;
         ids = new PublicIds(region);
-        services = new ServiceInstances(region);
+        services = new ServiceInstances(region, listsOnlyPassing);
         specs = new SharedSpecs(maxBytes);
         buffer = new EventBuffer(maxBytes - queueMaxBytes() - encodedMaxBytes() - maxBytes / 64);
         buffer.restartAfter(first.index());

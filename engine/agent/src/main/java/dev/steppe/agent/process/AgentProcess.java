@@ -2,12 +2,14 @@ package dev.steppe.agent.process;
 
 import dev.steppe.agent.audit.AuditLog;
 import dev.steppe.agent.config.AgentConfig;
+import dev.steppe.agent.config.ConsulAdvertisement;
 import dev.steppe.agent.config.IdentityConfig;
 import dev.steppe.agent.routes.ApiOptions;
 import dev.steppe.agent.routes.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.client.consul.AgentRegistrar;
 import dev.steppe.model.job.StrategyFields;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.transport.tls.TlsConfig;
@@ -27,6 +29,7 @@ public final class AgentProcess implements AutoCloseable {
     private @Nullable ClientRole client;
     private @Nullable ApiServer api;
     private @Nullable AuditLog audit;
+    private @Nullable AgentRegistrar inConsul;
     private final List<TlsCredentials> credentials = new ArrayList<>();
     private @Nullable AgentConfig config;
     private String address = "";
@@ -90,6 +93,11 @@ public final class AgentProcess implements AutoCloseable {
         machines.forEach(machine -> machine.serveTasks(opened.taskApi(started.region())));
         address = opened.listen(
                 started.region(), started.http().host(), started.http().port());
+        ConsulAdvertisement advertisement = started.advertisement();
+        if (advertisement != null) {
+            String identity = started.name() + " " + started.directory().toAbsolutePath();
+            inConsul = AgentRegistrar.start(advertisement.consul(), identity, advertisement.services(started));
+        }
     }
 
     /** Files whose certificates end one day. */
@@ -155,6 +163,9 @@ public final class AgentProcess implements AutoCloseable {
     /** Ends the API, the client and the server, in this order. Tasks go on; a leader hands its leadership over. */
     @Override
     public void close() {
+        if (inConsul != null) {
+            inConsul.close();
+        }
         if (api != null) {
             api.close();
         }

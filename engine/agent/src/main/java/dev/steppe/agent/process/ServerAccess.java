@@ -136,6 +136,11 @@ public final class ServerAccess implements RegionAccess {
     }
 
     @Override
+    public boolean listsOnlyPassing() {
+        return views.listsOnlyPassing();
+    }
+
+    @Override
     public void request(LongFunction<Ask> request, Consumer<Answer> onResponse) {
         CompletableFuture<Void> unused = server.request(request).thenAccept(onResponse);
     }

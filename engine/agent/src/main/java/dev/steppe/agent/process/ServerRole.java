@@ -39,7 +39,7 @@ final class ServerRole implements AutoCloseable {
             AgentConfig config, AgentConfig.Server own, @Nullable TlsCredentials credentials, ServerWorld world)
             throws OperatingFault {
         this.config = config;
-        views = new ViewRelay(config.region(), own.events(), world.wallClock()::time);
+        views = new ViewRelay(config.region(), own.events(), own.listsOnlyPassing(), world.wallClock()::time);
         raftLoops = new TcpLoops("raft", world.clock(), world.entropy().get(), world.haltSwitch());
         requestLoops = new TcpLoops("requests", world.clock(), world.entropy().get(), world.haltSwitch());
         peers = new PeerClusters(config.region(), own.id(), requestLoops, credentials);

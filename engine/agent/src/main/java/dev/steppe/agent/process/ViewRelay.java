@@ -2,6 +2,7 @@ package dev.steppe.agent.process;
 
 import dev.steppe.agent.config.EventConfig;
 import dev.steppe.agent.event.EventRecorder;
+import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.server.EntryViewListener;
 import dev.steppe.server.RegionServer;
 import dev.steppe.state.StateStore;
@@ -16,21 +17,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ViewRelay implements EntryViewListener {
     private final @Nullable EventRecorder events;
+    private final boolean listsOnlyPassing;
     private volatile Consumer<StateView> follower = view -> {};
 
     /** For a server that is yet to be opened. {@code wallClock} in Unix milliseconds. */
     public ViewRelay(String region, EventConfig config, LongSupplier wallClock) {
-        this(region, StateStore.ofEmptyLog().view(), config, wallClock);
+        this(region, config, false, wallClock);
     }
 
-    private ViewRelay(String region, StateView first, EventConfig config, LongSupplier wallClock) {
+    /** See {@link RegionAccess#listsOnlyPassing}. */
+    ViewRelay(String region, EventConfig config, boolean listsOnlyPassing, LongSupplier wallClock) {
+        this(region, StateStore.ofEmptyLog().view(), config, listsOnlyPassing, wallClock);
+    }
+
+    private ViewRelay(
+            String region, StateView first, EventConfig config, boolean listsOnlyPassing, LongSupplier wallClock) {
+        this.listsOnlyPassing = listsOnlyPassing;
         long maxBytes = (long) config.bufferMb() << 20;
-        events = config.isEnabled() ? new EventRecorder(region, first, maxBytes, wallClock) : null;
+        events = config.isEnabled() ? new EventRecorder(region, first, maxBytes, listsOnlyPassing, wallClock) : null;
     }
 
     /** For a server that runs already; {@code views} registers the receiver of its views. */
     static ViewRelay ofRunning(String region, RegionServer server, Consumer<Consumer<StateView>> views) {
-        ViewRelay relay = new ViewRelay(region, server.view(), EventConfig.DEFAULT, System::currentTimeMillis);
+        ViewRelay relay = new ViewRelay(region, server.view(), EventConfig.DEFAULT, false, System::currentTimeMillis);
         views.accept(relay::onView);
         return relay;
     }
@@ -38,6 +47,10 @@ public final class ViewRelay implements EntryViewListener {
     @Nullable
     EventRecorder events() {
         return events;
+    }
+
+    boolean listsOnlyPassing() {
+        return listsOnlyPassing;
     }
 
     void follow(Consumer<StateView> newFollower) {

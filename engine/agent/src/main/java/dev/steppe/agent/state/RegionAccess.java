@@ -69,6 +69,11 @@ public interface RegionAccess {
      */
     void request(LongFunction<Ask> request, Consumer<Answer> onResponse);
 
+    /** Whether a service has only the instances whose checks pass. */
+    default boolean listsOnlyPassing() {
+        return false;
+    }
+
     /** Sets who answers the requests of clients for services; does nothing where no server runs. */
     default void connectCatalog(CatalogReader reader) {
         // Only a leader receives such requests.

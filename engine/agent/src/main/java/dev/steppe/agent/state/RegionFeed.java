@@ -77,7 +77,7 @@ public final class RegionFeed {
         published = access::view;
         StateView view = access.view();
         counts = new StatusCounts(view);
-        catalog = new ServiceCatalog(access.region(), view);
+        catalog = new ServiceCatalog(access.region(), access.listsOnlyPassing(), view);
         EntryTimes times = new EntryTimes();
         times.applied(view, wallClock.getAsLong());
         state = new RegionState(

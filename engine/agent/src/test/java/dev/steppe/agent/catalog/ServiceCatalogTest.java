@@ -40,7 +40,7 @@ final class ServiceCatalogTest {
             Map.of("main", new TaskState(TaskState.Phase.RUNNING, false, 0, 0, 1, 0, List.of()));
 
     private final StateStore store = new StateStore();
-    private final ServiceCatalog catalog = new ServiceCatalog("east", store.view());
+    private final ServiceCatalog catalog = new ServiceCatalog("east", false, store.view());
     private final FeedExecutor executor = new FeedExecutor();
     private final CatalogWatches watches = new CatalogWatches(catalog, executor);
     private final List<List<ServiceListing>> responses = new ArrayList<>();
@@ -63,7 +63,7 @@ final class ServiceCatalogTest {
         CatalogChanges changes = catalog.next(store.commit(index, index));
         events.clear();
         for (AllocationId id : placed) {
-            new ServiceInstances("east")
+            new ServiceInstances("east", false)
                     .compare(
                             id,
                             before,
@@ -72,7 +72,7 @@ final class ServiceCatalogTest {
                             put -> events.add("+" + put.serviceName()));
         }
         assertEquals(
-                new ServiceCatalog("east", store.view()).service(WEB).instances(),
+                new ServiceCatalog("east", false, store.view()).service(WEB).instances(),
                 catalog.service(WEB).instances(),
                 "a server that starts now shows the same instances, with the same indexes");
         watches.onChanges(changes);
@@ -126,6 +126,35 @@ final class ServiceCatalogTest {
 
     private List<String> names() {
         return catalog.services("*").map(service -> service.key().name()).toList();
+    }
+
+    @Test
+    void aServiceMayHaveOnlyItsPassingInstances() {
+        AllocationId id = place();
+        ServiceCatalog strict = new ServiceCatalog("east", true, store.view());
+        String instanceId = service(id, "web", "a", false).id();
+        List<String> seen = new ArrayList<>();
+        for (String health : List.of("pending", "critical", "passing", "warning", "passing", "critical")) {
+            StateView before = store.view();
+            register(id, new Registration(instanceId, "web", "", 80, List.of(), new TreeMap<>(), health, false));
+            CatalogChanges changes = strict.next(store.view());
+            StringBuilder line =
+                    new StringBuilder(strict.service(WEB).instances().size() + " of "
+                            + strict.instancesOf(id).size() + ", wakes "
+                            + changes.services().size());
+            new ServiceInstances("east", true)
+                    .compare(id, before, store.view(), gone -> line.append(" -"), put -> line.append(" +"));
+            seen.add(line.toString());
+        }
+        assertEquals(
+                List.of(
+                        "0 of 1, wakes 0",
+                        "0 of 1, wakes 0",
+                        "1 of 1, wakes 2 +",
+                        "0 of 1, wakes 2 -",
+                        "1 of 1, wakes 2 +",
+                        "0 of 1, wakes 2 -"),
+                seen);
     }
 
     @Test
@@ -193,7 +222,10 @@ final class ServiceCatalogTest {
                 changes.services());
         assertEquals(List.of("new", "web"), names());
         assertEquals(
-                2, new ServiceCatalog("east", store.view()).services("default").count());
+                2,
+                new ServiceCatalog("east", false, store.view())
+                        .services("default")
+                        .count());
     }
 
     @Test

@@ -65,9 +65,40 @@ final class ConsulSectionTest {
         assertFalse(reading.toString().contains("hunter2"));
     }
 
+    private List<String> services(String block) throws Exception {
+        Reading reading = read(block + "\n}\nadvertise {\nhttp = \"127.0.0.2\"", OF_PROCESS);
+        assertEquals(List.of(), reading.warnings());
+        ConsulAdvertisement advertisement = reading.config().advertisement();
+        return advertisement == null
+                ? List.of()
+                : advertisement.services(reading.config()).stream()
+                        .map(row -> row.name() + row.tags() + " " + row.address() + ":" + row.port() + " "
+                                + row.check().name() + " " + row.check().target())
+                        .toList();
+    }
+
+    /** The expected values are those of Nomad 1.11.3. */
+    @Test
+    void anAgentAdvertisesWhatNomadsDoes() throws Exception {
+        String health = " HTTP Check http://127.0.0.1:4646/v1/agent/health?type=";
+        assertEquals(
+                List.of(
+                        "nomad[http, x] 127.0.0.2:4646 Nomad Server" + health + "server",
+                        "nomad[rpc, x] 127.0.0.1:4647 Nomad Server RPC Check 127.0.0.1:4647",
+                        "nomad[serf, x] 127.0.0.1:4648 Nomad Server Serf Check 127.0.0.1:4648",
+                        "nomad-client[http, x] 127.0.0.2:4646 Nomad Client" + health + "client"),
+                services("tags = [\"x\"]"));
+        assertEquals(
+                "c[http] 127.0.0.2:4646 n http://127.0.0.2:4646/v1/agent/health?type=client",
+                services("client_service_name = \"c\"; client_http_check_name = \"n\"; checks_use_advertise = true")
+                        .get(3));
+        assertEquals(List.of(), services("auto_advertise = false"));
+        assertEquals(List.of(), services("address = \"off\"; tags = [\"x\"]"));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            auto_advertise = true | 1 | consul.auto_advertise is ignored
+            server_auto_join = true | 1 | consul.server_auto_join is ignored
             task_identity { aud = ["consul.io"] } | 1 | consul.task_identity is ignored
             ca_file = "/ca" | 1 | the connection is not encrypted
             name = "other"; address = "localhost:1" | 1 | only the cluster named default

@@ -49,7 +49,7 @@ final class EventPublisherTest {
     private static final Node NODE = Node.of("node", "dc1", new Resources(1_000, 1_000, 1_000));
 
     private final StateStore store = new StateStore();
-    private final EventRecorder recorder = new EventRecorder("east", store.view(), BUFFER_BYTES, () -> 1);
+    private final EventRecorder recorder = new EventRecorder("east", store.view(), BUFFER_BYTES, false, () -> 1);
     private final EngineFsm fsm = new EngineFsm(store, recorder::onView);
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private Queue<Runnable> timers = tasks;

@@ -14,6 +14,8 @@ import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -33,7 +35,9 @@ final class ConsulApi implements AutoCloseable {
     /** Requests that may block at a time. By default Consul takes 200 connections from one address. */
     static final int BLOCKING_MAX = 100;
 
+    private static final System.Logger LOG = System.getLogger(ConsulApi.class.getName());
     private static final int OK = 200;
+    private static final int NOT_FOUND = 404;
     private static final int FORBIDDEN = 403;
     private static final int QUICK_CONNECTIONS_MAX = 8;
     private static final int QUOTE_MAX_CHARS = 200;
@@ -97,6 +101,33 @@ final class ConsulApi implements AutoCloseable {
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException(unreachable(e), e);
         }
+    }
+
+    /** Reads a document; a refusal is a fault. */
+    JsonNode read(String target) throws IOException, InterruptedException {
+        Response response = call(HttpMethod.GET, target, null);
+        if (!response.isOk()) {
+            throw new IOException(response.refusal());
+        }
+        return response.json();
+    }
+
+    /** Adds a service to the agent, or replaces it with all its checks. */
+    Response register(JsonNode service) throws IOException, InterruptedException {
+        return call(HttpMethod.PUT, "agent/service/register?replace-existing-checks=true", service);
+    }
+
+    /** Removes a service from the agent, and logs a refusal. */
+    void deregister(String id) throws IOException, InterruptedException {
+        Response response = call(HttpMethod.PUT, "agent/service/deregister/" + encoded(id), null);
+        if (!response.isOk() && response.status() != NOT_FOUND) {
+            LOG.log(Level.WARNING, "the service {0} is not removed: {1}", id, response.refusal());
+        }
+    }
+
+    /** Whether the operator has set anything. The defaults apply also on a machine that is meant to have no Consul. */
+    boolean isExpected() {
+        return !config.equals(ConsulConfig.at(URI.create("http://" + ConsulConfig.DEFAULT_ADDRESS)));
     }
 
     /** Most nodes have no Consul, and should not pay for an event loop. */

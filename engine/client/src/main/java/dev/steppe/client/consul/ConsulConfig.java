@@ -72,11 +72,6 @@ public record ConsulConfig(URI address, String token, String auth, Tls tls, long
         }
     }
 
-    /** Whether an agent would use these settings also on a machine that is not meant to have Consul. */
-    boolean isDefault() {
-        return equals(at(URI.create("http://" + DEFAULT_ADDRESS)));
-    }
-
     private static boolean isAddress(URI address) {
         return ("http".equals(address.getScheme()) || "https".equals(address.getScheme()))
                 && address.getHost() != null

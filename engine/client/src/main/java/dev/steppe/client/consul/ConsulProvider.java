@@ -25,7 +25,7 @@ final class ConsulProvider implements Provider {
         api = new ConsulApi(config);
         fingerprint = new AgentFingerprint(
                 api, context.directory().resolve("consul-attributes.json"), context.attributesChanged());
-        registrar = new Registrar(api, fingerprint, context, config.isDefault());
+        registrar = new Registrar(api, fingerprint, context);
         Semaphore blockingPermits = new Semaphore(ConsulApi.BLOCKING_MAX);
         watches = new SharedWatches<>((query, listener) ->
                 new QueryWatch(api, query, fingerprint::nodeName, blockingPermits, listener).start());

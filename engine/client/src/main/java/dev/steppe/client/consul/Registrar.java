@@ -36,7 +36,6 @@ final class Registrar implements AutoCloseable {
 
     private static final long CLOSE_MAX_MS = 2_000;
     private static final int BAD_REQUEST = 400;
-    private static final int NOT_FOUND = 404;
 
     private final ConsulApi api;
     private final AgentFingerprint fingerprint;
@@ -112,9 +111,8 @@ final class Registrar implements AutoCloseable {
 
     private record Sent(Result result, long atMs) {}
 
-    /** @param isDefault whether the operator has set nothing about Consul */
-    Registrar(ConsulApi api, AgentFingerprint fingerprint, ProviderConfig.Context context, boolean isDefault) {
-        isAbsent = isDefault && fingerprint.load().isEmpty();
+    Registrar(ConsulApi api, AgentFingerprint fingerprint, ProviderConfig.Context context) {
+        isAbsent = !api.isExpected() && fingerprint.load().isEmpty();
         this.api = api;
         this.fingerprint = fingerprint;
         this.context = context;
@@ -269,8 +267,8 @@ final class Registrar implements AutoCloseable {
     }
 
     private void compare() throws IOException, InterruptedException {
-        JsonNode services = list("agent/services");
-        JsonNode checks = wanted.isEmpty() ? Jackson.MAPPER.createObjectNode() : list("agent/checks");
+        JsonNode services = api.read("agent/services");
+        JsonNode checks = wanted.isEmpty() ? Jackson.MAPPER.createObjectNode() : api.read("agent/checks");
         for (Wanted service : wanted.values()) {
             if (service.state == State.REFUSED || !service.definition.isIn(services, checks)) {
                 service.state = State.DUE;
@@ -290,34 +288,22 @@ final class Registrar implements AutoCloseable {
         });
     }
 
-    private JsonNode list(String target) throws IOException, InterruptedException {
-        ConsulApi.Response response = api.call(HttpMethod.GET, target, null);
-        if (!response.isOk()) {
-            throw new IOException(response.refusal());
-        }
-        return response.json();
-    }
-
     /** One that Consul keeps is found again by the next comparison. */
     private void deregisterStrays() throws IOException, InterruptedException {
         Set<String> due = new TreeSet<>(strays);
         wanted.values().forEach(service -> due.removeAll(service.predecessors));
         for (String id : due) {
-            ConsulApi.Response response =
-                    api.call(HttpMethod.PUT, "agent/service/deregister/" + ConsulApi.encoded(id), null);
+            api.deregister(id);
             strays.remove(id);
-            if (!response.isOk() && response.status() != NOT_FOUND) {
-                LOG.log(Level.WARNING, "the service {0} is not removed: {1}", id, response.refusal());
-            }
         }
     }
 
     private void register(Wanted service) throws IOException, InterruptedException {
-        ConsulApi.Response response = send(service);
+        ConsulApi.Response response = api.register(service.definition.registration());
         if (response.status() == BAD_REQUEST && response.text().contains("TLSServerName")) {
             isOldAgent = true;
             service.definition = new ServiceDefinition(prefix(service.allocation), service.instance, true);
-            response = send(service);
+            response = api.register(service.definition.registration());
         }
         service.results.clear();
         service.state = response.isOk() ? State.REGISTERED : State.REFUSED;
@@ -331,13 +317,6 @@ final class Registrar implements AutoCloseable {
             service.problem = "";
             record(service, "Service Registered", "is registered in Consul now");
         }
-    }
-
-    private ConsulApi.Response send(Wanted service) throws IOException, InterruptedException {
-        return api.call(
-                HttpMethod.PUT,
-                "agent/service/register?replace-existing-checks=true",
-                service.definition.registration());
     }
 
     /** Each comparison begins a round, so a result is repeated long before it expires. */

@@ -24,6 +24,11 @@ import java.util.stream.Stream;
  * run a script in a task: such a check expires unless the client passes on its results.
  */
 final class ServiceDefinition {
+    /** The key of the meta that names the program behind a service. */
+    static final String SOURCE_KEY = "external-source";
+
+    static final String SOURCE = "steppe";
+
     /** Added to a check's interval: its result may be late, or the client may restart. */
     private static final long TTL_GRACE_MS = 30_000;
 
@@ -53,7 +58,7 @@ final class ServiceDefinition {
                 .put("Address", instance.address())
                 .put("Port", instance.port());
         instance.tags().forEach(fields.putArray("Tags")::add);
-        instance.meta().forEach(fields.putObject("Meta").put("external-source", "steppe")::put);
+        instance.meta().forEach(fields.putObject("Meta").put(SOURCE_KEY, SOURCE)::put);
         addOptions(instance.consul());
         ArrayNode checks = fields.putArray("Checks");
         for (CheckState check : instance.checks()) {
@@ -75,6 +80,11 @@ final class ServiceDefinition {
     /** Begins the ID of every service of an allocation. */
     static String prefix(String nodeId, String allocationId) {
         return prefix(nodeId) + allocationId + "-";
+    }
+
+    /** Begins the ID of every service that stands for an agent itself. */
+    static String prefixOfAgent(String identity) {
+        return "_steppe-agent-" + digest(identity) + "-";
     }
 
     private static String digest(String text) {
