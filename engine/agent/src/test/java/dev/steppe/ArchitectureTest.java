@@ -28,11 +28,12 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.event    | IO | agent.api agent.catalog agent.http agent.object
             agent.state    | IO | agent.api agent.catalog agent.event agent.http agent.object agent.variable
             agent.identity | IO | agent.config agent.http agent.state agent.variable
+            agent.rekey    | IO | agent.health agent.http agent.identity agent.object agent.state agent.variable
             agent.routing  | IO | agent.api agent.filter agent.http agent.object agent.state
             agent.audit    | IO | agent.config agent.http agent.log agent.routing agent.state
             agent.metrics  | IO | agent.api agent.http agent.object agent.state
             agent.ui       | IO | agent.config agent.http
-            agent.routes   | IO | agent.api agent.audit agent.catalog agent.config agent.event agent.filter agent.health agent.http agent.identity agent.log agent.metrics agent.object agent.routing agent.snapshot agent.state agent.tls agent.ui agent.variable
+            agent.routes   | IO | agent.api agent.audit agent.catalog agent.config agent.event agent.filter agent.health agent.http agent.identity agent.log agent.metrics agent.object agent.rekey agent.routing agent.snapshot agent.state agent.tls agent.ui agent.variable
             agent.process  | IO | agent.audit agent.config agent.event agent.log agent.object agent.routes agent.snapshot agent.state agent.tls agent.variable
             """);
     }

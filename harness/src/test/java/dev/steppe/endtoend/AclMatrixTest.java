@@ -240,6 +240,7 @@ final class AclMatrixTest {
                         "/.well-known/openid-configuration",
                         "/v1/acl/bootstrap",
                         "/v1/agent/health",
+                        "/v1/agent/variables-key",
                         "/v1/metrics",
                         "/v1/openapi.json",
                         "/v1/regions",

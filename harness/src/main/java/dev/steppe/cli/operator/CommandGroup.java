@@ -188,7 +188,8 @@ public abstract class CommandGroup implements Runnable {
                 SnapshotCommands.class,
                 LimitCommand.class,
                 RebalanceCommand.class,
-                KeyringCommands.class
+                KeyringCommands.class,
+                VariablesKeyCommands.class
             })
     public static final class Operators extends CommandGroup {}
 

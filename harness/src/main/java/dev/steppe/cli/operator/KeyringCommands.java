@@ -89,11 +89,16 @@ final class KeyringCommands extends CommandGroup {
         @Parameters(paramLabel = "KEY", description = "The whole id of the key.")
         private String id = "";
 
+        @Option(
+                names = {"--force", "-force"},
+                description = "Also if live allocations may have tokens of it.")
+        private boolean isForced;
+
         Remove() {}
 
         @Override
         int execute(AgentClient agent) throws OperatingFault, InterruptedException {
-            agent.delete(PATH + "key/" + AgentClient.encoded(id));
+            agent.delete(PATH + "key/" + AgentClient.encoded(id) + (isForced ? "?force=true" : ""));
             print(root -> root.put("id", id), text -> text.line("key " + id + " removed"));
             return 0;
         }

@@ -4,7 +4,6 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
-import com.nimbusds.jose.JWSSigner;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import dev.steppe.agent.config.IdentityConfig;
@@ -38,7 +37,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Signs the workload identities of one region, and changes its keys. Any thread may call. The work is done by one
@@ -68,11 +66,6 @@ public final class IdentityService implements IdentityIssuer, AutoCloseable {
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(QUEUE_MAX),
             new NamedThreads("identities", HaltSwitch.log()));
-
-    /** The key that has signed last, decrypted. Owned by the thread. */
-    private @Nullable Signer signer;
-
-    private record Signer(String keyId, JWSSigner function) {}
 
     /** Work of the thread. */
     private interface Work<T> {
@@ -106,14 +99,15 @@ public final class IdentityService implements IdentityIssuer, AutoCloseable {
     @SuppressWarnings("JavaUtilDate") // The library's type.
     private Answer response(SignIdentity request) {
         try {
-            Signer active = signer(); // First, as making a key takes time from the life of the token.
+            // First, as making a key takes time from the life of the token.
+            SigningKey active = Objects.requireNonNull(withActiveKey().active());
             JWTClaimsSet stated = claims.claims(request, region.access().view(), wallClock.getAsLong());
             JWSHeader header = new JWSHeader.Builder(JWSAlgorithm.RS256)
                     .type(JOSEObjectType.JWT)
-                    .keyID(active.keyId())
+                    .keyID(active.id())
                     .build();
             SignedJWT token = new SignedJWT(header, stated);
-            token.sign(active.function());
+            token.sign(active.signer(region.access().variables()));
             return new GatewayMessage.SignedIdentity(
                     request.requestId(),
                     token.serialize(),
@@ -125,12 +119,9 @@ public final class IdentityService implements IdentityIssuer, AutoCloseable {
         }
     }
 
-    private Signer signer() throws OperatingFault {
-        SigningKey active = Objects.requireNonNull(withActiveKey().active());
-        if (signer == null || !signer.keyId().equals(active.id())) {
-            signer = new Signer(active.id(), active.signer(region.access().variables()));
-        }
-        return signer;
+    /** Whether a live allocation may have a valid token of an inactive key. */
+    public boolean isInUse(Keyring.Entry inactive, Keyring keyring, StateView view) {
+        return rotation.isInUse(inactive, keyring, view);
     }
 
     /** The keys in {@code view}, now. */

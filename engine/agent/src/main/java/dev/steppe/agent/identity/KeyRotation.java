@@ -68,7 +68,7 @@ record KeyRotation(IdentityConfig config, TaskClaims claims) {
         for (Keyring.Entry entry : keyring.entries()) {
             SigningKey key = entry.key();
             if (key.isRetired()) {
-                if (!isInUse(entry, view, keyring.nowMs())) {
+                if (!hasTokens(view, entry.modifyIndex(), keyring.nowMs() - key.retireTimeMs())) {
                     writes.add(Tables.SIGNING_KEYS.delete(key.id(), entry.modifyIndex()));
                 }
             } else if (keyring.stateOf(key) == Keyring.State.INACTIVE
@@ -79,18 +79,33 @@ record KeyRotation(IdentityConfig config, TaskClaims claims) {
         return writes;
     }
 
-    /** Tokens are not recorded, so every allocation that was placed before the retirement counts as having some. */
-    private boolean isInUse(Keyring.Entry retired, StateView view, long nowMs) {
+    /** Whether a live allocation may have a valid token of an inactive key. */
+    boolean isInUse(Keyring.Entry inactive, Keyring keyring, StateView view) {
+        SigningKey key = inactive.key();
+        long endIndex = key.isRetired() ? inactive.modifyIndex() : Long.MAX_VALUE;
+        for (Keyring.Entry entry : keyring.entries()) {
+            // A prepublished key takes over without an entry of the log.
+            if (entry.key().publishTimeMs() == 0 && entry.key().activationTimeMs() > key.activationTimeMs()) {
+                endIndex = Math.min(endIndex, entry.createIndex());
+            }
+        }
+        return hasTokens(view, endIndex, keyring.nowMs() - keyring.replacementTimeMs(key));
+    }
+
+    /**
+     * Whether a key that has signed before entry {@code endIndex}, and {@code ageMs} ago at the latest, may have valid
+     * tokens. Tokens are not recorded, so every allocation that was placed before counts as having some.
+     */
+    private boolean hasTokens(StateView view, long endIndex, long ageMs) {
         List<JobKey> jobs = new ArrayList<>();
         view.forEachJob(job -> jobs.add(job.key()));
-        long retiredMs = nowMs - retired.key().retireTimeMs();
         for (JobKey key : jobs) {
             Set<String> examined = new HashSet<>(); // look-up only
             for (AllocationCursor row = view.cursorOfJob(key); row.next(); ) {
-                if (row.createIndex() < retired.modifyIndex()
+                if (row.createIndex() < endIndex
                         && !row.status().client().isTerminal()
                         && examined.add(row.origin() + row.group())
-                        && outlives(row.record(), view, retiredMs)) {
+                        && outlives(row.record(), view, ageMs)) {
                     return true;
                 }
             }

@@ -133,7 +133,28 @@ public record SigningKey(
         }
     }
 
-    /** Reads the region's key file. */
+    /** The id of the key that has encrypted the private part; empty if there is none, or it is damaged. */
+    public String cipherKeyId() {
+        try {
+            return VariableCipher.keyIdOf(Base64.getDecoder().decode(privateKey));
+        } catch (IllegalArgumentException damaged) {
+            return "";
+        }
+    }
+
+    /** The write that stores it under the first key of {@code cipher}; only if it has a {@link #cipherKeyId}. */
+    public Write reencryption(VariableCipher cipher, long ifIndex) throws OperatingFault {
+        byte[] encrypted = cipher.reencrypt(placeOf(id), Base64.getDecoder().decode(privateKey));
+        String text = Base64.getEncoder().encodeToString(encrypted);
+        return new SigningKey(id, createTimeMs, publishTimeMs, retireTimeMs, publicKey, text).put(ifIndex);
+    }
+
+    /** Fails if it cannot sign. */
+    public void check(VariableCipher cipher) throws OperatingFault {
+        JWSSigner unused = signer(cipher);
+    }
+
+    /** Reads the region's key file. Not to be kept: that would hide the loss of the key until a restart. */
     JWSSigner signer(VariableCipher cipher) throws OperatingFault {
         try {
             byte[] decrypted = cipher.decrypt(placeOf(id), Base64.getDecoder().decode(privateKey));

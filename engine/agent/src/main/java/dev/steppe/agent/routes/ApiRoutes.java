@@ -90,6 +90,7 @@ final class ApiRoutes {
         routes.addAll(JoinRoutes.routes());
         routes.addAll(OperatorRoutes.routes());
         routes.addAll(new VariableRoutes(wallClock).routes());
+        routes.addAll(new VariablesKeyRoutes(wallClock).routes());
         routes.addAll(new ScalingRoutes(wallClock).routes());
         routes.addAll(ScalingPolicyRoutes.routes());
         routes.add(SubmissionRoutes.route());

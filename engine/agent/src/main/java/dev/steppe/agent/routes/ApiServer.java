@@ -25,6 +25,8 @@ import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
 import dev.steppe.agent.http.VertxHttpServer;
 import dev.steppe.agent.metrics.HttpMetrics;
+import dev.steppe.agent.rekey.KeyFiles;
+import dev.steppe.agent.rekey.KeyWatch;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.InputCheck;
 import dev.steppe.agent.routing.ReadDispatcher;
@@ -87,6 +89,7 @@ public final class ApiServer implements AutoCloseable {
     private final FeedExecutor catalogs = new FeedExecutor("api-catalog", 1);
     private final FeedExecutor changes = new FeedExecutor("api-changes", 1);
     private final FeedExecutor events = new FeedExecutor("api-events", 1);
+    private final FeedExecutor keys = new FeedExecutor("api-keys", 1);
     private final ApiWorkers workers = new ApiWorkers(Runtime.getRuntime().availableProcessors());
     private final Vertx loops = VertxHttpServer.loops();
     private final @Nullable HttpTls tls;
@@ -151,6 +154,7 @@ public final class ApiServer implements AutoCloseable {
             if (region.access().isServer()) {
                 repeat(new ArchivingServers(region)::publish, ServerAddresses.PERIOD_SECONDS);
                 repeat(new ServerAddresses(region)::publish, ServerAddresses.PERIOD_SECONDS);
+                watchKeys(region, wallClock);
                 ScheduledFuture<?> unused = feeds.scheduleWithFixedDelay(
                         () -> checkCurrent(region), 0, ReadBarrier.TICK_MS, TimeUnit.MILLISECONDS);
             }
@@ -170,6 +174,13 @@ public final class ApiServer implements AutoCloseable {
 
     private void repeat(Runnable task, long periodSeconds) {
         ScheduledFuture<?> unused = feeds.scheduleWithFixedDelay(task, 0, periodSeconds, TimeUnit.SECONDS);
+    }
+
+    private void watchKeys(Region region, LongSupplier wallClock) {
+        KeyWatch watch = new KeyWatch(new KeyFiles(region, regions, wallClock));
+        health.addOfServer(region.name(), "keys", watch::problems);
+        ScheduledFuture<?> unused =
+                keys.scheduleWithFixedDelay(watch::check, 0, KeyWatch.PERIOD_MS, TimeUnit.MILLISECONDS);
     }
 
     private static void checkCurrent(Region region) {
@@ -274,7 +285,7 @@ public final class ApiServer implements AutoCloseable {
         VertxHttpServer.close(loops);
         identities.close();
         workers.close();
-        List.of(files, catalogs, changes, events, feeds).forEach(ThreadPoolExecutor::shutdownNow);
+        List.of(files, catalogs, changes, events, keys, feeds).forEach(ThreadPoolExecutor::shutdownNow);
     }
 
     private void servePage(Region own, Request request, Exchange exchange) {

@@ -58,10 +58,11 @@ final class IdentityRoutes {
                 Route.write(
                                 "DELETE",
                                 "/v1/operator/keyring/key/{id}",
-                                "removes a key that does not sign, which revokes its tokens",
+                                "removes a key that does not sign; if it has live tokens, only with force",
                                 void.class,
                                 this::remove)
-                        .needs(Capability.KEYRING_DELETE));
+                        .needs(Capability.KEYRING_DELETE)
+                        .with("force"));
     }
 
     private IdentityService service(Call call) {
@@ -117,8 +118,8 @@ final class IdentityRoutes {
         if (call.query().flag("full")) {
             throw new RequestRefused(
                     HttpStatus.BAD_REQUEST,
-                    "full is set, but these keys only sign identities: the keys of variables are in"
-                            + " server.variables_key_file");
+                    "full is set, but these keys only sign identities: for the key of the variables,"
+                            + " run steppe operator variables-key rotate");
         }
         long publishTimeNs = call.query().number("publish_time", 0, "publish_time must be a time in Unix nanoseconds");
         return service(call).rotate(publishTimeNs / Times.NANOS_PER_MILLI).thenApply(added -> {
@@ -139,6 +140,15 @@ final class IdentityRoutes {
                     if (entry != null && keyring.stateOf(entry.key()) == Keyring.State.ACTIVE) {
                         throw new RequestRefused(
                                 HttpStatus.BAD_REQUEST, "the active key cannot be removed: rotate the keys first");
+                    }
+                    if (entry != null
+                            && keyring.stateOf(entry.key()) == Keyring.State.INACTIVE
+                            && !call.query().flag("force")
+                            && service(call).isInUse(entry, keyring, view)) {
+                        throw new RequestRefused(
+                                HttpStatus.ERROR,
+                                "root key in use, cannot delete: live allocations may have valid tokens of it; replace"
+                                        + " them first, or add -force to revoke their tokens");
                     }
                     return List.of(Tables.SIGNING_KEYS.delete(id, row.modifyIndex()));
                 })

@@ -10,6 +10,7 @@ import dev.steppe.agent.http.HttpServer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.rekey.EncryptedRows;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
@@ -19,7 +20,6 @@ import dev.steppe.agent.snapshot.SnapshotUpload;
 import dev.steppe.agent.snapshot.SnapshotWriter;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.StatePoller;
-import dev.steppe.agent.variable.VariablePath;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.metrics.StateUsage;
 import dev.steppe.model.acl.Capability;
@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -191,20 +192,23 @@ final class SnapshotRoutes {
     /** What is needed of a loaded state, which is not kept while the servers load their own. */
     private record Preview(long index, List<String> warnings) {}
 
-    private static Preview preview(Region region, SnapshotUpload upload, long imageBytes)
-            throws OperatingFault, IOException {
+    private Preview preview(Region region, SnapshotUpload upload, long imageBytes) throws OperatingFault, IOException {
         RestoreRoom room = RestoreRoom.beside(region.access().view(), usageOf(region), imageBytes);
         StateView state = upload.load(room.restoredMaxBytes());
         if (state == null) {
             throw room.tooSmall();
         }
-        try {
-            region.access().variables().checkKeys(state.keyValues(VariablePath.TABLE, "", Integer.MAX_VALUE));
-            return new Preview(state.index(), List.of());
-        } catch (OperatingFault fault) {
-            return new Preview(
-                    state.index(), List.of("the restored variables cannot be read yet: " + fault.getMessage()));
+        EncryptedRows encrypted = EncryptedRows.of(state, wallClock.getAsLong());
+        List<String> warnings = new ArrayList<>();
+        for (String keyId : encrypted.neededKeyIds()) {
+            try {
+                region.access().variables().keys().require(keyId);
+            } catch (OperatingFault fault) {
+                String rows = encrypted.variableCount(keyId) > 0 ? "variables" : "signing keys";
+                warnings.add("the restored " + rows + " cannot be read yet: " + fault.getMessage());
+            }
         }
+        return new Preview(state.index(), warnings.stream().distinct().toList());
     }
 
     private static StateUsage usageOf(Region region) {

@@ -4,6 +4,7 @@ import dev.steppe.agent.config.AclConfig;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
+import dev.steppe.agent.rekey.KeyFiles;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Caller;
 import dev.steppe.agent.routing.Route;
@@ -70,8 +71,9 @@ final class TokenCheck implements Caller.Resolver {
 
     /** The sender of a request to {@code route}; {@link Call#authorize} decides whether it may proceed. */
     Caller caller(Route route, Region region, Request request, Exchange exchange) {
-        boolean isServer =
-                route.path().startsWith(ApiPaths.CLIENT) && !request.isForwarded() && exchange.isFromServer();
+        boolean isOfServers =
+                route.path().startsWith(ApiPaths.CLIENT) || route.path().equals(KeyFiles.PATH);
+        boolean isServer = isOfServers && !request.isForwarded() && exchange.isFromServer();
         return new Caller(request.secret(), rights(region, request.secret()), route.rule(), this, isServer);
     }
 

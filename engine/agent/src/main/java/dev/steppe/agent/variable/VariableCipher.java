@@ -2,16 +2,13 @@ package dev.steppe.agent.variable;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.keyvalue.VariableHeader;
-import dev.steppe.model.keyvalue.KeyValue;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
-import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -28,6 +25,8 @@ public final class VariableCipher {
     private static final int NONCE_BYTES = 12;
     private static final int HEADER_BYTES = NONCE_OFFSET + NONCE_BYTES;
     private static final int TAG_BITS = 128;
+    /** No row has this place. */
+    private static final String SEALED_PLACE = "the new key";
 
     private final VariableKeys keys;
     private final SecureRandom random = new SecureRandom();
@@ -85,17 +84,39 @@ public final class VariableCipher {
         }
     }
 
-    /** Fails as {@link #decrypt} would if the key of one of the stored variables is missing. */
-    public void checkKeys(List<KeyValue> variables) throws OperatingFault {
-        Set<String> keyIds = new TreeSet<>();
-        for (KeyValue variable : variables) {
-            byte[] stored = VariableHeader.encrypted(variable.value().bytes());
-            checkVersion(variable.key(), stored);
-            keyIds.add(HexFormat.of().formatHex(stored, 1, TIMES_OFFSET));
+    /** The same content and times under the first key. */
+    public byte[] reencrypt(String place, byte[] value) throws OperatingFault {
+        return encrypt(place, times(place, value), decrypt(place, value));
+    }
+
+    /** The id of the key that has encrypted {@code value}; empty if the value is not of this version. */
+    public static String keyIdOf(byte[] value) {
+        byte[] stored = VariableHeader.encrypted(value);
+        return isKnown(stored) ? HexFormat.of().formatHex(stored, 1, TIMES_OFFSET) : "";
+    }
+
+    /** The file with its keys. */
+    public VariableKeys keys() {
+        return keys;
+    }
+
+    /** A new key in Base64, encrypted with the first key: only a holder of that key can read it, or have made it. */
+    public String newSealedKey() throws OperatingFault {
+        return Base64.getEncoder().encodeToString(encrypt(SEALED_PLACE, new Times(0, 0), VariableKeys.newKey()));
+    }
+
+    /** Adds a result of {@link #newSealedKey} to the file; if {@code isFirst}, as the key that encrypts. Repeatable. */
+    public void install(String sealedKey, boolean isFirst) throws OperatingFault {
+        byte[] sealed;
+        try {
+            sealed = Base64.getDecoder().decode(sealedKey);
+        } catch (IllegalArgumentException malformed) {
+            sealed = new byte[0];
         }
-        for (String keyId : keyIds) {
-            keys.find(keyId);
+        if (keyIdOf(sealed).isEmpty()) {
+            throw new OperatingFault("no server has sealed this key: run steppe operator variables-key rotate");
         }
+        keys.add(decrypt(SEALED_PLACE, sealed), isFirst);
     }
 
     /** The times of an encrypted variable; needs no key. */
@@ -104,8 +125,12 @@ public final class VariableCipher {
         return new Times(VariableHeader.createdMs(stored), VariableHeader.modifiedMs(stored));
     }
 
+    private static boolean isKnown(byte[] stored) {
+        return stored.length >= HEADER_BYTES + TAG_BITS / Byte.SIZE && stored[0] == VERSION;
+    }
+
     private static void checkVersion(String place, byte[] stored) throws OperatingFault {
-        if (stored.length < HEADER_BYTES + TAG_BITS / Byte.SIZE || stored[0] != VERSION) {
+        if (!isKnown(stored)) {
             throw new OperatingFault(place + " was written by a later version of steppe: update this server");
         }
     }

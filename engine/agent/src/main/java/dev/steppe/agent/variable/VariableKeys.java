@@ -89,9 +89,13 @@ public final class VariableKeys {
         if (Files.exists(file)) {
             return false;
         }
+        return write(file, lineOf(newKey()));
+    }
+
+    static byte[] newKey() {
         byte[] key = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(key);
-        return write(file, lineOf(key));
+        return key;
     }
 
     /** Appends the keys of {@code source} that {@code file} lacks, and makes that file if it is missing. */
@@ -147,9 +151,85 @@ public final class VariableKeys {
         }
     }
 
+    /** Where the keys are. */
+    public Path file() {
+        return file;
+    }
+
+    /** The ids of the keys, in the order of the file. */
+    public List<String> ids() throws OperatingFault {
+        return read().stream().map(Key::id).toList();
+    }
+
+    /**
+     * Whether this process may replace the file. Even for root, a file without write permission is managed by others.
+     */
+    public boolean isWritable() {
+        try {
+            Path real = file.toRealPath();
+            return Files.getPosixFilePermissions(real).contains(PosixFilePermission.OWNER_WRITE)
+                    && Files.isWritable(real)
+                    && Files.isWritable(Objects.requireNonNull(real.getParent()));
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
+    /** Makes {@code key} the first key, or else appends it unless the file has it. */
+    synchronized void add(byte[] key, boolean isFirst) throws OperatingFault {
+        String id = Key.of(key).id();
+        String text = text();
+        List<String> ids = keys(text).stream().map(Key::id).toList();
+        if (isFirst ? !ids.get(0).equals(id) : !ids.contains(id)) {
+            String others = without(id, text);
+            replace(isFirst ? lineOf(key) + others : others + lineOf(key));
+        }
+    }
+
+    /** Removes a key other than the first, if the file has it. */
+    public synchronized void remove(String id) throws OperatingFault {
+        String text = text();
+        List<String> ids = keys(text).stream().map(Key::id).toList();
+        if (ids.get(0).equals(id)) {
+            throw new OperatingFault("the key " + id + " is the first of " + file + ": rotate the key first");
+        } else if (ids.contains(id)) {
+            replace(without(id, text));
+        }
+    }
+
+    /** Comments stay. */
+    private String without(String id, String text) throws OperatingFault {
+        StringBuilder kept = new StringBuilder();
+        for (String line : text.lines().toList()) {
+            if (!isKey(line.strip()) || !keys(line).get(0).id().equals(id)) {
+                kept.append(line).append('\n');
+            }
+        }
+        return kept.toString();
+    }
+
+    /** A symbolic link stays one. */
+    private void replace(String text) throws OperatingFault {
+        if (!isWritable()) {
+            throw new OperatingFault(file + " is read-only: change it yourself");
+        } else if (text.length() > FILE_MAX_BYTES) {
+            throw new OperatingFault(file + " would be longer than " + FILE_MAX_BYTES + " bytes: remove unused keys");
+        }
+        try {
+            write(file.toRealPath(), text, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException fault) {
+            throw new OperatingFault(file + " cannot be replaced (" + fault + "): change it yourself", fault);
+        }
+    }
+
     /** The key that encrypts. */
     Key newest() throws OperatingFault {
         return read().get(0);
+    }
+
+    /** Fails unless the file has the key {@code id}. */
+    public void require(String id) throws OperatingFault {
+        Key unused = find(id);
     }
 
     /** The key {@code id}. */
@@ -163,6 +243,14 @@ public final class VariableKeys {
     }
 
     private List<Key> read() throws OperatingFault {
+        return keys(text());
+    }
+
+    private static boolean isKey(String line) {
+        return !line.isEmpty() && !line.startsWith("#");
+    }
+
+    private String text() throws OperatingFault {
         try {
             Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
             if (!OWNER_ONLY.containsAll(permissions)) {
@@ -171,7 +259,7 @@ public final class VariableKeys {
             if (Files.size(file) > FILE_MAX_BYTES) {
                 throw new OperatingFault(file + " is longer than " + FILE_MAX_BYTES + " bytes: it must have keys only");
             }
-            return keys(Files.readString(file, StandardCharsets.ISO_8859_1));
+            return Files.readString(file, StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException missing) {
             throw new OperatingFault(
                     isOwn
@@ -189,7 +277,7 @@ public final class VariableKeys {
         List<String> lines = text.lines().map(String::strip).toList();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
-            if (!line.isEmpty() && !line.startsWith("#")) {
+            if (isKey(line)) {
                 keys.add(Key.of(bytes(line, i + 1)));
             }
         }

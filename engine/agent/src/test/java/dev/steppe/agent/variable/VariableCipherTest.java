@@ -14,7 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +53,44 @@ final class VariableCipherTest {
         assertFalse(Arrays.equals(stored, cipher.encrypt(PLACE, TIMES, SECRET)), "every nonce is fresh");
         assertTrue(refusal(() -> cipher.decrypt("variable/default/other", stored))
                 .startsWith("variable/default/other is damaged"));
+    }
+
+    @Test
+    void installsASealedKeyInTwoRepeatableStepsAndKeepsCommentsAndLinks() throws Exception {
+        Path real = keys("real");
+        Files.writeString(real, "# ours\n" + Files.readString(real).strip());
+        Path link = Files.createSymbolicLink(directory.resolve("link"), real);
+        VariableCipher cipher = cipher(link);
+        String oldId = cipher.keys().ids().get(0);
+        byte[] stored = cipher.encrypt(PLACE, TIMES, SECRET);
+        String sealed = cipher.newSealedKey();
+
+        cipher.install(sealed, false);
+        cipher.install(sealed, false);
+        String newId = cipher.keys().ids().get(1);
+        assertEquals(List.of(oldId, newId), cipher.keys().ids());
+        cipher.install(sealed, true);
+        cipher.install(sealed, false);
+        assertEquals(List.of(newId, oldId), cipher.keys().ids());
+
+        byte[] again = cipher.reencrypt(PLACE, stored);
+        assertTrue(refusal(() -> cipher.keys().remove(newId)).contains("rotate the key first"));
+        cipher.keys().remove(oldId);
+        assertEquals(List.of(newId), cipher.keys().ids());
+        assertArrayEquals(SECRET, cipher.decrypt(PLACE, again));
+        assertEquals(TIMES, VariableCipher.times(PLACE, again));
+        assertTrue(Files.isSymbolicLink(link) && Files.readString(real).contains("# ours\n"));
+    }
+
+    @Test
+    void installsNoKeyThatWasNotSealedWithAnOwnKey() throws Exception {
+        VariableCipher cipher = cipher(keys("a"));
+        String foreign = cipher(keys("b")).newSealedKey();
+        String variable = Base64.getEncoder().encodeToString(cipher.encrypt(PLACE, TIMES, new byte[32]));
+        for (String sealed : List.of("", "?", foreign, variable)) {
+            assertThrows(OperatingFault.class, () -> cipher.install(sealed, true));
+        }
+        assertEquals(1, cipher.keys().ids().size());
     }
 
     @Test
