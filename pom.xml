@@ -79,6 +79,7 @@
     <jctools.version>4.0.7</jctools.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>5.14.4</junit.version>
     <netty.version>4.2.20.Final</netty.version>
@@ -327,6 +328,16 @@
         <groupId>net.java.dev.jna</groupId>
         <artifactId>jna</artifactId>
         <version>5.19.1</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>
@@ -585,6 +596,15 @@
                   <exclude>LICENSE</exclude>
                   <exclude>THIRD-PARTY</exclude>
                   <exclude>*.xml</exclude>
+                </excludes>
+              </filter>
+              <filter>
+                <!-- The JDK does the cryptography. It would build these providers whenever it misses one of its own. -->
+                <artifact>org.bouncycastle:*</artifact>
+                <excludes>
+                  <exclude>META-INF/services/**</exclude>
+                  <exclude>META-INF/versions/**</exclude>
+                  <exclude>META-INF/LICENSE*</exclude>
                 </excludes>
               </filter>
               <filter>

@@ -87,7 +87,7 @@
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
-      <artifactId>netty-handler</artifactId>
+      <artifactId>netty-common</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

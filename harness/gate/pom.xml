@@ -108,6 +108,17 @@
             </goals>
             <configuration>
               <finalName>steppe-gate</finalName>
+              <filters combine.children="append">
+                <filter>
+                  <!-- What the function rsadecrypt needs. The whole library is larger than the rest of the jar. -->
+                  <artifact>org.bouncycastle:bcprov-jdk18on</artifact>
+                  <includes>
+                    <include>org/bouncycastle/asn1/*.class</include>
+                    <include>org/bouncycastle/asn1/pkcs/RSAPrivateKey.class</include>
+                    <include>org/bouncycastle/util/**</include>
+                  </includes>
+                </filter>
+              </filters>
             </configuration>
           </execution>
         </executions>

@@ -8,7 +8,7 @@ final class ArchitectureTest extends ArchitectureContract {
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
             access api archive budget client client.artifact client.consul client.driver client.fingerprint client.link client.provider
-            client.network client.session client.vault command connect der download feasible fsm gateway hcl ip jobfile jobspec keyvalue metrics model.config
+            client.network client.session client.vault command connect download feasible fsm gateway hcl ip jobfile jobspec keyvalue metrics model.config
             model.acl model.job model.job.need model.job.policy model.keyvalue model.node model.placement model.quota
             model.refusal model.retention model.rollout model.time model.timetable model.volume pattern planner queue raft.api
             raft.log raft.node raft.quorum raft.recovery raft.storage raft.storage.file rebalance reconcile
@@ -34,7 +34,7 @@ final class ArchitectureTest extends ArchitectureContract {
             agent.metrics  | IO | agent.api agent.http agent.object agent.state
             agent.ui       | IO | agent.config agent.http
             agent.routes   | IO | agent.api agent.audit agent.catalog agent.config agent.event agent.filter agent.health agent.http agent.identity agent.log agent.metrics agent.object agent.rekey agent.routing agent.snapshot agent.state agent.tls agent.ui agent.variable
-            agent.process  | IO | agent.audit agent.config agent.event agent.log agent.object agent.routes agent.snapshot agent.state agent.tls agent.variable
+            agent.process  | IO | agent.audit agent.config agent.event agent.health agent.log agent.object agent.routes agent.snapshot agent.state agent.tls agent.variable
             """);
     }
 }

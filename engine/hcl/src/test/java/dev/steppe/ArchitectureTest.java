@@ -10,10 +10,9 @@ final class ArchitectureTest extends ArchitectureContract {
             pattern
             """).packages("""
             budget | IO |
-            der    | IO |
             ip     | IO |
             text   | IO |
-            hcl    | IO | budget der ip text
+            hcl    | IO | budget ip text
             """);
     }
 }

@@ -2,7 +2,6 @@ package dev.steppe.hcl;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
-import dev.steppe.der.Der;
 import dev.steppe.hcl.HclValue.Text;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -10,12 +9,16 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.KeySpec;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.RSAPrivateCrtKeySpec;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.UUID;
 import javax.crypto.Cipher;
+import org.bouncycastle.asn1.pkcs.RSAPrivateKey;
 
 /** Functions of cryptography, and those that make unique ids. */
 final class HashFunctions {
@@ -25,8 +28,6 @@ final class HashFunctions {
             "url", "6ba7b811-9dad-11d1-80b4-00c04fd430c8",
             "oid", "6ba7b812-9dad-11d1-80b4-00c04fd430c8",
             "x500", "6ba7b814-9dad-11d1-80b4-00c04fd430c8");
-    /** What precedes a PKCS #1 key in PKCS #8: version 0, and the name of the algorithm. */
-    private static final byte[] OF_RSA = HexFormat.of().parseHex("020100300d06092a864886f70d0101010500");
 
     private static final int BCRYPT_COST_DEFAULT = 10;
     private static final int BCRYPT_COST_MAX = 14;
@@ -106,7 +107,23 @@ final class HashFunctions {
         StringBuilder digits = new StringBuilder();
         pem.lines().filter(line -> !line.contains("-----")).forEach(digits::append);
         byte[] key = Base64.getMimeDecoder().decode(digits.toString());
-        byte[] wrapped = isWrapped ? key : Der.sequence(OF_RSA, Der.value(Der.BYTES, key));
-        return KeyFactory.getInstance("RSA").generatePrivate(new PKCS8EncodedKeySpec(wrapped));
+        return KeyFactory.getInstance("RSA").generatePrivate(isWrapped ? new PKCS8EncodedKeySpec(key) : pkcs1(key));
+    }
+
+    private static KeySpec pkcs1(byte[] encoded) throws InvalidKeySpecException {
+        try {
+            RSAPrivateKey key = RSAPrivateKey.getInstance(encoded);
+            return new RSAPrivateCrtKeySpec(
+                    key.getModulus(),
+                    key.getPublicExponent(),
+                    key.getPrivateExponent(),
+                    key.getPrime1(),
+                    key.getPrime2(),
+                    key.getExponent1(),
+                    key.getExponent2(),
+                    key.getCoefficient());
+        } catch (RuntimeException e) { // The library has several exceptions for bytes that are no key.
+            throw new InvalidKeySpecException(e);
+        }
     }
 }

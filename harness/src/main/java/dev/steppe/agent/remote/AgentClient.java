@@ -90,7 +90,7 @@ public final class AgentClient {
         HttpClient.Builder http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_MAX);
         if (scheme.equals("https")) {
-            http.sslContext(tls.context());
+            tls.secure(http);
         } else {
             http.sslContext(new NoTls()).sslParameters(new SSLParameters());
         }
@@ -330,7 +330,8 @@ public final class AgentClient {
         if (fault instanceof SSLException) {
             return new OperatingFault(
                     "the agent at " + address + " and this command do not accept each other's certificates ("
-                            + fault.getMessage() + "): check --ca-cert, --client-cert and --client-key",
+                            + fault.getMessage()
+                            + "): check --ca-cert, --tls-server-name, --client-cert and --client-key",
                     fault);
         }
         return new OperatingFault(

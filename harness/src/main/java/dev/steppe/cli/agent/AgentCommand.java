@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -136,13 +137,16 @@ public final class AgentCommand implements Callable<Integer> {
         AgentLog.show(config.logLevel(), System.err);
         reading.warnings().forEach(warning -> System.getLogger("dev.steppe").log(System.Logger.Level.WARNING, warning));
         StopSignal signal = StopSignal.install();
+        // Without a handler, SIGHUP would end an agent that is starting, or that waits for new certificates.
+        CompletableFuture<AgentProcess> started = new CompletableFuture<>();
+        ProcessSignals.on(List.of("HUP"), () -> renew(started.join(), options));
         try (AgentProcess agent = AgentProcess.start(config, ServerWorld.real().with(HaltSwitch.process()))) {
+            started.complete(agent);
             boolean isStopped = false;
             while (!isStopped && !agent.isReady()) {
                 agent.checkJoin();
                 isStopped = signal.isStoppedWithin(READY_POLL_MS);
             }
-            ProcessSignals.on(List.of("HUP"), () -> renew(agent, options));
             if (!isStopped) {
                 PrintWriter out = spec.commandLine().getOut();
                 out.println("steppe agent ready region=" + config.region() + " http=" + agent.address());
@@ -155,17 +159,29 @@ public final class AgentCommand implements Callable<Integer> {
     /** Reads the certificates and the log level again. Nothing that runs is disturbed, whatever the files say. */
     private void renew(AgentProcess agent, Map<String, String> options) {
         System.Logger log = System.getLogger("dev.steppe");
+        AgentConfig fresh = null;
         try {
-            AgentConfig fresh = settings.read(options).config();
+            fresh = settings.read(options).config();
+        } catch (OperatingFault | IOException fault) {
+            log.log(
+                    System.Logger.Level.ERROR,
+                    "SIGHUP changes no setting, as the files cannot be used: " + fault.getMessage());
+        }
+        try {
+            if (fresh == null) {
+                agent.renewCertificates(); // A mistake in a setting must not let a certificate expire.
+                log.log(System.Logger.Level.INFO, "only the certificates were reloaded");
+                return;
+            }
             AgentLog.show(fresh.logLevel(), System.err);
-            agent.renewCertificates();
+            agent.renewCertificates(fresh);
             log.log(
                     System.Logger.Level.INFO,
                     agent.needsRestart(fresh)
                             ? "the certificates and the log level were read again; other settings have changed, and"
                                     + " need a restart of the agent"
                             : "the certificates and the log level were read again");
-        } catch (OperatingFault | IOException fault) {
+        } catch (OperatingFault fault) {
             log.log(
                     System.Logger.Level.ERROR,
                     "SIGHUP changed nothing more, as the files cannot be used: " + fault.getMessage());

@@ -2,8 +2,10 @@ package dev.steppe.cli.agent;
 
 import dev.steppe.agent.config.AgentConfigReader;
 import dev.steppe.agent.config.Setting;
+import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.console.Console;
+import dev.steppe.runtime.SystemClocks;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -56,7 +58,7 @@ public final class ConfigCommand extends ParentCommand {
     /** {@code steppe config validate}. */
     @Command(
             name = "validate",
-            description = "Reads a configuration as an agent would, and prints its problems and warnings.",
+            description = "Reads a configuration and its files as an agent would, and prints the problems.",
             mixinStandardHelpOptions = true,
             exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
     static final class Validate implements Callable<Integer> {
@@ -71,6 +73,9 @@ public final class ConfigCommand extends ParentCommand {
             AgentConfigReader.Reading reading = AgentConfigReader.read(places, System.getenv(), Map.of());
             if (!reading.invalidValues().isEmpty()) {
                 throw new OperatingFault(String.join(System.lineSeparator(), reading.invalidValues()));
+            }
+            for (String warning : AgentProcess.validate(reading.config(), SystemClocks.epoch())) {
+                spec.commandLine().getErr().println("warning: " + warning);
             }
             warn(spec, reading);
             spec.commandLine().getOut().println("The configuration is valid.");

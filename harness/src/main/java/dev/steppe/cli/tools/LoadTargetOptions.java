@@ -1,6 +1,7 @@
 package dev.steppe.cli.tools;
 
 import dev.steppe.agent.remote.OperatorTls;
+import dev.steppe.base.OperatingFault;
 import dev.steppe.cli.operator.TlsOptions;
 import dev.steppe.load.RemoteTarget;
 import dev.steppe.transport.tls.TlsConfig;
@@ -135,7 +136,7 @@ final class LoadTargetOptions {
         }
     }
 
-    RemoteTarget target() {
+    RemoteTarget target() throws OperatingFault {
         String given = Objects.requireNonNull(address);
         OperatorTls files = tls.files();
         TlsConfig nodeTls = null;

@@ -1,5 +1,6 @@
 package dev.steppe.transport.tls;
 
+import dev.steppe.base.Internal;
 import dev.steppe.transport.PeerName;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -9,7 +10,6 @@ import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateParsingException;
-import java.security.cert.PKIXCertPathValidatorResult;
 import java.security.cert.PKIXParameters;
 import java.security.cert.PKIXReason;
 import java.security.cert.TrustAnchor;
@@ -17,6 +17,7 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Date;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
@@ -38,18 +39,17 @@ import java.util.Set;
 public final class CertificateCheck {
     private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
+    private static final String ANY_USE = "2.5.29.37.0";
     private static final int SAN_URI = 6;
     private static final String ANY_SPELLING_OF_SCHEME = "sched:";
 
     private final Set<X509Certificate> authorities;
-    private final Set<TrustAnchor> anchors = new LinkedHashSet<>();
     private final List<X509CRL> revocations;
 
     /** A check against these authorities and revocation lists, whose signatures were verified. */
     CertificateCheck(Collection<X509Certificate> authorities, List<X509CRL> revocations) {
         this.authorities = new LinkedHashSet<>(authorities);
         this.revocations = List.copyOf(revocations);
-        authorities.forEach(authority -> anchors.add(new TrustAnchor(authority, null)));
     }
 
     /**
@@ -65,8 +65,11 @@ public final class CertificateCheck {
         String fingerprint = fingerprint(chain[0]);
         try {
             long notAfterMs = checkPath(chain, nowMs);
-            checkUse(chain[0]);
-            return new CertificateVerdict.Proved(nameOf(chain[0]), notAfterMs, fingerprint);
+            List<String> uses = usesOf(chain[0]);
+            if (!uses.contains(SERVER_AUTH) || !uses.contains(CLIENT_AUTH)) {
+                throw new NotProved("is not for both ends of a link (extended key usage serverAuth and clientAuth)");
+            }
+            return new CertificateVerdict.Proved(nameIn(urisOf(chain[0])), notAfterMs, fingerprint);
         } catch (NotProved reason) {
             return new CertificateVerdict.Refused("the peer's certificate " + reason.getMessage() + ".", fingerprint);
         } catch (RuntimeException e) {
@@ -78,36 +81,108 @@ public final class CertificateCheck {
         }
     }
 
-    /** Validates the path to an authority; returns when its first certificate expires. */
-    private long checkPath(X509Certificate[] chain, long nowMs) throws NotProved {
-        List<X509Certificate> path = new ArrayList<>();
-        for (X509Certificate certificate : chain) {
-            if (!authorities.contains(certificate)) {
-                path.add(certificate);
-            } else if (path.isEmpty()) {
-                throw new NotProved("is an authority's own");
+    /** Checks the chain of a caller, whose certificate needs no name and need not be fit for a server. */
+    @Internal
+    public CallerVerdict judgeCaller(X509Certificate[] chain, long nowMs) {
+        try {
+            long notAfterMs = checkPath(chain, nowMs);
+            List<String> uses = usesOf(chain[0]);
+            if (!uses.contains(CLIENT_AUTH) && !uses.contains(ANY_USE)) {
+                throw new NotProved("is not for callers (extended key usage clientAuth)");
+            }
+            List<String> uris = urisOf(chain[0]);
+            PeerName name = uris.stream().anyMatch(CertificateCheck::isOurs) ? nameIn(uris) : null;
+            return new CallerVerdict("", name, !uris.isEmpty(), notAfterMs);
+        } catch (NotProved reason) {
+            return new CallerVerdict("the peer's certificate " + reason.getMessage() + ".", null, false, 0);
+        } catch (RuntimeException e) {
+            return new CallerVerdict("the peer's certificate cannot be checked by this platform.", null, false, 0);
+        }
+    }
+
+    /** Whether a revocation list names a certificate of the chain, or the authority at which it ends. */
+    @Internal
+    public boolean isRevoked(X509Certificate[] chain) {
+        if (revocations.isEmpty()) {
+            return false;
+        }
+        List<X509Certificate> known = new ArrayList<>(List.of(chain));
+        known.addAll(authorities);
+        return isRevoked(CertifiedKey.chainOf(chain[0], known), known);
+    }
+
+    /** Two authorities may have one name and use the same serial numbers, so the list must be that of the issuer. */
+    private boolean isRevoked(List<X509Certificate> path, List<X509Certificate> known) {
+        for (X509Certificate certificate : path) {
+            for (X509CRL list : revocations) {
+                if (list.isRevoked(certificate)
+                        && known.stream()
+                                .anyMatch(issuer ->
+                                        CertifiedKey.isIssuer(issuer, certificate) && isSignedBy(list, issuer))) {
+                    return true;
+                }
             }
         }
-        X509Certificate authority = authorityOf(path, nowMs);
-        long notAfterMs = authority.getNotAfter().getTime();
-        if (nowMs < authority.getNotBefore().getTime() || nowMs > notAfterMs) {
-            throw new NotProved("is signed by an authority that is not valid now");
+        return false;
+    }
+
+    /** Whether {@code authority} has signed {@code list}. */
+    @Internal
+    public static boolean isSignedBy(X509CRL list, X509Certificate authority) {
+        if (!list.getIssuerX500Principal().equals(authority.getSubjectX500Principal())) {
+            return false;
         }
+        try {
+            list.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException | RuntimeException e) {
+            return false; // Another authority has the same name, or this platform does not support the key.
+        }
+    }
+
+    /** Validates the shortest path to an authority; returns when its first certificate expires. */
+    private long checkPath(X509Certificate[] chain, long nowMs) throws NotProved {
+        if (authorities.contains(chain[0])) {
+            throw new NotProved("is an authority's own");
+        }
+        List<X509Certificate> path = new ArrayList<>();
+        List<X509Certificate> issuers = List.of();
+        for (X509Certificate certificate : CertifiedKey.chainOf(chain[0], List.of(chain))) {
+            path.add(certificate);
+            issuers = authorities.stream()
+                    .filter(authority -> CertifiedKey.isIssuer(authority, certificate))
+                    .toList();
+            if (!issuers.isEmpty()) {
+                break;
+            }
+        }
+        if (issuers.isEmpty()) {
+            throw new NotProved("is not signed by an authority of this cluster");
+        }
+        // A bundle may hold an authority's expired certificate beside its renewed one.
+        X509Certificate authority = issuers.stream()
+                .filter(issuer -> nowMs >= issuer.getNotBefore().getTime()
+                        && nowMs <= issuer.getNotAfter().getTime())
+                .max(Comparator.comparing(X509Certificate::getNotAfter))
+                .orElseThrow(() -> new NotProved("is signed by an authority that is not valid now"));
+        validate(path, authority, nowMs);
+        if (isRevoked(chain)) {
+            throw new NotProved("has been revoked");
+        }
+        long notAfterMs = authority.getNotAfter().getTime();
         for (X509Certificate certificate : path) {
             notAfterMs = Math.min(notAfterMs, certificate.getNotAfter().getTime());
-            checkNotRevoked(certificate);
         }
         return notAfterMs;
     }
 
-    private X509Certificate authorityOf(List<X509Certificate> path, long nowMs) throws NotProved {
+    private static void validate(List<X509Certificate> path, X509Certificate authority, long nowMs) throws NotProved {
         try {
-            PKIXParameters parameters = new PKIXParameters(anchors);
-            parameters.setRevocationEnabled(false); // Our own lists are checked below; nothing is fetched.
+            PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(authority, null)));
+            parameters.setRevocationEnabled(false); // Our own lists are checked apart; nothing is fetched.
             parameters.setDate(new Date(nowMs));
-            PKIXCertPathValidatorResult result = (PKIXCertPathValidatorResult) CertPathValidator.getInstance("PKIX")
+            CertPathValidator.getInstance("PKIX")
                     .validate(CertificateFactory.getInstance("X.509").generateCertPath(path), parameters);
-            return result.getTrustAnchor().getTrustedCert();
         } catch (CertPathValidatorException e) {
             throw new NotProved(message(e.getReason()), e);
         } catch (GeneralSecurityException e) {
@@ -128,17 +203,8 @@ public final class CertificateCheck {
         return "does not lead to an authority of this cluster: " + reason;
     }
 
-    private void checkNotRevoked(X509Certificate certificate) throws NotProved {
-        for (X509CRL list : revocations) {
-            boolean revoked = list.getIssuerX500Principal().equals(certificate.getIssuerX500Principal())
-                    && list.isRevoked(certificate);
-            if (revoked) {
-                throw new NotProved("has been revoked");
-            }
-        }
-    }
-
-    private static void checkUse(X509Certificate holder) throws NotProved {
+    /** The extended key usages of a holder that may sign; a certificate without the extension is for any use. */
+    private static List<String> usesOf(X509Certificate holder) throws NotProved {
         if (holder.getBasicConstraints() >= 0) {
             throw new NotProved("is an authority's own");
         }
@@ -148,36 +214,37 @@ public final class CertificateCheck {
         }
         try {
             List<String> uses = holder.getExtendedKeyUsage();
-            if (uses == null || !uses.contains(SERVER_AUTH) || !uses.contains(CLIENT_AUTH)) {
-                throw new NotProved("is not for both ends of a link (extended key usage serverAuth and clientAuth)");
-            }
+            return uses == null ? List.of(ANY_USE) : uses;
         } catch (CertificateParsingException e) {
             throw new NotProved("has uses that cannot be read", e);
         }
     }
 
-    /** The only {@code sched} URI among the alternative names; two of them are as invalid as none. */
-    private static PeerName nameOf(X509Certificate holder) throws NotProved {
+    private static List<String> urisOf(X509Certificate holder) throws NotProved {
         List<String> found = new ArrayList<>();
         try {
             Collection<List<?>> names = holder.getSubjectAlternativeNames();
             for (List<?> name : names == null ? List.<List<?>>of() : names) {
                 if (name.get(0) instanceof Integer kind && kind == SAN_URI && name.get(1) instanceof String uri) {
-                    addIfOurs(uri, found);
+                    found.add(uri);
                 }
             }
         } catch (CertificateParsingException e) {
             throw new NotProved("has names that cannot be read", e);
         }
+        return found;
+    }
+
+    /** The only {@code sched} URI; two of them are as invalid as none. */
+    private static PeerName nameIn(List<String> uris) throws NotProved {
+        List<String> found = uris.stream().filter(CertificateCheck::isOurs).toList();
         Optional<PeerName> name = found.size() == 1 ? PeerName.parse(found.get(0)) : Optional.empty();
         return name.orElseThrow(() -> new NotProved("does not name its holder by exactly one URI " + PeerName.SCHEME
                 + "CLUSTER/REGION/ROLE[/NODE]; of this kind it has " + found.size()));
     }
 
-    private static void addIfOurs(String uri, List<String> found) {
-        if (uri.toLowerCase(Locale.ROOT).startsWith(ANY_SPELLING_OF_SCHEME)) {
-            found.add(uri);
-        }
+    private static boolean isOurs(String uri) {
+        return uri.toLowerCase(Locale.ROOT).startsWith(ANY_SPELLING_OF_SCHEME);
     }
 
     static String fingerprint(X509Certificate certificate) {

@@ -15,9 +15,9 @@ public sealed interface TlsConfig {
      * PEM files.
      *
      * @param authorities the cluster's authorities; a peer's chain must end at one of them
-     * @param chain this party's certificate first, then the chain to an authority
-     * @param key this party's private key, PKCS #8, not encrypted; only owner and group may have permission to read the
-     *     file
+     * @param chain this party's certificate and the chain to an authority, in any order
+     * @param key this party's private key, not encrypted; only owner and group may have permission to read the file.
+     *     PKCS #1 and SEC 1 need {@code org.bouncycastle:bcprov-jdk18on} on the class path, PKCS #8 does not
      */
     record Pem(Path authorities, Path chain, Path key, Optional<Path> revocations) implements TlsConfig {
         /** Without revocation lists. */

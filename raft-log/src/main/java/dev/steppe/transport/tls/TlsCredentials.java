@@ -12,8 +12,8 @@ import org.agrona.concurrent.EpochClock;
  * <p>{@link #current} may be called by any thread; {@link #reload} by one at a time, and it reads files.
  */
 public final class TlsCredentials {
-    private final TlsConfig config;
     private final EpochClock wallClock;
+    private volatile TlsConfig config;
     private volatile TlsMaterial current;
 
     private TlsCredentials(TlsConfig config, EpochClock wallClock, TlsMaterial first) {
@@ -29,7 +29,7 @@ public final class TlsCredentials {
      * @param wallClock for the validity of certificates, and nothing else
      */
     public static TlsCredentials open(TlsConfig config, EpochClock wallClock) throws OperatingFault {
-        return new TlsCredentials(config, wallClock, TlsMaterial.of(TlsFiles.read(config), wallClock));
+        return new TlsCredentials(config, wallClock, TlsMaterial.read(config, wallClock));
     }
 
     /**
@@ -37,13 +37,24 @@ public final class TlsCredentials {
      * certificate names another holder.
      */
     public synchronized void reload() throws OperatingFault {
-        TlsMaterial fresh = TlsMaterial.of(TlsFiles.read(config), wallClock);
+        reload(config);
+    }
+
+    /** The same from other files, which later reloads read too. */
+    public synchronized void reload(TlsConfig files) throws OperatingFault {
+        TlsMaterial fresh = TlsMaterial.read(files, wallClock);
         PeerName before = current.ownName();
         if (!fresh.ownName().equals(before)) {
             throw new OperatingFault("the new certificate names "
                     + fresh.ownName().uri() + ", and until now it was " + before.uri() + ".");
         }
+        config = files;
         current = fresh;
+    }
+
+    /** The files of the newest material. */
+    public TlsConfig config() {
+        return config;
     }
 
     /** The newest material; another object after each reload. */

@@ -1,9 +1,14 @@
 package dev.steppe.transport.tls;
 
+import dev.steppe.base.Internal;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.transport.PeerName;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -22,30 +27,34 @@ public final class TlsMaterial {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
     private static final String[] CIPHER_SUITES = {"TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384"};
 
+    private final TlsFiles files;
     private final SSLContext context;
     private final CertificateCheck check;
     private final CertificateVerdict.Proved own;
 
-    private TlsMaterial(SSLContext context, CertificateCheck check, CertificateVerdict.Proved own) {
+    private TlsMaterial(TlsFiles files, SSLContext context, CertificateCheck check, CertificateVerdict.Proved own) {
+        this.files = files;
         this.context = context;
         this.check = check;
         this.own = own;
     }
 
     /** Checks this party's own chain as a peer would; fails if a peer would refuse it. */
-    static TlsMaterial of(TlsFiles files, EpochClock wallClock) throws OperatingFault {
+    static TlsMaterial read(TlsConfig config, EpochClock wallClock) throws OperatingFault {
+        TlsFiles files = TlsFiles.read(config);
         CertificateCheck check = new CertificateCheck(files.authorities(), files.revocations());
         CertificateVerdict verdict = check.judge(files.chainArray(), wallClock.time());
         if (verdict instanceof CertificateVerdict.Refused refused) {
-            throw new OperatingFault(
-                    "own certificate " + refused.fingerprint() + " would be refused: " + refused.sentence());
+            Path file = config instanceof TlsConfig.Pem pem ? pem.chain() : ((TlsConfig.KeyStores) config).keyStore();
+            throw new OperatingFault("own certificate " + refused.fingerprint() + " in " + file
+                    + " would be refused by every peer: " + refused.sentence());
         }
         try {
             SSLContext context = SSLContext.getInstance("TLSv1.3");
-            KeyManager[] keys = {new OwnKey(files.chainArray(), files.key())};
+            KeyManager[] keys = {files.own().keyManager()};
             TrustManager[] trust = {new ChainTrust(check, wallClock)};
             context.init(keys, trust, new SecureRandom());
-            TlsMaterial material = new TlsMaterial(context, check, (CertificateVerdict.Proved) verdict);
+            TlsMaterial material = new TlsMaterial(files, context, check, (CertificateVerdict.Proved) verdict);
             material.engine(true); // Fails now, not at the first connection, if the platform lacks a feature.
             material.engine(false);
             return material;
@@ -70,6 +79,22 @@ public final class TlsMaterial {
     /** The check for the peers' chains. */
     public CertificateCheck check() {
         return check;
+    }
+
+    /** This party's key and chain. */
+    @Internal
+    public CertifiedKey ownKey() {
+        return files.own();
+    }
+
+    /** The cluster's authorities. */
+    public List<X509Certificate> authorities() {
+        return List.copyOf(files.authorities());
+    }
+
+    /** The revocation lists that are in force. */
+    public List<X509CRL> revocations() {
+        return files.revocations();
     }
 
     /** The name in this party's certificate. */

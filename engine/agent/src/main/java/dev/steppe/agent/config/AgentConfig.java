@@ -47,8 +47,11 @@ public record AgentConfig(
         @Nullable ConsulAdvertisement advertisement,
         System.Logger.Level logLevel) {
 
-    /** The same with another log level. */
-    public AgentConfig with(System.Logger.Level newLevel) {
+    /** The same with the settings of {@code other} that a reload can change. */
+    public AgentConfig withReloadableOf(AgentConfig other) {
+        TlsConfig.Pem files = tls == null || other.tls == null
+                ? tls
+                : new TlsConfig.Pem(tls.authorities(), tls.chain(), tls.key(), other.tls.revocations());
         return new AgentConfig(
                 region,
                 datacenter,
@@ -58,14 +61,14 @@ public record AgentConfig(
                 advertisedHttp,
                 server,
                 client,
-                tls,
+                files,
                 limits,
                 acl,
                 clientCertificates,
                 audit,
                 ui,
                 advertisement,
-                newLevel);
+                other.logLevel);
     }
 
     /**

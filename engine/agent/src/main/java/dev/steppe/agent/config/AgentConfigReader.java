@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -280,7 +281,8 @@ public final class AgentConfigReader {
         String authorities = section.text("ca_file", "");
         String certificate = section.text("cert_file", "");
         String key = section.text("key_file", "");
-        boolean hasFiles = !(authorities.isEmpty() && certificate.isEmpty() && key.isEmpty());
+        String lists = section.text("crl_file", "");
+        boolean hasFiles = !(authorities.isEmpty() && certificate.isEmpty() && key.isEmpty() && lists.isEmpty());
         for (String service : List.of("http", "rpc")) {
             boolean isWanted = section.flag(service, hasFiles);
             if (isWanted && !hasFiles) {
@@ -298,7 +300,11 @@ public final class AgentConfigReader {
                 section.problem(name, "is missing: tls needs ca_file, cert_file and key_file");
             }
         });
-        return new TlsConfig.Pem(Path.of(authorities), Path.of(certificate), Path.of(key));
+        return new TlsConfig.Pem(
+                Path.of(authorities),
+                Path.of(certificate),
+                Path.of(key),
+                lists.isEmpty() ? Optional.empty() : Optional.of(Path.of(lists)));
     }
 
     private static ClientCertificates clientCertificates(ConfigSection tls, AclConfig acl) {

@@ -1,12 +1,14 @@
 package dev.steppe.agent.http;
 
-import dev.steppe.base.OperatingFault;
+import dev.steppe.transport.PeerName;
+import dev.steppe.transport.tls.CallerVerdict;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
@@ -14,6 +16,7 @@ import io.vertx.core.http.WebSocket;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketClientOptions;
 import io.vertx.core.http.WebSocketConnectOptions;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,16 +67,14 @@ final class AgentConnections {
                 .with(options)
                 .with(new PoolOptions().setHttp1MaxSize(CONNECTIONS_MAX))
                 // The requests on a connection report its fault. Vert.x would also log it, in a format of its own.
-                .withConnectHandler(connection -> connection.exceptionHandler(fault -> {}))
+                .withConnectHandler(connection -> {
+                    connection.exceptionHandler(fault -> {});
+                    PeerCertificate shown = tls == null ? null : tls.peerOf(connection.sslSession());
+                    if (shown != null) {
+                        shown.watch(loops, connection, () -> {});
+                    }
+                })
                 .build();
-    }
-
-    /** New connections use the files as they are now; open ones go on. Blocks. */
-    void renew() throws OperatingFault {
-        if (tls != null) {
-            HttpTls.await(certified.updateSSLOptions(tls.ofClient(false), true));
-            HttpTls.await(keyless.updateSSLOptions(tls.ofClient(true), true));
-        }
     }
 
     /** A request of which nothing has been sent yet. */
@@ -82,14 +83,38 @@ final class AgentConnections {
                 new RequestOptions().setMethod(method).setURI(uri).setHeaders(headers);
         return locate(peer, options)
                 .compose(located -> (peer.isKeyless() ? keyless : certified).request(options))
+                .onFailure(fault -> onFailure(peer, fault))
                 .compose(request -> {
-                    if (tls == null || HttpTls.shows(request.connection(), peer.identity())) {
+                    if (tls == null) {
                         return Future.succeededFuture(request);
                     }
-                    request.exceptionHandler(closed -> {}).connection().close();
-                    request.reset();
-                    return Future.failedFuture(WRONG_CERTIFICATE);
+                    HttpConnection connection = request.connection();
+                    CallerVerdict verdict = Objects.requireNonNull(PeerCertificate.of(connection))
+                            .verdict();
+                    if (!verdict.refusal().isEmpty() || tls.showsFormerCertificate(connection)) {
+                        // The pool has kept it from an earlier time. The handshake of a new one decides.
+                        request.exceptionHandler(closed -> {});
+                        return connection.close().transform(closed -> open(peer, method, uri, headers));
+                    }
+                    // Otherwise a client that took the address of another agent would receive its requests and tokens.
+                    PeerName holder = verdict.name();
+                    if (holder == null || !peer.identity().matches(holder)) {
+                        request.exceptionHandler(closed -> {});
+                        connection.close();
+                        request.reset();
+                        return Future.<HttpClientRequest>failedFuture(WRONG_CERTIFICATE)
+                                .onFailure(fault -> onFailure(peer, fault));
+                    }
+                    // Under TLS 1.3, the peer refuses this agent's certificate only after the handshake.
+                    request.response().onFailure(fault -> onFailure(peer, fault));
+                    return Future.succeededFuture(request);
                 });
+    }
+
+    private void onFailure(Peer peer, Throwable fault) {
+        if (tls != null) {
+            tls.onFailure(peer.address(), fault);
+        }
     }
 
     /** The headers of a WebSocket leave as soon as it is connected, so the TLS handshake checks the identity. */
@@ -98,12 +123,18 @@ final class AgentConnections {
                 .setURI(uri)
                 .setHeaders(headers)
                 .setAllowOriginHeader(false); // Agents refuse what comes from a web page.
-        HttpTls secured = tls;
-        Future<?> prepared = secured == null
-                ? Future.succeededFuture()
-                : loops.executeBlocking(
-                        () -> options.setSslOptions(secured.expecting(peer.identity(), peer.isKeyless(), loops)));
-        return prepared.compose(unused -> locate(peer, options)).compose(located -> sockets.connect(options));
+        if (tls != null) {
+            options.setSslOptions(tls.expecting(peer.identity(), peer.isKeyless()));
+        }
+        return locate(peer, options)
+                .compose(located -> sockets.connect(options))
+                .onFailure(fault -> onFailure(peer, fault))
+                .onSuccess(socket -> {
+                    PeerCertificate shown = tls == null ? null : tls.peerOf(socket.sslSession());
+                    if (shown != null) {
+                        shown.watch(loops, () -> !socket.isClosed(), () -> {}, socket::close);
+                    }
+                });
     }
 
     /** Clients name their addresses themselves: one must not lead a server to a stranger. */

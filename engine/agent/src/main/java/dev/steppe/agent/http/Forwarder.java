@@ -8,7 +8,6 @@ import dev.steppe.agent.http.AgentConnections.Peer;
 import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Request;
 import dev.steppe.agent.http.HttpServer.Response;
-import dev.steppe.base.OperatingFault;
 import dev.steppe.download.ResponseStream;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -95,11 +94,6 @@ public final class Forwarder {
         loop = loops.getOrCreateContext();
         connections = new AgentConnections(loops, tls);
         monitor = new PeerMonitor(connections);
-    }
-
-    /** New connections use the certificates as they are now; open ones go on. Blocks. */
-    public void renewCertificates() throws OperatingFault {
-        connections.renew();
     }
 
     /**

@@ -2,194 +2,184 @@ package dev.steppe.agent.http;
 
 import dev.steppe.access.Principal;
 import dev.steppe.agent.tls.ClientCertificates;
-import dev.steppe.base.OperatingFault;
 import dev.steppe.transport.PeerName;
 import dev.steppe.transport.PeerRole;
-import dev.steppe.transport.tls.TlsConfig;
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-import io.vertx.core.http.ClientAuth;
+import dev.steppe.transport.tls.CallerVerdict;
+import dev.steppe.transport.tls.CertificateVerdict;
+import dev.steppe.transport.tls.TlsCredentials;
+import dev.steppe.transport.tls.TlsMaterial;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.ClientSSLOptions;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
-import io.vertx.core.net.ServerSSLOptions;
+import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
+import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.util.Collection;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import javax.net.ssl.SSLPeerUnverifiedException;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS for the HTTP API, with the files of the cluster. Both ends show a certificate, unless tokens identify the
- * callers. The certificate of a client speaks for its machine only, so it gives no access to the API; those of servers
- * do, and those that name no member of the cluster, which are for operators.
+ * TLS for the HTTP API, with the material of the agent's links: each new connection uses what they use at that moment.
+ * Both ends show a certificate, unless tokens identify the callers. The certificate of a client speaks for its machine
+ * only, so it gives no access to the API; those of servers do, and those without a URI, which are for operators. Any
+ * thread.
  */
 public final class HttpTls {
-    private static final int SAN_URI = 6;
+    private final TlsCredentials credentials;
+    private final ClientCertificates callers;
+    private final BiConsumer<String, String> failures;
+    private volatile Contexts contexts;
 
-    private final TlsConfig.Pem files;
-    private final ClientAuth clientAuth;
-    private final boolean acceptsTokens;
+    /** Each material has contexts of its own, so no session of an earlier material can be resumed. */
+    private record Contexts(TlsMaterial material, SSLContext certified, SSLContext keyless) {}
 
-    public HttpTls(TlsConfig.Pem files, ClientCertificates callers) {
-        this.files = files;
-        acceptsTokens = callers != ClientCertificates.OF_OPERATORS;
-        clientAuth =
-                acceptsTokens && callers != ClientCertificates.OF_CLUSTER ? ClientAuth.REQUEST : ClientAuth.REQUIRED;
+    /** {@code failures} receives the address of each agent with which TLS fails, and the reason. */
+    public HttpTls(TlsCredentials credentials, ClientCertificates callers, BiConsumer<String, String> failures) {
+        this.credentials = credentials;
+        this.callers = callers;
+        this.failures = failures;
+        contexts = contextsOf(credentials);
+    }
+
+    private static Contexts contextsOf(TlsCredentials credentials) {
+        TlsMaterial material = credentials.current();
+        TrustManager[] trust = {new Trust(credentials, holder -> true)};
+        try {
+            SSLContext certified = SSLContext.getInstance("TLS");
+            certified.init(new KeyManager[] {material.ownKey().keyManager()}, trust, null);
+            SSLContext keyless = SSLContext.getInstance("TLS");
+            keyless.init(new KeyManager[0], trust, null);
+            return new Contexts(material, certified, keyless);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("the material has made a context for the links already", e);
+        }
+    }
+
+    private SSLContext context(boolean isKeyless) {
+        Contexts known = contexts;
+        if (known.material() != credentials.current()) {
+            known = contextsOf(credentials);
+            contexts = known;
+        }
+        return isKeyless ? known.keyless() : known.certified();
     }
 
     /** Whether a caller that is neither an operator nor a server may try a token. */
     boolean acceptsTokens() {
-        return acceptsTokens;
+        return callers != ClientCertificates.OF_OPERATORS;
     }
 
     void secure(HttpServerOptions options) {
-        options.setSsl(true).setClientAuth(clientAuth).setKeyCertOptions(key()).setTrustOptions(trust());
+        options.setSsl(true)
+                .setSslEngineOptions(new CurrentSslContext(() -> context(false), false, this::askCaller).asOptions())
+                .setKeyCertOptions(key()); // Vert.x insists on a key, although the context brings its own.
     }
 
-    /** The same for a server that listens already. */
-    ServerSSLOptions ofServer() {
-        return new ServerSSLOptions()
-                .setClientAuth(clientAuth)
-                .setKeyCertOptions(key())
-                .setTrustOptions(trust());
+    private void askCaller(SSLEngine engine) {
+        if (acceptsTokens() && callers != ClientCertificates.OF_CLUSTER) {
+            engine.setWantClientAuth(true);
+        } else {
+            engine.setNeedClientAuth(true);
+        }
     }
 
-    /** An address states where an agent is, and its certificate who it is: {@link #shows} checks that. */
+    /** An address states where an agent is, and its certificate who it is: the user of a connection checks that. */
     void secure(HttpClientOptions options, boolean isKeyless) {
         options.setSsl(true)
                 .setVerifyHost(false)
-                .setKeyCertOptions(isKeyless ? null : key())
-                .setTrustOptions(trust());
+                .setSslEngineOptions(new CurrentSslContext(() -> context(isKeyless), true, engine -> {}).asOptions());
     }
 
-    /** The same for a client that exists already. */
-    ClientSSLOptions ofClient(boolean isKeyless) {
+    /** For one connection, whose handshake fails unless the peer has the identity. */
+    ClientSSLOptions expecting(Destination.Identity identity, boolean isKeyless) {
         return new ClientSSLOptions()
                 .setHostnameVerificationAlgorithm("")
                 .setKeyCertOptions(isKeyless ? null : key())
-                .setTrustOptions(trust());
+                .setTrustOptions(TrustOptions.wrap(new Trust(credentials, identity::matches)));
     }
 
-    /** The same for one connection, whose handshake fails unless the peer has the identity. Reads a file. */
-    ClientSSLOptions expecting(Destination.Identity identity, boolean isKeyless, Vertx loops) throws Exception {
-        X509TrustManager authorities =
-                (X509TrustManager) trust().getTrustManagerFactory(loops).getTrustManagers()[0];
-        return ofClient(isKeyless).setTrustOptions(TrustOptions.wrap(new IdentityTrust(authorities, identity)));
+    private KeyCertOptions key() {
+        return KeyCertOptions.wrap(credentials.current().ownKey().keyManager());
     }
 
-    /** Trusts the agents that have a certificate of the authorities, and the identity. */
-    private record IdentityTrust(X509TrustManager authorities, Destination.Identity identity)
-            implements X509TrustManager {
+    /** Lets the check of the links decide about agents and callers. */
+    private record Trust(TlsCredentials credentials, Predicate<PeerName> isExpected) implements X509TrustManager {
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            authorities.checkServerTrusted(chain, authType);
-            if (!shows(List.<Certificate>of(chain), identity)) {
+            CertificateVerdict verdict = credentials.current().check().judge(chain, credentials.nowMs());
+            if (verdict instanceof CertificateVerdict.Refused refused) {
+                throw new CertificateException(refused.sentence());
+            } else if (!isExpected.test(((CertificateVerdict.Proved) verdict).name())) {
                 throw new CertificateException(AgentConnections.WRONG_CERTIFICATE);
             }
         }
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            throw new CertificateException("this end only connects");
+            CallerVerdict verdict = credentials.current().check().judgeCaller(chain, credentials.nowMs());
+            if (!verdict.refusal().isEmpty()) {
+                throw new CertificateException(verdict.refusal());
+            }
         }
 
+        /** A browser offers only certificates of these authorities. */
         @Override
         public X509Certificate[] getAcceptedIssuers() {
-            return authorities.getAcceptedIssuers();
+            return credentials.current().authorities().toArray(new X509Certificate[0]);
         }
     }
 
-    /** Waits for a change of options, which reads the files. */
-    static void await(Future<Boolean> change) throws OperatingFault {
-        try {
-            change.toCompletionStage().toCompletableFuture().get();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException e) {
-            throw new OperatingFault("the certificates cannot be used: " + e.getCause(), e);
+    /** Null if the peer has shown no certificate. */
+    @Nullable
+    PeerCertificate peerOf(SSLSession session) {
+        return PeerCertificate.in(session, credentials);
+    }
+
+    /** Whether this agent has shown a certificate on the connection that it has replaced since. */
+    boolean showsFormerCertificate(HttpConnection connection) {
+        Certificate[] shown = connection.sslSession().getLocalCertificates();
+        return shown != null && !shown[0].equals(credentials.current().ownKey().certificate());
+    }
+
+    /** Reports {@code fault} if TLS has caused it. */
+    void onFailure(String address, Throwable fault) {
+        boolean isOfTls = AgentConnections.WRONG_CERTIFICATE.equals(fault.getMessage());
+        Throwable cause = fault;
+        for (; cause.getCause() != null; cause = cause.getCause()) {
+            isOfTls |= cause instanceof SSLException;
         }
-    }
-
-    private PemKeyCertOptions key() {
-        return new PemKeyCertOptions()
-                .setCertPath(files.chain().toString())
-                .setKeyPath(files.key().toString());
-    }
-
-    private PemTrustOptions trust() {
-        return new PemTrustOptions().addCertPath(files.authorities().toString());
-    }
-
-    /** Whether the connection uses TLS, and its peer has shown no certificate. */
-    static boolean lacksCertificate(HttpConnection connection) {
-        if (!connection.isSsl()) {
-            return false;
+        if ((isOfTls || cause instanceof SSLException) && cause.getMessage() != null) {
+            failures.accept(address, cause.getMessage());
         }
-        try {
-            connection.sslSession().getPeerPrincipal();
-            return false;
-        } catch (SSLPeerUnverifiedException e) {
-            return true;
-        }
-    }
-
-    /** Who has opened the connection; null if its certificate has a name that is not of this project. */
-    static @Nullable Principal principal(HttpConnection connection) {
-        try {
-            return name(connection.peerCertificates()).map(HttpTls::principal).orElse(Principal.OPERATOR);
-        } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
-            return null;
-        }
-    }
-
-    /** Over HTTP, servers of every region pass on what operators request. */
-    private static Principal principal(PeerName name) {
-        return name.role() == PeerRole.CLIENT ? Principal.node(name.memberId()) : Principal.SERVER;
     }
 
     /**
-     * Whether the agent that has accepted the connection has the identity. Otherwise a client that took the address of
-     * a server, or of another node, would receive their requests and tokens.
+     * Who a valid certificate speaks for. Null if it has URIs, but none of the cluster: a company's authority gives
+     * such certificates to its workloads. Over HTTP, servers of every region pass on what operators request.
      */
-    static boolean shows(HttpConnection connection, Destination.Identity identity) {
-        try {
-            return shows(connection.peerCertificates(), identity);
-        } catch (SSLPeerUnverifiedException e) {
-            return false;
+    static @Nullable Principal principal(CallerVerdict verdict) {
+        PeerName name = verdict.name();
+        if (name == null) {
+            return verdict.hasUri() ? null : Principal.OPERATOR;
         }
+        return name.role() == PeerRole.CLIENT ? Principal.node(name.memberId()) : Principal.SERVER;
     }
 
-    private static boolean shows(@Nullable List<Certificate> chain, Destination.Identity identity) {
-        try {
-            return name(chain).filter(identity::matches).isPresent();
-        } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
-            return false;
-        }
-    }
-
-    private static Optional<PeerName> name(@Nullable List<Certificate> chain)
-            throws SSLPeerUnverifiedException, CertificateParsingException {
-        if (chain == null || chain.isEmpty() || !(chain.get(0) instanceof X509Certificate holder)) {
-            throw new SSLPeerUnverifiedException("no certificate");
-        }
-        Collection<List<?>> names = holder.getSubjectAlternativeNames();
-        for (List<?> name : names == null ? List.<List<?>>of() : names) {
-            if (name.get(0) instanceof Integer kind && kind == SAN_URI && name.get(1) instanceof String uri) {
-                return Optional.of(PeerName.parse(uri)
-                        .orElseThrow(() -> new SSLPeerUnverifiedException("the certificate has a foreign name")));
-            }
-        }
-        return Optional.empty();
+    /** Whether a server has opened the connection. */
+    static boolean isOfServer(HttpConnection connection) {
+        PeerCertificate peer = PeerCertificate.of(connection);
+        return peer != null && Objects.equals(Principal.SERVER, principal(peer.verdict()));
     }
 }

@@ -223,7 +223,7 @@ final class VertxExchange implements Exchange, Stream {
 
     @Override
     public boolean isFromServer() {
-        return request.isSSL() && !lacksCertificate && Principal.SERVER.equals(HttpTls.principal(request.connection()));
+        return request.isSSL() && !lacksCertificate && HttpTls.isOfServer(request.connection());
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.steppe.agent.http.OpenConnections.Verdict;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.provider.TaskApi;
 import dev.steppe.command.Role;
+import dev.steppe.transport.tls.CallerVerdict;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -45,9 +47,15 @@ public final class VertxHttpServer implements HttpServer {
     /** Longer than the longest blocking query. */
     private static final int IDLE_MAX_SECONDS = 600;
 
+    private static final String NO_OPERATOR =
+            "the certificate of a client may not use this API: use one of an operator";
+
     private static final long CLOSE_WAIT_SECONDS = 10;
     /** How long a refused connection may take to ask for something, and so to learn why. */
     private static final long REFUSED_MAX_MS = 2_000;
+
+    /** Vert.x needs a bound, but {@link PeerCertificate} decides when an open request must end. */
+    private static final Duration DRAIN_MAX = Duration.ofDays(365);
 
     private static final MemoryBudget REQUESTS = MemoryBudget.ofHeap();
     private static final MemoryBudget RESPONSES = MemoryBudget.ofHeap();
@@ -179,28 +187,30 @@ public final class VertxHttpServer implements HttpServer {
             OpenConnections connections,
             Handler handler) {
         Set<HttpConnection> refused = ConcurrentHashMap.newKeySet(); // look-up only
-        Set<HttpConnection> uncertified = ConcurrentHashMap.newKeySet(); // look-up only
         server.requestHandler(request -> {
             VertxExchange exchange =
                     new VertxExchange(request, loops.getOrCreateContext(), binding.responses(), connections.meter());
             if (refused.contains(request.connection())) {
                 exchange.respondAndClose(TOO_MANY_REQUESTS, connections.message() + ": close one, and try again");
-            } else if (tls == null || isAuthorized(request, exchange, tls, uncertified)) {
+                return;
+            }
+            String refusal = tls == null ? "" : refusal(request, exchange, tls);
+            if (refusal.isEmpty()) {
                 new VertxRequestReader(request, exchange, binding.requests(), binding.bodyMaxBytes(), handler).start();
             } else {
-                exchange.respondAndClose(
-                        FORBIDDEN, "the certificate of a client may not use this API: use one of an operator");
+                exchange.respondAndClose(FORBIDDEN, refusal);
             }
         });
         server.connectionHandler(connection -> {
             HeadMeter.attach(connection, binding.requests());
-            if (HttpTls.lacksCertificate(connection)) { // Once for a connection, since it costs an exception.
-                uncertified.add(connection);
+            PeerCertificate shown = tls == null ? null : tls.peerOf(connection.sslSession());
+            if (shown != null) {
+                shown.watch(loops, connection, () -> connection.shutdown(DRAIN_MAX));
             }
             // Each task's socket counts as an address, so that one task cannot use up the connections of all.
             SocketAddress peer = connection.remoteAddress();
             String address = peer == null || peer.isDomainSocket() ? binding.host() : VertxExchange.hostOf(peer);
-            admit(loops, connection, address, connections, refused, uncertified);
+            admit(loops, connection, address, connections, refused);
         });
     }
 
@@ -230,21 +240,31 @@ public final class VertxHttpServer implements HttpServer {
     /**
      * Every route is listed for operators; a client may only request the data that it takes over. With ACLs, other
      * callers go on to the check of their tokens. Decided before the body is read, and before anything is passed on.
+     *
+     * @return why the request is refused; empty if it is not
      */
-    private static boolean isAuthorized(
-            HttpServerRequest request, VertxExchange exchange, HttpTls tls, Set<HttpConnection> uncertified) {
-        if (!uncertified.contains(request.connection())) {
-            Principal principal = HttpTls.principal(request.connection());
-            if (principal == null || principal.kind() != Principal.Kind.NODE) {
-                return principal != null && Authorizer.isUnrestricted(principal, Role.OPERATOR);
+    private static String refusal(HttpServerRequest request, VertxExchange exchange, HttpTls tls) {
+        PeerCertificate shown = PeerCertificate.of(request.connection());
+        if (shown != null) {
+            CallerVerdict verdict = shown.verdict();
+            if (!verdict.refusal().isEmpty()) {
+                return verdict.refusal();
+            } else if (exchange.isUpgrade()) {
+                shown.onUpgrade();
             }
-            if (ApiPaths.isSnapshotRequest(request.method().name(), request.uri())) {
+            Principal principal = HttpTls.principal(verdict);
+            if (principal == null) {
+                return "a certificate with URIs, of which none names a member, may not use this API: an operator's"
+                        + " certificate has no URI";
+            } else if (principal.kind() != Principal.Kind.NODE) {
+                return Authorizer.isUnrestricted(principal, Role.OPERATOR) ? "" : NO_OPERATOR;
+            } else if (ApiPaths.isSnapshotRequest(request.method().name(), request.uri())) {
                 exchange.sentBy(principal);
-                return true;
+                return "";
             }
         }
         exchange.sentWithoutCertificate();
-        return tls.acceptsTokens();
+        return tls.acceptsTokens() ? "" : NO_OPERATOR;
     }
 
     private static void admit(
@@ -252,12 +272,10 @@ public final class VertxHttpServer implements HttpServer {
             HttpConnection connection,
             String address,
             OpenConnections connections,
-            Set<HttpConnection> refused,
-            Set<HttpConnection> uncertified) {
+            Set<HttpConnection> refused) {
         Verdict verdict = connections.open(address);
         connection.closeHandler(closed -> {
             refused.remove(connection);
-            uncertified.remove(connection);
             connections.close(address, verdict);
         });
         if (verdict == Verdict.REFUSED) {
@@ -265,13 +283,6 @@ public final class VertxHttpServer implements HttpServer {
             loops.setTimer(REFUSED_MAX_MS, late -> connection.close());
         } else if (verdict == Verdict.CLOSED) {
             connection.close();
-        }
-    }
-
-    /** New connections use {@code tls}; open ones go on. */
-    public void renew(HttpTls tls) throws OperatingFault {
-        for (io.vertx.core.http.HttpServer server : listeners) {
-            HttpTls.await(server.updateSSLOptions(tls.ofServer(), true));
         }
     }
 

@@ -4,6 +4,7 @@ import dev.steppe.agent.audit.AuditLog;
 import dev.steppe.agent.config.AgentConfig;
 import dev.steppe.agent.config.ConsulAdvertisement;
 import dev.steppe.agent.config.IdentityConfig;
+import dev.steppe.agent.health.Problem;
 import dev.steppe.agent.routes.ApiOptions;
 import dev.steppe.agent.routes.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
@@ -12,15 +13,9 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.client.consul.AgentRegistrar;
 import dev.steppe.model.job.StrategyFields;
 import dev.steppe.server.ServerWorld;
-import dev.steppe.transport.tls.TlsConfig;
-import dev.steppe.transport.tls.TlsCredentials;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
+import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /** A server, a client, or both, behind the HTTP API. Started and closed by one thread. */
@@ -30,7 +25,7 @@ public final class AgentProcess implements AutoCloseable {
     private @Nullable ApiServer api;
     private @Nullable AuditLog audit;
     private @Nullable AgentRegistrar inConsul;
-    private final List<TlsCredentials> credentials = new ArrayList<>();
+    private CertificateWatch certificates = CertificateWatch.NONE;
     private @Nullable AgentConfig config;
     private String address = "";
 
@@ -50,9 +45,10 @@ public final class AgentProcess implements AutoCloseable {
 
     private void open(AgentConfig started, ServerWorld world) throws OperatingFault {
         config = started;
+        AgentCertificates shared = preflight(started, world.wallClock());
+        certificates = shared.watch();
         AgentDirectory.prepare(started.directory(), started.directory().resolve("server"));
         audit = started.audit() == null ? null : AuditLog.open(started.audit(), world.wallClock()::time);
-        TlsCredentials shared = credentials(started.tls(), world);
         ServerWorld.AclEnforcement acls = switch (started.acl().mode()) {
             case ON -> ServerWorld.AclEnforcement.ALWAYS;
             case OFF -> ServerWorld.AclEnforcement.NEVER;
@@ -62,11 +58,7 @@ public final class AgentProcess implements AutoCloseable {
                 started.server() == null ? null : ServerRole.open(started, started.server(), shared, world.with(acls));
         server = ownServer;
         AgentConfig.Client clientConfig = started.client();
-        ClientRole ownClient = null;
-        if (clientConfig != null) {
-            TlsCredentials own = credentials(clientConfig.tls(), world);
-            ownClient = ClientRole.open(started, clientConfig, own == null ? shared : own, world);
-        }
+        ClientRole ownClient = clientConfig == null ? null : ClientRole.open(started, clientConfig, shared, world);
         client = ownClient;
         List<MachineClient> machines = ownClient == null ? List.of() : List.of(ownClient.machine());
         RegionAccess access = ownServer != null
@@ -74,8 +66,8 @@ public final class AgentProcess implements AutoCloseable {
                 : Objects.requireNonNull(ownClient).access(started);
         AgentConfig.Server own = started.server();
         ApiOptions options = new ApiOptions(
-                started.tls(),
-                CertificateWatch.of(certificates(started), world.wallClock()::time),
+                shared.ofAgent(),
+                certificates,
                 started.limits().httpMax(),
                 started.limits().httpPerAddressMax(),
                 started.acl(),
@@ -100,46 +92,37 @@ public final class AgentProcess implements AutoCloseable {
         }
     }
 
-    /** Files whose certificates end one day. */
-    private static List<Path> certificates(AgentConfig config) {
-        Set<Path> files = new LinkedHashSet<>();
-        TlsConfig.Pem ofClient =
-                config.client() == null ? null : config.client().tls();
-        for (TlsConfig.Pem pem : Arrays.asList(config.tls(), ofClient)) {
-            if (pem != null) {
-                files.add(pem.authorities());
-                files.add(pem.chain());
-            }
-        }
-        return List.copyOf(files);
+    /** Fails as a start with {@code config} would, as far as that can be known without a change; returns warnings. */
+    public static List<String> validate(AgentConfig config, EpochClock wallClock) throws OperatingFault {
+        return preflight(config, wallClock).watch().problems().stream()
+                .map(Problem::message)
+                .toList();
     }
 
-    private @Nullable TlsCredentials credentials(TlsConfig.@Nullable Pem files, ServerWorld world)
-            throws OperatingFault {
-        if (files == null) {
-            return null;
-        }
-        TlsCredentials opened = TlsCredentials.open(files, world.wallClock());
-        credentials.add(opened);
-        return opened;
+    /** The first part of every start, which changes nothing. */
+    private static AgentCertificates preflight(AgentConfig config, EpochClock wallClock) throws OperatingFault {
+        return AgentCertificates.open(config, wallClock);
     }
 
     /**
-     * Reads the certificates again. Connections and tasks go on; new connections use the new certificates. What cannot
-     * be read stays as it was, and the fault names it.
+     * Reads the certificates again, for links, the API and the forwarder. Tasks and open requests go on. What cannot be
+     * read stays as it was, and the fault names it.
      */
     public void renewCertificates() throws OperatingFault {
-        for (TlsCredentials identity : credentials) {
-            identity.reload();
-        }
-        if (api != null) {
-            api.renewCertificates();
-        }
+        certificates.reload(certificates.revocations());
     }
 
-    /** Whether {@code fresh} differs in more than the log level, which is all that can change while the agent runs. */
+    /** The same with the {@code tls.crl_file} of {@code fresh}. */
+    public void renewCertificates(AgentConfig fresh) throws OperatingFault {
+        certificates.reload(
+                fresh.tls() == null ? certificates.revocations() : fresh.tls().revocations());
+    }
+
+    /**
+     * Whether {@code fresh} differs in more than {@code log_level} and {@code tls.crl_file}, which a reload changes.
+     */
     public boolean needsRestart(AgentConfig fresh) {
-        return config != null && !fresh.with(config.logLevel()).equals(config);
+        return config != null && !fresh.withReloadableOf(config).equals(config);
     }
 
     /** The address of the API. */

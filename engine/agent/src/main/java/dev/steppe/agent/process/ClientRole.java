@@ -63,8 +63,9 @@ final class ClientRole implements AutoCloseable {
 
     /** Finds the tasks of an earlier client again, and begins to look for the servers. */
     static ClientRole open(
-            AgentConfig config, AgentConfig.Client own, @Nullable TlsCredentials credentials, ServerWorld world)
+            AgentConfig config, AgentConfig.Client own, AgentCertificates certificates, ServerWorld world)
             throws OperatingFault {
+        TlsCredentials credentials = certificates.ofClient();
         Path directory = config.directory().resolve("client");
         AgentDirectory.admitTasks(directory);
         TcpLoops loops = new TcpLoops("client", world.clock(), world.entropy().get(), world.haltSwitch());
@@ -84,7 +85,7 @@ final class ClientRole implements AutoCloseable {
                     self,
                     credentials == null ? secured.withPlaintextLoopback() : secured,
                     credentials,
-                    new RefusalLog());
+                    new RefusalLog(certificates.watch()));
             KnownServers known = new KnownServers(directory.resolve("servers"));
             GatewayClient servers = GatewayClient.of(
                     "client", known.with(own.servers()), transport, world.clock(), TIMEOUT_MS, known::keep);

@@ -1,6 +1,7 @@
 package dev.steppe.agent.process;
 
 import dev.steppe.agent.log.Repetition;
+import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.transport.LinkAudit;
 
 /**
@@ -8,6 +9,12 @@ import dev.steppe.transport.LinkAudit;
  */
 final class RefusalLog implements LinkAudit {
     private final Repetition floods = new Repetition(System::nanoTime);
+    private final CertificateWatch certificates;
+
+    /** Also tells {@code certificates} of the peers that fail for TLS. */
+    RefusalLog(CertificateWatch certificates) {
+        this.certificates = certificates;
+    }
 
     @Override
     public void onRefusal(Refusal refusal) {
@@ -21,6 +28,9 @@ final class RefusalLog implements LinkAudit {
                                 refusal.line());
             }
             return;
+        }
+        if (refusal.cause() == Cause.TLS || refusal.cause() == Cause.CERTIFICATE || refusal.cause() == Cause.NAME) {
+            certificates.onLinkFailure(refusal.address(), refusal.sentence());
         }
         System.getLogger("dev.steppe").log(System.Logger.Level.WARNING, refusal.line());
     }

@@ -35,10 +35,10 @@ final class ServerRole implements AutoCloseable {
     private final RegionServer server;
     private final ViewRelay views;
 
-    private ServerRole(
-            AgentConfig config, AgentConfig.Server own, @Nullable TlsCredentials credentials, ServerWorld world)
+    private ServerRole(AgentConfig config, AgentConfig.Server own, AgentCertificates certificates, ServerWorld world)
             throws OperatingFault {
         this.config = config;
+        TlsCredentials credentials = certificates.ofAgent();
         views = new ViewRelay(config.region(), own.events(), own.listsOnlyPassing(), world.wallClock()::time);
         raftLoops = new TcpLoops("raft", world.clock(), world.entropy().get(), world.haltSwitch());
         requestLoops = new TcpLoops("requests", world.clock(), world.entropy().get(), world.haltSwitch());
@@ -49,7 +49,7 @@ final class ServerRole implements AutoCloseable {
         try {
             clusterId = choice.choose(peers);
             ServerWorld.Network network = new ServerWorld.Network(
-                            raftLoops, requestLoops, credentials, new RefusalLog())
+                            raftLoops, requestLoops, credentials, new RefusalLog(certificates.watch()))
                     .withLinks(config.limits().linksMax(), config.limits().linksPerAddressMax())
                     .withExclusiveRaftLoop();
             server = RegionServer.open(
@@ -81,9 +81,9 @@ final class ServerRole implements AutoCloseable {
 
     /** Recovers the server; blocks meanwhile. */
     static ServerRole open(
-            AgentConfig config, AgentConfig.Server own, @Nullable TlsCredentials credentials, ServerWorld world)
+            AgentConfig config, AgentConfig.Server own, AgentCertificates certificates, ServerWorld world)
             throws OperatingFault {
-        return new ServerRole(config, own, credentials, world);
+        return new ServerRole(config, own, certificates, world);
     }
 
     private static ServerConfig serverOf(

@@ -7,7 +7,7 @@ import dev.steppe.agent.config.UiConfig;
 import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.agent.tls.ClientCertificates;
 import dev.steppe.model.job.StrategyFields;
-import dev.steppe.transport.tls.TlsConfig;
+import dev.steppe.transport.tls.TlsCredentials;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param strategyDefaults those of this server's rollout watcher, so that a plan shows what would be stored
  */
 public record ApiOptions(
-        TlsConfig.@Nullable Pem tls,
+        @Nullable TlsCredentials tls,
         CertificateWatch certificates,
         int connectionsMax,
         int connectionsPerAddressMax,

@@ -118,7 +118,9 @@ public final class ApiServer implements AutoCloseable {
 
     /** The same with limits, TLS, ACLs and their settings. */
     public ApiServer(List<RegionAccess> accesses, LongSupplier wallClock, ApiOptions options) {
-        tls = options.tls() == null ? null : new HttpTls(options.tls(), options.clientCertificates());
+        tls = options.tls() == null
+                ? null
+                : new HttpTls(options.tls(), options.clientCertificates(), options.certificates()::onRequestFailure);
         certificateCheck = new ClientCertificateCheck(options.clientCertificates());
         certificates = options.certificates();
         if (!certificates.terms().isEmpty()) {
@@ -204,18 +206,6 @@ public final class ApiServer implements AutoCloseable {
     private void warn() {
         for (Problem problem : health.dueForLog(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()))) {
             System.getLogger("dev.steppe").log(System.Logger.Level.WARNING, "{0}", problem.message());
-        }
-    }
-
-    /** Reads the certificates again, for new connections; open ones go on. */
-    public void renewCertificates() throws OperatingFault {
-        if (tls != null) {
-            certificates.read();
-            forwarder.renewCertificates();
-            for (VertxHttpServer server : servers.values()) {
-                server.renew(tls);
-            }
-            feeds.execute(this::warn);
         }
     }
 

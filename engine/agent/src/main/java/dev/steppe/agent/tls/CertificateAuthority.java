@@ -1,193 +1,318 @@
 package dev.steppe.agent.tls;
 
 import dev.steppe.base.OperatingFault;
-import dev.steppe.der.Der;
-import io.netty.util.NetUtil;
-import java.io.ByteArrayInputStream;
+import dev.steppe.transport.PeerName;
+import dev.steppe.transport.tls.CertificateCheck;
+import dev.steppe.transport.tls.CertifiedKey;
+import dev.steppe.transport.tls.PemFile;
 import java.io.IOException;
-import java.io.InputStream;
-import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.KeyPair;
-import java.security.KeyPairGenerator;
-import java.security.MessageDigest;
-import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.SecureRandom;
-import java.security.Signature;
-import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
-import java.security.spec.ECGenParameterSpec;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
-import javax.security.auth.x500.X500Principal;
+import java.util.stream.Stream;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.GeneralName;
 
 /**
- * Signs the certificates of a cluster. Its own files are {@code ca.pem} and {@code ca-key.pem}; a holder {@code NAME}
- * gets {@code NAME.pem} and {@code NAME-key.pem}. Only the owner can read the keys. Owned by one thread.
+ * The directory in which the certificates of a cluster are issued. Owned by one thread.
+ *
+ * <ul>
+ *   <li>{@code ca.pem} has the trusted authorities, and {@code ca-key.pem} the key of the one that issues. While that
+ *       replaces another, {@code ca-old-key.pem} has the key of the other, which can still revoke.
+ *   <li>{@code crl.pem} has a revocation list of each authority.
+ *   <li>A holder has {@code NAME.pem} and {@code NAME-key.pem}. Its earlier certificates stay in
+ *       {@code replaced/NAME.pem} until they expire, so that they can be revoked.
+ * </ul>
  */
 public final class CertificateAuthority {
-    private static final String NAME = "ca";
-    private static final String SUBJECT = "CN=steppe authority";
-    private static final int AUTHORITY_DAYS = 3_650;
-    private static final Duration CLOCK_DIFFERENCE = Duration.ofMinutes(5);
-    private static final int SERIAL_BITS = 127;
-    private static final int KEY_ID_BYTES = 20;
+    /** The validity of a new authority, unless another is given. */
+    public static final Duration DEFAULT_VALIDITY = Duration.ofDays(3_650);
+
+    private static final String PEM = ".pem";
+    private static final String KEY = "-key.pem";
 
     private final Path directory;
-    private final PublicKey publicKey;
-    private final PrivateKey privateKey;
+    private AuthorityKey issuer;
 
-    private CertificateAuthority(Path directory, PublicKey publicKey, PrivateKey privateKey) {
+    private CertificateAuthority(Path directory, AuthorityKey issuer) {
         this.directory = directory;
-        this.publicKey = publicKey;
-        this.privateKey = privateKey;
+        this.issuer = issuer;
     }
 
     /**
      * Names of a holder.
      *
-     * @param uri its name in the cluster; empty for one that is no member
-     * @param hosts names and addresses under which it is reached
+     * @param uri its name in the cluster; empty for an operator, whose certificate is not valid for a server
+     * @param hosts names and addresses under which it is reached, and further URIs
      */
     public record Names(String uri, List<String> hosts) {
         /** Takes an ordered copy. */
         public Names {
-            hosts = List.copyOf(hosts);
+            hosts = hosts.stream().distinct().toList();
         }
     }
 
     /** The authority in {@code directory}; the first call makes it. */
     public static CertificateAuthority in(Path directory) throws OperatingFault, IOException {
-        Path file = directory.resolve(NAME + ".pem");
-        try {
-            if (!Files.exists(file)) {
-                KeyPair keys = newKeys();
-                CertificateAuthority created = new CertificateAuthority(
-                        Files.createDirectories(directory), keys.getPublic(), keys.getPrivate());
-                created.write(NAME, keys, created.signed(SUBJECT, keys.getPublic(), AUTHORITY_DAYS, List.of()));
-                return created;
-            }
-            try (InputStream in = Files.newInputStream(file)) {
-                PublicKey known = CertificateFactory.getInstance("X.509")
-                        .generateCertificate(in)
-                        .getPublicKey();
-                return new CertificateAuthority(directory, known, readKey(directory.resolve(NAME + "-key.pem")));
-            }
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new OperatingFault("the authority in " + directory + " cannot be used: " + e.getMessage(), e);
+        if (Files.exists(directory.resolve("ca" + PEM)) || Files.exists(directory.resolve("ca" + KEY))) {
+            return open(directory);
         }
+        CertificateAuthority created = new CertificateAuthority(directory, AuthorityKey.create(DEFAULT_VALIDITY));
+        PemOutput.write(created.keyFile("ca"), created.issuer.own().key());
+        PemOutput.write(created.bundleFile(), created.issuer.own().chain());
+        return created;
+    }
+
+    /** The authority in {@code directory}, which may be a company's own; fails if there is none. */
+    public static CertificateAuthority open(Path directory) throws OperatingFault {
+        try {
+            return new CertificateAuthority(
+                    directory, AuthorityKey.read(directory.resolve("ca" + PEM), directory.resolve("ca" + KEY)));
+        } catch (OperatingFault fault) {
+            throw new OperatingFault("the authority in " + directory + " cannot be used: " + fault.getMessage(), fault);
+        }
+    }
+
+    /** The file of the trusted authorities. */
+    public Path bundleFile() {
+        return file("ca");
+    }
+
+    /** The file of the revocation lists. */
+    public Path listFile() {
+        return file("crl");
+    }
+
+    /** The file with the certificate of the holder {@code name}. */
+    public Path file(String name) {
+        return directory.resolve(name + PEM);
+    }
+
+    private Path keyFile(String name) {
+        return directory.resolve(name + KEY);
+    }
+
+    private Path replacedFile(String name) {
+        return directory.resolve("replaced").resolve(name + PEM);
     }
 
     /** Whether the holder {@code name} has a certificate already. */
     public boolean has(String name) {
-        return Files.exists(directory.resolve(name + ".pem"));
+        return Files.exists(file(name));
     }
 
-    /** Makes a key and a certificate for the holder {@code name}. */
-    public void issue(String name, Names names, int days) throws OperatingFault, IOException {
+    /** The holders that have a certificate here, sorted. Their keys may have been moved to their machines. */
+    public List<String> holders() throws OperatingFault, IOException {
+        List<String> holders = new ArrayList<>();
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.sorted().toList()) {
+                String name = String.valueOf(file.getFileName());
+                if (name.endsWith(PEM) && !name.endsWith(KEY) && Files.isRegularFile(file)) {
+                    PemFile content = PemFile.read(file);
+                    if (content.hasCertificates()
+                            && content.certificates().stream().anyMatch(CertificateAuthority::isOfHolder)) {
+                        holders.add(name.substring(0, name.length() - PEM.length()));
+                    }
+                }
+            }
+        }
+        return holders;
+    }
+
+    private static boolean isOfHolder(X509Certificate certificate) {
+        return certificate.getBasicConstraints() < 0;
+    }
+
+    /** The certificate in {@code file} that is not an authority's. */
+    public static X509Certificate certificateIn(Path file) throws OperatingFault {
+        return PemFile.read(file).certificates().stream()
+                .filter(CertificateAuthority::isOfHolder)
+                .findFirst()
+                .orElseThrow(() -> new OperatingFault(file + " has only authorities: name an agent or an operator"));
+    }
+
+    /** The names in the certificate of the holder {@code name}. */
+    public Names names(String name) throws OperatingFault {
+        String uri = "";
+        List<String> hosts = new ArrayList<>();
         try {
-            KeyPair keys = newKeys();
-            List<byte[]> alternatives = new ArrayList<>();
-            if (!names.uri().isEmpty()) {
-                alternatives.add(Der.value(0x86, names.uri().getBytes(StandardCharsets.US_ASCII)));
+            Collection<List<?>> alternatives = certificateIn(file(name)).getSubjectAlternativeNames();
+            for (List<?> alternative : alternatives == null ? List.<List<?>>of() : alternatives) {
+                String value = String.valueOf(alternative.get(1));
+                if (PeerName.parse(value).isPresent()) {
+                    uri = value;
+                } else if (List.of(GeneralName.dNSName, GeneralName.iPAddress, GeneralName.uniformResourceIdentifier)
+                        .contains((Integer) alternative.get(0))) {
+                    hosts.add(value);
+                }
             }
-            for (String host : names.hosts()) {
-                byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
-                alternatives.add(
-                        address == null
-                                ? Der.value(0x82, host.getBytes(StandardCharsets.US_ASCII))
-                                : Der.value(0x87, address));
+        } catch (CertificateParsingException e) {
+            throw new OperatingFault("the names in " + file(name) + " cannot be read: " + e.getMessage(), e);
+        }
+        return new Names(uri, hosts);
+    }
+
+    /** Makes a key and a certificate for the holder {@code name}, which replace those that it has. */
+    public void issue(String name, Names names, int days) throws OperatingFault, IOException {
+        issue(name, names, Duration.ofDays(days));
+    }
+
+    /** The same for any validity. */
+    public void issue(String name, Names names, Duration validity) throws OperatingFault, IOException {
+        X509Certificate former = has(name) ? certificateIn(file(name)) : null;
+        X500Name subject = former == null ? AuthorityKey.named(name) : AuthorityKey.subjectOf(former);
+        CertifiedKey issued = issuer.issue(subject, names, validity);
+        if (former != null) {
+            List<X509Certificate> replaced = new ArrayList<>(replaced(name));
+            replaced.add(former);
+            PemOutput.write(replacedFile(name), replaced);
+        }
+        PemOutput.write(keyFile(name), issued.key());
+        PemOutput.write(file(name), issued.chain());
+    }
+
+    /** The earlier certificates of the holder {@code name} that have not expired, and whose authority is trusted. */
+    public List<X509Certificate> replaced(String name) throws OperatingFault {
+        if (!Files.exists(replacedFile(name))) {
+            return List.of();
+        }
+        List<X509Certificate> bundle = bundle();
+        return PemFile.read(replacedFile(name)).certificates().stream()
+                .filter(certificate -> !hasExpired(certificate))
+                .filter(certificate ->
+                        bundle.stream().anyMatch(authority -> CertifiedKey.isIssuer(authority, certificate)))
+                .toList();
+    }
+
+    private static boolean hasExpired(X509Certificate certificate) {
+        return certificate.getNotAfter().toInstant().isBefore(Instant.now());
+    }
+
+    /** Whether a revocation list names the present certificate of the holder {@code name}. */
+    public boolean isRevoked(String name) throws OperatingFault {
+        X509Certificate certificate = certificateIn(file(name));
+        return lists().stream().anyMatch(list -> list.isRevoked(certificate));
+    }
+
+    /** Adds an empty list of the issuing authority if it has none and may sign one; whether it did. */
+    public boolean prepareList() throws OperatingFault, IOException {
+        List<X509CRL> lists = new ArrayList<>(lists());
+        if (!issuer.signsLists() || !listsOf(issuer, lists).isEmpty()) {
+            return false;
+        }
+        lists.add(issuer.list(List.of(), List.of()));
+        PemOutput.write(listFile(), lists);
+        return true;
+    }
+
+    /** Adds all {@code certificates} to the lists of their authorities, or fails and adds none. */
+    public void revoke(List<X509Certificate> certificates) throws OperatingFault, IOException {
+        List<AuthorityKey> authorities = new ArrayList<>(List.of(issuer));
+        if (Files.exists(keyFile("ca-old"))) {
+            authorities.add(AuthorityKey.read(bundleFile(), keyFile("ca-old")));
+        }
+        List<X509CRL> lists = new ArrayList<>(lists());
+        List<X509Certificate> left = new ArrayList<>(certificates);
+        for (AuthorityKey authority : authorities) {
+            List<X509CRL> earlier = listsOf(authority, lists);
+            List<X509Certificate> own = left.stream()
+                    .filter(certificate -> CertifiedKey.isIssuer(authority.certificate(), certificate))
+                    .toList();
+            if (!own.isEmpty() && authority.signsLists()) {
+                left.removeAll(own);
+                lists.removeAll(earlier);
+                lists.add(authority.list(
+                        earlier,
+                        own.stream()
+                                .distinct()
+                                .filter(certificate -> earlier.stream().noneMatch(list -> list.isRevoked(certificate)))
+                                .toList()));
             }
-            write(name, keys, signed("CN=" + name, keys.getPublic(), days, alternatives));
-        } catch (GeneralSecurityException e) {
-            throw new OperatingFault("the certificate of " + name + " cannot be made: " + e.getMessage(), e);
         }
-    }
-
-    private static KeyPair newKeys() throws GeneralSecurityException {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-        generator.initialize(new ECGenParameterSpec("secp256r1"));
-        return generator.generateKeyPair();
-    }
-
-    private static PrivateKey readKey(Path file) throws IOException, GeneralSecurityException {
-        StringBuilder body = new StringBuilder();
-        Files.readAllLines(file).stream()
-                .filter(line -> !line.startsWith("-----"))
-                .forEach(body::append);
-        byte[] encoded = Base64.getDecoder().decode(body.toString().strip());
-        return KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(encoded));
-    }
-
-    /** A certificate of this authority; its own one if {@code alternatives} is empty. */
-    private byte[] signed(String subject, PublicKey holder, int days, List<byte[]> alternatives)
-            throws GeneralSecurityException {
-        boolean isOwn = alternatives.isEmpty();
-        List<byte[]> extensions = new ArrayList<>();
-        extensions.add(extension(
-                "2.5.29.19", true, isOwn ? Der.sequence(Der.value(Der.BOOLEAN, new byte[] {-1})) : Der.sequence()));
-        byte[] keyUsage = isOwn ? new byte[] {1, 6} : new byte[] {7, (byte) 0x80};
-        extensions.add(extension("2.5.29.15", true, Der.value(Der.BITS, keyUsage)));
-        // Strict verifiers insist on the identifiers of both keys.
-        extensions.add(extension("2.5.29.14", false, Der.value(Der.BYTES, keyId(holder))));
-        extensions.add(extension("2.5.29.35", false, Der.sequence(Der.value(0x80, keyId(publicKey)))));
-        if (!isOwn) {
-            byte[] bothEnds = Der.sequence(Der.objectId("1.3.6.1.5.5.7.3.1"), Der.objectId("1.3.6.1.5.5.7.3.2"));
-            extensions.add(extension("2.5.29.37", false, bothEnds));
-            extensions.add(extension("2.5.29.17", false, Der.sequence(alternatives.toArray(byte[][]::new))));
+        if (!left.isEmpty()) {
+            throw new OperatingFault("the certificate of " + left.get(0).getSubjectX500Principal() + " is from "
+                    + left.get(0).getIssuerX500Principal() + ", for which no key in " + directory
+                    + " may sign a revocation list (key usage cRLSign): revoke it at that authority");
         }
-        byte[] algorithm = Der.sequence(Der.objectId("1.2.840.10045.4.3.2"));
-        Instant now = Instant.now();
-        byte[] body = Der.sequence(
-                Der.value(0xA0, Der.value(Der.INTEGER, new byte[] {2})),
-                Der.value(Der.INTEGER, new BigInteger(SERIAL_BITS, new SecureRandom()).toByteArray()),
-                algorithm,
-                new X500Principal(SUBJECT).getEncoded(),
-                Der.sequence(Der.time(now.minus(CLOCK_DIFFERENCE)), Der.time(now.plus(Duration.ofDays(days)))),
-                new X500Principal(subject).getEncoded(),
-                holder.getEncoded(),
-                Der.value(0xA3, Der.sequence(extensions.toArray(byte[][]::new))));
-        Signature signature = Signature.getInstance("SHA256withECDSA");
-        signature.initSign(privateKey);
-        signature.update(body);
-        return Der.sequence(body, algorithm, Der.value(Der.BITS, Der.joined(new byte[1], signature.sign())));
+        PemOutput.write(listFile(), lists);
     }
 
-    private static byte[] extension(String id, boolean isCritical, byte[] content) {
-        byte[] critical = isCritical ? Der.value(Der.BOOLEAN, new byte[] {-1}) : new byte[0];
-        return Der.sequence(Der.objectId(id), critical, Der.value(Der.BYTES, content));
+    /** Makes a new authority, which issues from now on. The former authorities stay trusted. */
+    public void addAuthority(Duration validity) throws OperatingFault, IOException {
+        addAuthority(AuthorityKey.create(validity));
     }
 
-    private static byte[] keyId(PublicKey key) throws GeneralSecurityException {
-        return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(key.getEncoded()), KEY_ID_BYTES);
+    /** The same with an authority that exists. */
+    public void addAuthority(Path certificateFile, Path keyFile) throws OperatingFault, IOException {
+        addAuthority(AuthorityKey.read(certificateFile, keyFile));
     }
 
-    /** Writes the certificate last: where it is, the key is, too. */
-    private void write(String name, KeyPair keys, byte[] encoded) throws IOException, GeneralSecurityException {
-        X509Certificate certificate = (X509Certificate)
-                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded));
-        certificate.verify(publicKey);
-        Path key = directory.resolve(name + "-key.pem");
-        Files.deleteIfExists(key);
-        Files.createFile(key, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(key, pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
-        Files.writeString(directory.resolve(name + ".pem"), pem("CERTIFICATE", encoded), StandardOpenOption.CREATE_NEW);
+    /** The key that issues is replaced last, so the directory is usable after every step. */
+    private void addAuthority(AuthorityKey next) throws OperatingFault, IOException {
+        if (Files.exists(keyFile("ca-old"))) {
+            throw new OperatingFault("the authority in " + directory + " is being replaced already: finish with steppe"
+                    + " tls renew, and steppe tls authority retire");
+        }
+        PemOutput.write(
+                bundleFile(),
+                Stream.concat(next.own().chain().stream(), bundle().stream())
+                        .distinct()
+                        .toList());
+        PemOutput.write(keyFile("ca-old"), issuer.own().key());
+        PemOutput.write(keyFile("ca"), next.own().key());
+        issuer = next;
+        boolean unused = prepareList();
     }
 
-    private static String pem(String kind, byte[] encoded) {
-        String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(encoded);
-        return "-----BEGIN " + kind + "-----\n" + body + "\n-----END " + kind + "-----\n";
+    /** Ends the trust in all authorities but the issuing one and its issuers; fails while a holder needs another. */
+    public void retireOthers() throws OperatingFault, IOException {
+        List<X509Certificate> kept = issuer.own().chain();
+        if (kept.containsAll(bundle()) && !Files.exists(keyFile("ca-old"))) {
+            throw new OperatingFault(bundleFile() + " has no former authority: begin with steppe tls authority add");
+        }
+        List<String> behind = new ArrayList<>();
+        for (String name : holders()) {
+            X509Certificate certificate = certificateIn(file(name));
+            if (!CertifiedKey.isIssuer(issuer.certificate(), certificate)
+                    && !hasExpired(certificate)
+                    && !isRevoked(name)) {
+                behind.add(name);
+            }
+        }
+        if (!behind.isEmpty()) {
+            throw new OperatingFault(String.join(", ", behind) + " would be locked out, as their certificates are from"
+                    + " a former authority: run steppe tls renew and install the files, or revoke them");
+        }
+        if (Files.exists(listFile())) {
+            PemOutput.write(
+                    listFile(),
+                    lists().stream()
+                            .filter(list ->
+                                    kept.stream().anyMatch(authority -> CertificateCheck.isSignedBy(list, authority)))
+                            .toList());
+        }
+        PemOutput.write(bundleFile(), kept);
+        Files.deleteIfExists(keyFile("ca-old"));
+    }
+
+    private List<X509Certificate> bundle() throws OperatingFault {
+        return PemFile.read(bundleFile()).certificates();
+    }
+
+    private List<X509CRL> lists() throws OperatingFault {
+        return Files.exists(listFile()) ? PemFile.read(listFile()).revocationLists() : List.of();
+    }
+
+    private static List<X509CRL> listsOf(AuthorityKey authority, List<X509CRL> lists) {
+        return lists.stream()
+                .filter(list -> CertificateCheck.isSignedBy(list, authority.certificate()))
+                .toList();
     }
 }

@@ -15,6 +15,7 @@ import dev.steppe.agent.tls.CertificateAuthority;
 import dev.steppe.agent.tls.ClientCertificates;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.transport.tls.TlsConfig;
+import dev.steppe.transport.tls.TlsCredentials;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -416,11 +417,14 @@ final class ForwarderTest {
         CertificateAuthority.in(directory)
                 .issue(name, new CertificateAuthority.Names("sched://steppe/" + holder, List.of()), 1);
         return new HttpTls(
-                new TlsConfig.Pem(
-                        directory.resolve("ca.pem"),
-                        directory.resolve(name + ".pem"),
-                        directory.resolve(name + "-key.pem")),
-                ClientCertificates.OPTIONAL);
+                TlsCredentials.open(
+                        new TlsConfig.Pem(
+                                directory.resolve("ca.pem"),
+                                directory.resolve(name + ".pem"),
+                                directory.resolve(name + "-key.pem")),
+                        System::currentTimeMillis),
+                ClientCertificates.OPTIONAL,
+                (address, reason) -> {});
     }
 
     @Test
