@@ -89,7 +89,7 @@ public final class OperatorClient {
         }
     }
 
-    HttpResponse<String> send(String method, String path, String body) throws IOException, InterruptedException {
+    public HttpResponse<String> send(String method, String path, String body) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(address + path))
                 .header("X-Nomad-Token", secret)
                 .method(method, BodyPublishers.ofString(body))

@@ -16,6 +16,7 @@ public final class OpenConnections {
     private final AtomicInteger refusedCount = new AtomicInteger();
     private final Map<String, Integer> byAddress = new ConcurrentHashMap<>(); // look-up only
     private final HttpMeter meter = new HttpMeter();
+    private final RequestDrain drain = new RequestDrain();
     private final Repetition refusals = new Repetition(System::nanoTime);
 
     public OpenConnections(int most, int perAddressMost) {
@@ -31,6 +32,11 @@ public final class OpenConnections {
     /** Measures the requests on all connections. */
     public HttpMeter meter() {
         return meter;
+    }
+
+    /** Ends the requests on all connections in order. */
+    public RequestDrain drain() {
+        return drain;
     }
 
     /** What becomes of a connection. */

@@ -188,6 +188,10 @@ public final class VertxHttpServer implements HttpServer {
             Handler handler) {
         Set<HttpConnection> refused = ConcurrentHashMap.newKeySet(); // look-up only
         server.requestHandler(request -> {
+            if (!connections.drain().admits(request)) {
+                request.connection().close();
+                return;
+            }
             VertxExchange exchange =
                     new VertxExchange(request, loops.getOrCreateContext(), binding.responses(), connections.meter());
             if (refused.contains(request.connection())) {

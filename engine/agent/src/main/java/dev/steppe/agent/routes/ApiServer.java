@@ -268,9 +268,10 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
-    /** Ends every connection, blocking query and thread. */
+    /** Finishes the writes that have begun, and ends every connection, blocking query and thread. */
     @Override
     public void close() {
+        connections.drain().await();
         servers.values().forEach(HttpServer::close);
         VertxHttpServer.close(loops);
         identities.close();

@@ -16,6 +16,7 @@ import dev.steppe.agent.tls.ClientCertificates;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.transport.tls.TlsConfig;
 import dev.steppe.transport.tls.TlsCredentials;
+import dev.steppe.waiting.Eventually;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -68,13 +70,14 @@ final class ForwarderTest {
     private final class Agent {
         private final BlockingQueue<Received> requests = new LinkedBlockingQueue<>();
         private final Semaphore probes = new Semaphore(0);
+        private final OpenConnections connections = new OpenConnections(500, 500);
         private final VertxHttpServer server;
         private final String address;
         private volatile CompletableFuture<Readiness> readiness = new CompletableFuture<>();
 
         Agent(@Nullable HttpTls tls) throws OperatingFault {
             VertxHttpServer.Binding binding = new VertxHttpServer.Binding("127.0.0.1", 0, 1 << 20);
-            server = VertxHttpServer.listen(loops, binding, tls, new OpenConnections(500, 500), this::handle);
+            server = VertxHttpServer.listen(loops, binding, tls, connections, this::handle);
             address = "127.0.0.1:" + server.port();
         }
 
@@ -156,6 +159,36 @@ final class ForwarderTest {
         assertTrue(received.request().isForwarded());
         received.respond("done");
         assertEquals("200 done", response.get());
+    }
+
+    @Test
+    void aServerThatStopsFinishesItsWriteAndLeavesLaterWritesToAnother() throws Exception {
+        Terms once = new Terms(0, Effect.UNREPEATABLE);
+        Agent stopping = agent().become(CURRENT);
+        CompletableFuture<String> begun = forward(region("west", stopping), once);
+        Received received = stopping.take();
+        CompletableFuture<Void> stopped = CompletableFuture.runAsync(() -> {
+            stopping.connections.drain().await();
+            stopping.server.close();
+        });
+        Eventually.value(
+                () -> {
+                    CompletableFuture<String> later = forward(region("west", stopping), once);
+                    while (!later.isDone()) {
+                        Optional.ofNullable(stopping.requests.poll()).ifPresent(early -> early.respond("early"));
+                    }
+                    return later.get();
+                },
+                outcome -> outcome.startsWith("502 region west cannot be reached"));
+
+        Agent other = agent().become(CURRENT);
+        CompletableFuture<String> moved = forward(region("west", stopping, other), once);
+        other.take().respond("moved");
+        received.respond("finished");
+
+        assertEquals("200 moved", moved.get());
+        assertEquals("200 finished", begun.get());
+        stopped.get();
     }
 
     @Test
