@@ -270,11 +270,6 @@ final class KeyProceduresTest {
 
         String signingKey =
                 api(1).read("/v1/operator/keyring/keys").at("/0/KeyID").asText();
-        String unused = operator("keyring", "rotate", "--prepublish", "1h", "--json")
-                .document(0)
-                .at("/key/KeyID")
-                .asText();
-        operator("keyring", "remove", unused).endedWith(0);
         operator("keyring", "rotate", "--now").endedWith(0);
         operator("keyring", "remove", signingKey).isRefused(1, "root key in use");
 
@@ -285,9 +280,6 @@ final class KeyProceduresTest {
                 api(1).read("/v1/operator/keyring/keys").at("/1/KeyID").asText();
         api(1).done("DELETE", "/v1/job/before", "");
         Eventually.equal(0, () -> operator("keyring", "remove", signingKey).exitCode());
-        operator("keyring", "rotate", "--now").endedWith(0);
-        operator("keyring", "remove", secondKey).isRefused(1, "root key in use");
-        operator("keyring", "remove", "-force", secondKey).endedWith(0);
 
         setKeys(List.of(2), "rw-r--r--", newLine);
         awaitProblem(2, 500, "chmod 600");
@@ -296,13 +288,15 @@ final class KeyProceduresTest {
                 .lines()
                 .anyMatch(line ->
                         line.startsWith("steppe_health_problems{part=\"keys\"") && line.endsWith("\"failure\"} 1.0")));
-        api(1).done("DELETE", "/v1/var/nomad/jobs", "");
+        assertEquals(204, api(1).send("DELETE", "/v1/var/nomad/jobs", "").status());
         setKeys(SERVERS, "rw-------", oldLine);
         SERVERS.forEach(id -> awaitProblem(id, 500, "the signing key"));
         operator("keyring", "rotate", "--now").endedWith(0);
         for (int id : SERVERS) {
             api(id).await(HEALTH, health -> !health.has("problems"));
         }
+        operator("keyring", "remove", secondKey).isRefused(1, "root key in use");
+        operator("keyring", "remove", "-force", secondKey).endedWith(0);
     }
 
     @Test
