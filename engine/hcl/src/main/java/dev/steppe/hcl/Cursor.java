@@ -45,6 +45,19 @@ final class Cursor {
         depth--;
     }
 
+    /** A state to which a parser returns after an attempt that has failed. */
+    record Mark(int offset, int depth, boolean spansLines) {}
+
+    Mark mark() {
+        return new Mark(at, depth, spansLines);
+    }
+
+    void reset(Mark mark) {
+        at = mark.offset();
+        depth = mark.depth();
+        spansLines = mark.spansLines();
+    }
+
     int offset() {
         return at;
     }

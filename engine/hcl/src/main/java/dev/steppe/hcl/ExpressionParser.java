@@ -33,9 +33,29 @@ final class ExpressionParser {
     private final Cursor cursor;
     private final TemplateParser templates;
 
-    ExpressionParser(Cursor cursor) {
+    /** Whether the forms of the first version of the language apply here, in which a text has no templates. */
+    private boolean isRelaxed;
+    /** Tells which templates of a configuration file are constant. */
+    private @Nullable Evaluator constants;
+
+    ExpressionParser(Cursor cursor, boolean isRelaxed) {
+        this.isRelaxed = isRelaxed;
         this.cursor = cursor;
         templates = new TemplateParser(cursor, this);
+    }
+
+    boolean isRelaxed() {
+        return isRelaxed;
+    }
+
+    /** The identifier that is next; in a configuration file with its dots. */
+    String name() {
+        int start = cursor.offset();
+        cursor.identifier();
+        while (isRelaxed && cursor.eats(".")) {
+            cursor.identifier();
+        }
+        return cursor.textFrom(start);
     }
 
     /** The expression that begins at the next character that is not blank. */
@@ -170,14 +190,11 @@ final class ExpressionParser {
     private Expression term() throws HclFault {
         Place place = cursor.place();
         char next = cursor.peek();
-        if (next == '"') {
-            return templates.quoted();
-        }
-        if (cursor.sees("<<")) {
-            return templates.heredoc();
+        if (next == '"' || cursor.sees("<<")) {
+            return isRelaxed ? relaxedText() : text();
         }
         if (next >= '0' && next <= '9') {
-            return new Literal(number(cursor.digits(), place), place);
+            return new Literal(isRelaxed ? numberAsWritten(place) : number(cursor.digits(), place), place);
         }
         if (cursor.seesIdentifier()) {
             return named(cursor.identifier(), place);
@@ -191,6 +208,40 @@ final class ExpressionParser {
         }
         String advice = "'‘’“”".indexOf(next) >= 0 && next != 0 ? "; write texts in straight double quotes" : "";
         throw cursor.fault("A value must stand here, not " + cursor.shown() + advice);
+    }
+
+    private Expression text() throws HclFault {
+        return cursor.peek() == '"' ? templates.quoted() : templates.heredoc();
+    }
+
+    /** A template of constants has its value. Any other text is taken as it is written. */
+    private Expression relaxedText() throws HclFault {
+        Cursor.Mark start = cursor.mark();
+        isRelaxed = false;
+        try {
+            Expression template = text();
+            if (!(template instanceof Literal)) {
+                constants = constants == null ? new Evaluator(Functions.withoutFiles()) : constants;
+                constants.evaluate(template, Scope.CONSTANT);
+            }
+            return template;
+        } catch (HclFault noTemplate) {
+            cursor.reset(start);
+        } finally {
+            isRelaxed = true;
+        }
+        return text();
+    }
+
+    /** A text if its digits would change, as those of the version 1.10 would. */
+    private HclValue numberAsWritten(Place place) throws HclFault {
+        int start = cursor.offset();
+        if (cursor.sees("0x")) {
+            return new HclValue.Text(cursor.identifier());
+        }
+        HclValue number = number(cursor.digits(), place);
+        String written = cursor.textFrom(start);
+        return written.equals(Conversion.text(number)) ? number : new HclValue.Text(written);
     }
 
     private HclValue number(String whole, Place place) throws HclFault {
@@ -254,11 +305,7 @@ final class ExpressionParser {
 
     private Expression list(Place place) throws HclFault {
         if (seesLoop()) {
-            Binding binding = binding(":");
-            Expression result = expression();
-            Loop loop = new Loop(Result.LIST, binding, null, result, condition(), false, place);
-            closes("]", place);
-            return loop;
+            return loop(Result.LIST, place);
         }
         List<Expression> items = new ArrayList<>();
         cursor.skip();
@@ -274,20 +321,31 @@ final class ExpressionParser {
         return new Items(List.copyOf(items), place);
     }
 
-    private Expression map(Place place) throws HclFault {
-        if (seesLoop()) {
-            Binding binding = binding(":");
-            Expression key = expression();
+    /** Only the second version of the language has loops, and their texts use the loop's names. */
+    private Loop loop(Result kind, Place place) throws HclFault {
+        boolean wasRelaxed = isRelaxed;
+        isRelaxed = false;
+        Binding binding = binding(":");
+        Expression key = null;
+        if (kind == Result.MAP) {
+            key = expression();
             cursor.skip();
             if (!cursor.eats("=>")) {
                 throw cursor.fault("A loop in braces needs a key, => and a value, not " + cursor.shown());
             }
-            Expression value = expression();
-            cursor.skip();
-            boolean isGrouped = cursor.eats("...");
-            Loop loop = new Loop(Result.MAP, binding, key, value, condition(), isGrouped, place);
-            closes("}", place);
-            return loop;
+        }
+        Expression value = expression();
+        cursor.skip();
+        boolean isGrouped = kind == Result.MAP && cursor.eats("...");
+        Loop loop = new Loop(kind, binding, key, value, condition(), isGrouped, place);
+        closes(kind == Result.MAP ? "}" : "]", place);
+        isRelaxed = wasRelaxed;
+        return loop;
+    }
+
+    private Expression map(Place place) throws HclFault {
+        if (seesLoop()) {
+            return loop(Result.MAP, place);
         }
         List<Field> fields = new ArrayList<>();
         cursor.skip();
@@ -304,10 +362,10 @@ final class ExpressionParser {
     private Field field() throws HclFault {
         Place place = cursor.place();
         int start = cursor.offset();
-        String name = cursor.seesIdentifier() ? cursor.identifier() : "";
+        String name = cursor.seesIdentifier() ? name() : "";
         cursor.skip();
         Expression key;
-        if (!name.isEmpty() && (cursor.sees("=") || cursor.sees(":"))) {
+        if (!name.isEmpty() && (cursor.sees("=") || cursor.sees(":") || seesBlock())) {
             key = new Literal(new HclValue.Text(name), place);
         } else {
             cursor.moveTo(start);
@@ -318,16 +376,47 @@ final class ExpressionParser {
             }
         }
         cursor.skip();
+        if (seesBlock()) {
+            Field block = new Field(key, blockAsMap());
+            cursor.skip();
+            cursor.eats(",");
+            return block;
+        }
         if (!cursor.eats("=") && !cursor.eats(":")) {
             throw cursor.fault("The key needs a = and a value behind it, not " + cursor.shown());
+        }
+        if (isRelaxed) {
+            cursor.skip();
         }
         cursor.spanLines(false);
         Expression value = expression();
         cursor.skip();
-        if (!cursor.eats(",") && !cursor.sees("}") && !cursor.sees("\n")) {
+        if (!cursor.eats(",") && !cursor.sees("}") && !cursor.sees("\n") && !isRelaxed) {
             throw cursor.fault("A comma, a new line or a } must stand here, not " + cursor.shown());
         }
         return new Field(key, value);
+    }
+
+    private boolean seesBlock() {
+        return isRelaxed && (cursor.sees("{") || cursor.sees("\""));
+    }
+
+    /** A block within a map; each label is the key of another map. */
+    private Expression blockAsMap() throws HclFault {
+        Place place = cursor.place();
+        cursor.enter();
+        Expression map;
+        if (cursor.sees("{")) {
+            map = term();
+        } else if (seesBlock()) {
+            Expression label = term();
+            cursor.skip();
+            map = new Fields(List.of(new Field(label, blockAsMap())), place);
+        } else {
+            throw cursor.fault("The key needs = and a value, or { and a block, not " + cursor.shown());
+        }
+        cursor.leave();
+        return map;
     }
 
     private boolean seesLoop() throws HclFault {

@@ -9,8 +9,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param attributes by name, in the order of the file
  * @param place of the block; of a file its first character
+ * @param overridden the attributes that a later one of the same name has replaced; only a configuration file has any
  */
-public record HclBody(Map<String, Attribute> attributes, List<Block> blocks, Place place) {
+public record HclBody(Map<String, Attribute> attributes, List<Block> blocks, Place place, List<Attribute> overridden) {
+    /** A body in which no name is set twice. */
+    public HclBody(Map<String, Attribute> attributes, List<Block> blocks, Place place) {
+        this(attributes, blocks, place, List.of());
+    }
+
     /** {@code name = value}. */
     public record Attribute(String name, Expression value, Place place) {}
 

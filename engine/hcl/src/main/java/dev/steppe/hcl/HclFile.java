@@ -32,7 +32,7 @@ public final class HclFile {
 
     private HclFile(String text, boolean isRelaxed) {
         cursor = new Cursor(text);
-        expressions = new ExpressionParser(cursor);
+        expressions = new ExpressionParser(cursor, isRelaxed);
         this.isRelaxed = isRelaxed;
     }
 
@@ -50,7 +50,8 @@ public final class HclFile {
 
     /**
      * The content of a configuration file, which may also be a JSON object. The first version of the language, in which
-     * many of them are written, allows several attributes on a line, and names with quotes or dots.
+     * many of them are written, allows line breaks anywhere or nowhere, and names with quotes or dots. It has no
+     * templates, so a text that is no constant template stays as it is written.
      */
     static HclBody parseRelaxed(byte[] file) throws HclFault {
         String text = decoded(file);
@@ -66,16 +67,25 @@ public final class HclFile {
             throw new HclFault(map.place(), "A map must stand here; write { name = value }");
         }
         Map<String, Attribute> attributes = new LinkedHashMap<>();
+        List<Attribute> overridden = new ArrayList<>();
         for (Expression.Field field : object.fields()) {
             Place place = field.key().place();
             if (!(field.key() instanceof Expression.Literal key && key.value() instanceof HclValue.Text name)) {
                 throw new HclFault(place, "The name must be a plain text");
             }
-            if (attributes.put(name.value(), new Attribute(name.value(), field.value(), place)) != null) {
-                throw new HclFault(place, Excerpt.of(name.value()) + " is set twice; remove one of them");
+            Attribute earlier = attributes.put(name.value(), new Attribute(name.value(), field.value(), place));
+            if (earlier != null) {
+                overridden.add(earlier);
             }
         }
-        return new HclBody(Collections.unmodifiableMap(attributes), List.of(), map.place());
+        return new HclBody(Collections.unmodifiableMap(attributes), List.of(), map.place(), List.copyOf(overridden));
+    }
+
+    /** The fault of a body in which an attribute has replaced {@code earlier}. */
+    static HclFault setTwice(HclBody body, Attribute earlier) {
+        return new HclFault(
+                body.attributes().getOrDefault(earlier.name(), earlier).place(),
+                Excerpt.of(earlier.name()) + " is set twice; remove one of them");
     }
 
     /** Whether the file is a JSON object rather than HCL. */
@@ -102,8 +112,11 @@ public final class HclFile {
             }
             return List.copyOf(body.attributes().values());
         }
-        return List.copyOf(
-                ofFields(JsonSyntax.parse(decoded(file))).attributes().values());
+        HclBody fields = ofFields(JsonSyntax.parse(decoded(file)));
+        if (!fields.overridden().isEmpty()) {
+            throw setTwice(fields, fields.overridden().get(0));
+        }
+        return List.copyOf(fields.attributes().values());
     }
 
     /** A single expression, as it is given for a variable on the command line. */
@@ -154,9 +167,10 @@ public final class HclFile {
     private HclBody body(Place place) throws HclFault {
         Map<String, Attribute> attributes = new LinkedHashMap<>();
         List<Block> blocks = new ArrayList<>();
+        List<Attribute> overridden = new ArrayList<>();
         skipLines();
         while (!cursor.isEnd() && !cursor.sees("}")) {
-            item(attributes, blocks);
+            item(attributes, blocks, overridden);
             cursor.skip();
             boolean isEnded = cursor.isEnd() || cursor.sees("\n") || cursor.sees("}");
             if (!isEnded && !isRelaxed) {
@@ -165,7 +179,11 @@ public final class HclFile {
             cursor.eats(",");
             skipLines();
         }
-        return new HclBody(Collections.unmodifiableMap(attributes), Collections.unmodifiableList(blocks), place);
+        return new HclBody(
+                Collections.unmodifiableMap(attributes),
+                Collections.unmodifiableList(blocks),
+                place,
+                List.copyOf(overridden));
     }
 
     private void skipLines() throws HclFault {
@@ -174,28 +192,37 @@ public final class HclFile {
         cursor.spanLines(false);
     }
 
-    private void item(Map<String, Attribute> attributes, List<Block> blocks) throws HclFault {
+    private void skipWithinItem() throws HclFault {
+        if (isRelaxed) {
+            skipLines();
+        } else {
+            cursor.skip();
+        }
+    }
+
+    private void item(Map<String, Attribute> attributes, List<Block> blocks, List<Attribute> overridden)
+            throws HclFault {
         Place place = cursor.place();
         boolean isQuoted = cursor.peek() == '"';
         if (!cursor.seesIdentifier() && !isQuoted) {
             throw cursor.fault("The name of an attribute or block must stand here, not " + cursor.shown());
         }
-        String name = isQuoted ? new TemplateParser(cursor, expressions).label() : cursor.identifier();
-        while (isRelaxed && !isQuoted && cursor.eats(".")) {
-            name += "." + cursor.identifier();
-        }
+        String name = isQuoted ? new TemplateParser(cursor, expressions).label() : expressions.name();
         if (isQuoted && !isRelaxed) {
             throw new HclFault(place, "The name of an attribute has no quotes; remove them");
         }
-        cursor.skip();
+        skipWithinItem();
         if (cursor.eats("=") || (isRelaxed && cursor.eats(":"))) {
             Attribute earlier = attributes.get(name);
-            if (earlier != null) {
+            if (earlier != null && isRelaxed) {
+                overridden.add(earlier);
+            } else if (earlier != null) {
                 throw new HclFault(
                         place,
                         Excerpt.of(name) + " is already set on line "
                                 + earlier.place().line() + "; remove one of them");
             }
+            skipWithinItem();
             attributes.put(name, new Attribute(name, expressions.expression(), place));
         } else {
             blocks.add(block(name, place));
@@ -206,9 +233,9 @@ public final class HclFile {
         List<Label> labels = new ArrayList<>();
         while (cursor.seesIdentifier() || cursor.peek() == '"') {
             Place labelAt = cursor.place();
-            String text = cursor.peek() == '"' ? new TemplateParser(cursor, expressions).label() : cursor.identifier();
+            String text = cursor.peek() == '"' ? new TemplateParser(cursor, expressions).label() : expressions.name();
             labels.add(new Label(text, labelAt));
-            cursor.skip();
+            skipWithinItem();
         }
         if (!cursor.eats("{")) {
             throw cursor.fault(Excerpt.of(type) + " needs = and a value, or { and a block, not " + cursor.shown());

@@ -6,6 +6,7 @@ import dev.steppe.text.DurationText;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HclSection {
     private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final Map<String, Boolean> FLAGS = Map.of("true", true, "1", true, "false", false, "0", false);
 
     private final HclDocument document;
     private final HclBody body;
@@ -25,6 +27,9 @@ public final class HclSection {
     private final List<String> labels;
     private final TreeSet<String> requested = new TreeSet<>();
     private final Map<String, List<HclSection>> opened = new TreeMap<>();
+
+    /** Whether it was read as a map, in which the last value of a key applies. */
+    private boolean isMap;
 
     HclSection(HclDocument document, HclBody body, String path, List<String> labels) {
         this.document = document;
@@ -76,17 +81,18 @@ public final class HclSection {
         return value != null && Conversion.text(value) != null;
     }
 
-    /** A flag, possibly in quotes. */
+    /** A flag, possibly in quotes; also 1 or 0. */
     public boolean flag(String name, boolean whenAbsent) {
         HclValue value = value(name);
-        Boolean flag = value == null ? null : Conversion.flag(value);
+        String text = value == null ? null : Conversion.text(value);
+        Boolean flag = text == null ? null : FLAGS.get(text.toLowerCase(Locale.ROOT));
         return flag != null ? flag : absent(name, value, "true or false", whenAbsent);
     }
 
     /** A whole number from {@code least} to {@code most}. */
     public long whole(String name, long least, long most, long whenAbsent) {
         HclValue value = value(name);
-        BigDecimal number = value == null ? null : Conversion.number(value);
+        BigDecimal number = value == null ? null : number(value);
         if (number != null
                 && number.stripTrailingZeros().scale() <= 0
                 && number.compareTo(BigDecimal.valueOf(least)) >= 0
@@ -94,6 +100,17 @@ public final class HclSection {
             return number.longValueExact();
         }
         return absent(name, value, "a whole number from " + least + " to " + most, whenAbsent);
+    }
+
+    private static @Nullable BigDecimal number(HclValue value) {
+        if (value instanceof HclValue.Text text && text.value().startsWith("0x")) {
+            try {
+                return BigDecimal.valueOf(Long.decode(text.value()));
+            } catch (NumberFormatException e) {
+                return null;
+            }
+        }
+        return Conversion.number(value);
     }
 
     /** A time such as {@code 30s}, in milliseconds. */
@@ -121,6 +138,7 @@ public final class HclSection {
     public SortedMap<String, String> textMap(String name) {
         SortedMap<String, String> texts = new TreeMap<>();
         for (HclSection section : sections(name)) {
+            section.isMap = true;
             for (String key : section.body.attributes().keySet()) {
                 texts.put(key, section.text(key, ""));
             }
@@ -139,6 +157,7 @@ public final class HclSection {
     }
 
     private void flatten(String prefix, SortedMap<String, String> texts) {
+        isMap = true;
         TreeSet<String> inner = new TreeSet<>();
         body.blocks().forEach(block -> inner.add(block.type()));
         for (String key : body.attributes().keySet()) {
@@ -211,7 +230,7 @@ public final class HclSection {
 
     /**
      * All sections {@code name} that have a label, as <code>host_volume "data" { … }</code>. In a map, the label is the
-     * key.
+     * key, and in a block without a label the type of an inner block.
      */
     public List<HclSection> labelled(String name) {
         List<HclSection> labelled = new ArrayList<>();
@@ -228,8 +247,20 @@ public final class HclSection {
                     return inner;
                 }));
             }
+            for (String label :
+                    section.body.blocks().stream().map(Block::type).distinct().toList()) {
+                section.requested.add(label);
+                labelled.addAll(section.opened.computeIfAbsent(label, section::blocksLabelledByType));
+            }
         }
         return labelled;
+    }
+
+    private List<HclSection> blocksLabelledByType(String type) {
+        return body.blocks().stream()
+                .filter(block -> block.type().equals(type))
+                .map(block -> new HclSection(document, block.body(), path, List.of(type)))
+                .toList();
     }
 
     /** Adds the section that {@code value} writes as a map, or those of a list of maps. */
@@ -281,6 +312,10 @@ public final class HclSection {
 
     /** Adds a problem for each name that was never requested, here and in the sections that were read. */
     void addUnknown(List<HclProblem> problems) {
+        if (!isMap) {
+            body.overridden()
+                    .forEach(earlier -> problems.add(HclProblem.of(document.file(), HclFile.setTwice(body, earlier))));
+        }
         body.attributes().values().forEach(attribute -> addUnknown(attribute.name(), attribute.place(), problems));
         body.blocks().forEach(block -> addUnknown(block.type(), block.place(), problems));
         opened.values().forEach(sections -> sections.forEach(section -> section.addUnknown(problems)));

@@ -22,7 +22,15 @@ final class TemplateParser {
         TemplateParts parts = new TemplateParts(place);
         StringBuilder words = new StringBuilder();
         Place wordsAt = cursor.place();
-        while (!cursor.eats("\"")) {
+        int openCount = 0; // of braces since a ${ that stays as it is written, within which quotes end nothing
+        while (openCount > 0 || !cursor.eats("\"")) {
+            if (expressions.isRelaxed() && (openCount > 0 ? cursor.sees("{") : cursor.sees("${"))) {
+                words.append(cursor.eats("$") ? "${" : "{");
+                cursor.eats("{");
+                openCount++;
+                continue;
+            }
+            openCount -= openCount > 0 && cursor.sees("}") ? 1 : 0;
             if (cursor.isEnd() || cursor.peek() == '\n') {
                 throw new HclFault(place, "The text has no closing quote on its line; add it, or write a heredoc");
             }
@@ -97,14 +105,14 @@ final class TemplateParser {
     }
 
     private boolean seesSequence() {
-        return cursor.sees("${") || cursor.sees("%{");
+        return !expressions.isRelaxed() && (cursor.sees("${") || cursor.sees("%{"));
     }
 
     /** A character as written, or <code>${</code> and <code>%{</code> as escaped by doubling their first character. */
     private void character(StringBuilder words) {
-        if (cursor.eats("$${")) {
+        if (!expressions.isRelaxed() && cursor.eats("$${")) {
             words.append("${");
-        } else if (cursor.eats("%%{")) {
+        } else if (!expressions.isRelaxed() && cursor.eats("%%{")) {
             words.append("%{");
         } else {
             words.append(cursor.peek());
@@ -117,6 +125,12 @@ final class TemplateParser {
         cursor.eats("\\");
         char kind = cursor.peek();
         cursor.moveTo(cursor.offset() + 1);
+        int control = "abfv".indexOf(kind);
+        if (expressions.isRelaxed() && control >= 0) {
+            return "\007\b\f\013".charAt(control);
+        } else if (expressions.isRelaxed() && kind == 'x') {
+            return codePoint(2, place);
+        }
         return switch (kind) {
             case 'n' -> '\n';
             case 'r' -> '\r';

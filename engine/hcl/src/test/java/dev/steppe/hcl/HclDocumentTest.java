@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Configuration files, as later parts of the program read them. */
@@ -70,6 +71,68 @@ final class HclDocumentTest {
                         .toList());
         assertEquals("agent.hcl:" + (text.equals(HCL) ? 1 : 2), root.source("name"));
         assertEquals(List.of(), messages(document));
+    }
+
+    /** The values are those that Nomad 1.11 shows for the same file. A tilde stands for a line break. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '\'', textBlock = """
+            meta = { a.b = "1" }                    | {a.b=1}
+            meta { a.b.c = "1" }                    | {a.b.c=1}
+            meta = { a.1 = "x", rack-a.b_c = "y" }  | {a.1=x, rack-a.b_c=y}
+            meta = { a = "1" b = "2" }              | {a=1, b=2}
+            meta { a = "1" a = "2" }                | {a=2}
+            meta = { a = "1", a = "2" }             | {a=2}
+            "meta" = { "a" = "1" }                  | {a=1}
+            meta~{~a = "1"~}                        | {a=1}
+            meta { a =~"1" }                        | {a=1}
+            meta = { a~=~"1" }                      | {a=1}
+            meta { a = "${HOME}" }                  | {a=${HOME}}
+            meta { a = "x${attr.y}z" }              | {a=x${attr.y}z}
+            meta { a = "%{b}" }                     | {a=%{b}}
+            meta { a = "${f("x")}" }                | {a=${f("x")}}
+            meta { a = "\\x41" }                    | {a=A}
+            meta { a = 0x10 b = 010 c = 1.50 }      | {a=0x10, b=010, c=1.50}
+            meta { a = -3 b = 1e3 c = true }        | {a=-3, b=1e3, c=true}
+            meta { a = <<E~x ${y} %{z}~E~}          | {a=x ${y} %{z}~}
+            meta = { for = "1" }                    | {for=1}
+            """)
+    void readsMapsInTheFirstVersionOfTheLanguage(String text, String expected) {
+        HclDocument document = document(text.replace('~', '\n'));
+        assertEquals(
+                expected.replace('~', '\n'), document.root().flatMap("meta").toString());
+        assertEquals(List.of(), messages(document));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "client { volume v.w { port = 0x10 on = 1 } }",
+                "client { volume { v.w { port = 16 on = \"True\" } } }",
+                "client = { volume \"v.w\" { port = 16, on = \"1\" } }",
+                "client\n{ volume \"v.w\"\n{ port = \"16\" on = true } }"
+            })
+    void readsBlocksInTheFirstVersionOfTheLanguage(String text) {
+        HclDocument document = document(text);
+        HclSection volume = document.root().section("client").labelled("volume").get(0);
+        assertEquals(List.of("v.w"), volume.labels());
+        assertEquals(16, volume.whole("port", 1, 99, 0));
+        assertTrue(volume.flag("on", false));
+        assertEquals(List.of(), messages(document));
+    }
+
+    @Test
+    void constantTemplatesAndLoopsKeepTheirValues() {
+        HclSection root = document("a = \"$${b} ${1 + 1}\"\nc = [for n in [1] : \"x${n}\"]")
+                .root();
+        assertEquals("${b} 2", root.text("a", ""));
+        assertEquals(List.of("x1"), root.texts("c"));
+    }
+
+    @Test
+    void refusesASettingThatIsSetTwice() {
+        HclDocument document = document("a = 1\na = 2");
+        document.root().text("a", "");
+        assertEquals(List.of("agent.hcl: a is set twice; remove one of them (line 2, column 1)"), messages(document));
     }
 
     @Test
