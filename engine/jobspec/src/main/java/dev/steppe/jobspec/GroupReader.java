@@ -3,7 +3,6 @@ package dev.steppe.jobspec;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.GroupNeeds;
-import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.job.need.TaskNeeds;
 import dev.steppe.model.job.policy.Scaling;
@@ -55,10 +54,11 @@ final class GroupReader {
         boolean isSticky = disk.flag("Sticky", false);
         boolean migrates = disk.flag("Migrate", false);
         List<Task> tasks = new ArrayList<>();
-        List<NetworkAsk.Port> ports = new ArrayList<>();
+        TaskPorts ports = new TaskPorts();
         for (ObjectReader task : group.objects("Tasks")) {
             tasks.add(task(task, ports));
         }
+        ports.announce(tasks);
         group.drop("Networks", "Volumes");
         var constraints = ConditionReader.constraints(group);
         var preferences = ConditionReader.preferences(group);
@@ -67,7 +67,7 @@ final class GroupReader {
         var policies = ofJob.of(group, scaling);
         UnknownFields unknownFields = new UnknownFields(JobBlocks.GROUP, group.rest(), DESTRUCTIVE_OF_GROUP);
         GroupNeeds needs = new GroupNeeds(
-                ResourceRequestReader.network(group, ports, unknownFields),
+                ResourceRequestReader.network(group, ports.all(), unknownFields),
                 ResourceRequestReader.volumes(group, unknownFields),
                 isSticky,
                 migrates);
@@ -94,7 +94,7 @@ final class GroupReader {
     }
 
     /** Reads a task. Ports in the older form, inside the task's own resources, are added to {@code ports}. */
-    private static Task task(ObjectReader task, List<NetworkAsk.Port> ports) {
+    private static Task task(ObjectReader task, TaskPorts ports) {
         String name = task.text("Name", "");
         String driver = task.text("Driver", "");
         var constraints = TaskVault.constraints(task, ConditionReader.constraints(task));
@@ -104,7 +104,7 @@ final class GroupReader {
         TaskLife life = life(task);
         ObjectReader resources = task.part("Resources");
         for (ObjectReader network : resources.objects("Networks")) {
-            ports.addAll(ResourceRequestReader.ports(network));
+            ports.add(name, ResourceRequestReader.ports(network));
             network.rest().forEach((field, value) -> {
                 if (!value.isEmpty()) {
                     task.problems().dropped(network.pathOf(field), "only the ports of a task's network are read");
@@ -122,7 +122,9 @@ final class GroupReader {
                 resources.integer("MemoryMaxMB", 0, -1),
                 resources.count("SecretsMB", 0),
                 ResourceRequestReader.devices(resources));
-        UnknownFields unknownFields = new UnknownFields(JobBlocks.TASK, task.rest(), DESTRUCTIVE_OF_TASK);
+        var rest = task.rest();
+        ports.publish(name, driver, rest);
+        UnknownFields unknownFields = new UnknownFields(JobBlocks.TASK, rest, DESTRUCTIVE_OF_TASK);
         unknownFields.destructive("Resources", new Json.Obj(resources.rest(), Json.Place.START));
         return new Task(
                 name,
