@@ -127,7 +127,11 @@ final class AllocationNetwork {
             parts.networks()
                     .create(
                             name,
-                            new NetworkRequest(mode, parts.publicId(allocation.id()), ports(members), args(members)));
+                            new NetworkRequest(
+                                    mode,
+                                    parts.publicId(allocation.id()),
+                                    parts.networks().mapped(ports(members)),
+                                    args(members)));
         }
         return true;
     }
@@ -205,11 +209,11 @@ final class AllocationNetwork {
         return status;
     }
 
-    /** The address in its namespace; empty while it has none. */
-    Optional<String> address() {
+    /** The addresses in its namespace; {@link NetworkStatus#NONE} while it has none. */
+    NetworkStatus addresses() {
         return parts.networks()
                 .find(name)
-                .map(network -> network.status().preferredAddress())
-                .filter(address -> !address.isEmpty());
+                .map(AllocationNetworks.Network::status)
+                .orElse(NetworkStatus.NONE);
     }
 }

@@ -85,7 +85,7 @@ final class AllocationRunner {
             tasks.put(task.name(), runner(task, progress));
         }
         tasks.values().forEach(task -> task.groupDelayChanged(settings.shutdownDelayMs()));
-        groupTasks = new GroupTasks(parts, tasks, network::address, this::advance);
+        groupTasks = new GroupTasks(parts, tasks, network::addresses, this::advance);
         services = new AllocationServices(parts, allocation, settings, groupTasks, earlier, this::servicesChanged);
         checks = newChecks();
     }
@@ -535,6 +535,6 @@ final class AllocationRunner {
                 states,
                 checks.results(),
                 services.registrations(),
-                network.status(() -> groupTasks.ownAddress("")));
+                network.status(() -> groupTasks.ownAddress("", false)));
     }
 }

@@ -24,7 +24,7 @@ public final class CachedJobCheck {
     private final AtomicReferenceArray<@Nullable Checked> checked = new AtomicReferenceArray<>(TEMPLATES_MAX);
 
     /** Does not keep the job, which may be large: whoever makes jobs of a template keeps the first one. */
-    private record Checked(WeakReference<Job> job, List<JobFinding> findings) {
+    private record Checked(WeakReference<Job> job, DriverPolicies nodes, List<JobFinding> findings) {
         boolean holdsFor(Job other) {
             Job first = job.get();
             return first != null
@@ -38,19 +38,24 @@ public final class CachedJobCheck {
     /** A check that knows no template. */
     public CachedJobCheck() {}
 
-    /** See {@link JobCheck#findings}; not to be changed. */
+    /** See {@link JobCheck#findings(Job)}; not to be changed. */
     public List<JobFinding> findings(Job job) {
+        return findings(job, DriverPolicies.UNKNOWN);
+    }
+
+    /** See {@link JobCheck#findings(Job, DriverPolicies)}. Another instance of the policies costs another check. */
+    public List<JobFinding> findings(Job job, DriverPolicies nodes) {
         if (!TaskCheck.isPlain(job.meta())) {
-            return check.findings(job);
+            return check.findings(job, nodes);
         }
         int place = System.identityHashCode(job.groups()) & (TEMPLATES_MAX - 1);
         Checked known = checked.get(place);
-        if (known != null && known.holdsFor(job)) {
+        if (known != null && known.nodes().equals(nodes) && known.holdsFor(job)) {
             return known.findings();
         }
-        List<JobFinding> findings = List.copyOf(check.findings(job));
+        List<JobFinding> findings = List.copyOf(check.findings(job, nodes));
         if (!usesIdentity(job)) {
-            checked.set(place, new Checked(new WeakReference<>(job), findings));
+            checked.set(place, new Checked(new WeakReference<>(job), nodes, findings));
         }
         return findings;
     }

@@ -97,7 +97,8 @@ public final class ClientRuntime implements AutoCloseable {
                 volumes,
                 new AllocationNetworks(
                         config.directory().resolve("networks"),
-                        config.settings().network()),
+                        config.settings().network(),
+                        machine.onHost(() -> WildcardPorts.areOn(config), false)),
                 new ArtifactFetcher(config.settings().artifacts(), System.getenv()),
                 listener,
                 providers,
@@ -121,6 +122,7 @@ public final class ClientRuntime implements AutoCloseable {
     private static Node withVersion(Node declared) {
         TreeMap<String, String> attributes = new TreeMap<>(declared.attributes());
         attributes.putIfAbsent(NomadVersion.VERSION_ATTRIBUTE, NomadVersion.API_VERSION);
+        attributes.putIfAbsent("nomad.service_discovery", "true");
         return declared.toBuilder().attributes(attributes).build();
     }
 

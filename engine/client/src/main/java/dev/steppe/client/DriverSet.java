@@ -4,6 +4,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.client.driver.DriverContext;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.DriverStatus;
+import dev.steppe.client.driver.DriverValidator;
 import dev.steppe.client.driver.MachineView;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskDriver;
@@ -34,13 +35,16 @@ final class DriverSet implements AutoCloseable {
     /** Open like the others, so that their running tasks can be stopped, but not offered. */
     private final Set<String> disabled;
 
-    private DriverSet(Set<String> disabled) {
+    private final Map<String, Map<String, String>> options;
+
+    private DriverSet(Set<String> disabled, Map<String, Map<String, String>> options) {
+        this.options = options;
         this.disabled = disabled;
     }
 
     /** Opens the selected drivers, each with its own directory. One that fails is left out, and logged. */
     static DriverSet open(ClientConfig config, Predicate<String> isSelected) throws OperatingFault {
-        DriverSet set = new DriverSet(config.settings().disabledDrivers());
+        DriverSet set = new DriverSet(config.settings().disabledDrivers(), config.drivers());
         MachineView view = config.settings().view().hiding(List.of(config.directory()));
         for (TaskDriver driver : ServiceLoader.load(TaskDriver.class, DriverSet.class.getClassLoader())) {
             if (!isSelected.test(driver.name())) {
@@ -76,7 +80,12 @@ final class DriverSet implements AutoCloseable {
         SortedMap<String, DriverStatus> statuses = new TreeMap<>();
         drivers.forEach((name, driver) -> {
             if (!disabled.contains(name)) {
-                statuses.put(name, driver.status());
+                DriverStatus status = driver.status();
+                statuses.put(
+                        name,
+                        driver instanceof DriverValidator validator
+                                ? DriverPolicies.published(validator, options.getOrDefault(name, Map.of()), status)
+                                : status);
             }
         });
         return statuses;

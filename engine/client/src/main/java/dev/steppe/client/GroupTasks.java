@@ -1,6 +1,7 @@
 package dev.steppe.client;
 
 import dev.steppe.client.driver.RunningTask;
+import dev.steppe.client.network.NetworkStatus;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +15,7 @@ final class GroupTasks {
 
     private final ClientParts parts;
     private final SortedMap<String, TaskRunner> byName;
-    private final Supplier<Optional<String>> networkAddress;
+    private final Supplier<NetworkStatus> network;
     private final Runnable changed;
     private final Map<String, AddressLookup> lookups = new HashMap<>(); // look-up only
 
@@ -30,17 +31,17 @@ final class GroupTasks {
     }
 
     /**
-     * @param networkAddress supplies the address of the allocation's own network; empty while it has none
+     * @param network supplies the addresses in the allocation's namespace
      * @param changed called when the address of a task has become known
      */
     GroupTasks(
             ClientParts parts,
             SortedMap<String, TaskRunner> byName,
-            Supplier<Optional<String>> networkAddress,
+            Supplier<NetworkStatus> network,
             Runnable changed) {
         this.parts = parts;
         this.byName = byName;
-        this.networkAddress = networkAddress;
+        this.network = network;
         this.changed = changed;
     }
 
@@ -60,9 +61,12 @@ final class GroupTasks {
     }
 
     /** The address in the network of the named or the only task, or else in that of the allocation. */
-    Optional<String> ownAddress(String task) {
+    Optional<String> ownAddress(String task, boolean prefersIpv6) {
         AddressLookup lookup = lookup(task);
-        return (lookup == null ? Optional.<String>empty() : lookup.address).or(networkAddress);
+        NetworkStatus own = network.get();
+        String ofNetwork = prefersIpv6 && !own.addressIpv6().isEmpty() ? own.addressIpv6() : own.preferredAddress();
+        return (lookup == null ? Optional.<String>empty() : lookup.address)
+                .or(() -> Optional.of(ofNetwork).filter(address -> !address.isEmpty()));
     }
 
     /** Whether the driver has yet to tell the address that {@link #ownAddress} prefers. */

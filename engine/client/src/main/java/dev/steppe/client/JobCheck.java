@@ -3,6 +3,7 @@ package dev.steppe.client;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.DriverValidator;
 import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.client.driver.TaskOptions;
 import dev.steppe.client.network.NetworkOffer;
 import dev.steppe.jobspec.GroupSettings;
 import dev.steppe.jobspec.GroupSettingsReader;
@@ -13,6 +14,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.job.policy.Migrate;
 import dev.steppe.model.job.policy.Update;
@@ -39,9 +41,14 @@ public final class JobCheck {
 
     /** The findings by group and task, up to {@link #FINDINGS_MAX} of each severity. */
     public List<JobFinding> findings(Job job) {
+        return findings(job, DriverPolicies.UNKNOWN);
+    }
+
+    /** The same, with a warning for each task that none of these nodes would run. */
+    public List<JobFinding> findings(Job job, DriverPolicies nodes) {
         List<JobFinding> findings = new ArrayList<>();
         Map<Severity, Integer> counts = new EnumMap<>(Severity.class);
-        check(job, finding -> {
+        check(job, nodes, finding -> {
             if (counts.merge(finding.severity(), 1, Integer::sum) <= FINDINGS_MAX) {
                 findings.add(finding);
             }
@@ -49,15 +56,16 @@ public final class JobCheck {
         return findings;
     }
 
-    private void check(Job job, Consumer<JobFinding> findings) {
+    private void check(Job job, DriverPolicies nodes, Consumer<JobFinding> findings) {
         GroupSettingsReader.inspect(job, findings);
         for (TaskGroup group : job.groups()) {
             GroupSettings settings = GroupSettingsReader.inspect(job.type(), group, findings);
             Findings ofGroup = new Findings(findings, group.name(), "");
             needs(group, ofGroup);
             network(group, settings.tasks().values().iterator().next().network(), ofGroup);
+            unmappedPorts(group, settings, ofGroup);
             policies(job.type(), group, ofGroup);
-            TaskCheck check = new TaskCheck(job, group);
+            TaskCheck check = new TaskCheck(job, group, nodes);
             if (group.name().equals(job.groups().get(0).name())) {
                 Findings ofJob = new Findings(findings, "", "");
                 check.targets("Meta", job.meta(), ofJob);
@@ -115,6 +123,33 @@ public final class JobCheck {
                 findings.add(Severity.INVALID, "Networks[0].CNI.Args", ": " + violation.getMessage());
             }
         });
+    }
+
+    /** Warns of a {@code to} in a group whose tasks all run in the host's network. */
+    private void unmappedPorts(TaskGroup group, GroupSettings settings, Findings findings) {
+        for (NetworkAsk.Port port : group.needs().network().ports()) {
+            if (port.to() > 0
+                    && port.to() != port.staticPort()
+                    && TaskNetwork.modeOf(group).equals(TaskLaunch.Network.HOST_MODE)
+                    && group.tasks().stream().noneMatch(task -> mayMap(task, settings))) {
+                findings.add(
+                        Severity.IGNORED,
+                        "Networks[0]",
+                        "has the port \"" + port.label() + "\" with a to, which nothing maps: NOMAD_PORT_"
+                                + port.label() + " is " + port.to()
+                                + ", not the node's port; remove to, or set the mode bridge");
+            }
+        }
+    }
+
+    private boolean mayMap(Task task, GroupSettings settings) {
+        DriverValidator driver = drivers.get(task.driver());
+        GroupSettings.Task own = Objects.requireNonNull(settings.tasks().get(task.name()));
+        try {
+            return driver == null || driver.hasOwnNetwork(TaskOptions.of(own.config()));
+        } catch (DriverFault reportedByTheDriver) {
+            return true;
+        }
     }
 
     /** Fields of the scheduler's own model that it stores, and that nothing acts on in full. */

@@ -42,7 +42,11 @@ final class LocalMachine implements ClientMachine {
             throws IOException, OperatingFault {
         this.lock = lock;
         directory = config.directory();
-        Path files = Files.createDirectories(directory.resolve("allocations"));
+        Path files = directory.resolve("allocations");
+        if (!Files.exists(files)) {
+            WildcardPorts.markNew(directory);
+        }
+        Files.createDirectories(files);
         Files.setPosixFilePermissions(files, PosixFilePermissions.fromString("rwx--x--x"));
         records = new RecordDirectory(directory.resolve("state"));
         drivers = DriverSet.open(config, isSelected);

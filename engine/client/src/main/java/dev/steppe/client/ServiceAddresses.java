@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.jobspec.GroupSettings.AddressMode;
 import dev.steppe.jobspec.GroupSettings.Check;
@@ -40,18 +41,22 @@ final class ServiceAddresses {
      */
     @Nullable
     Endpoint ofService(Declared service, @Nullable Endpoint before, Consumer<String> problems) {
-        Optional<String> own = Optional.empty();
-        if (service.declaration().service().addressMode() == AddressMode.OWN) {
-            own = tasks.ownAddress(service.task());
+        AddressMode mode = modeOf(service);
+        Optional<String> own = ownAddress(mode, service.task());
+        if (mode.isOwn()) {
             boolean isPending = tasks.isAddressPending(service.task());
             if (isPending || (own.isEmpty() && mayGetAddress(service.task()))) {
                 return isPending || tasks.isAnyRecovering() ? before : null;
             }
         }
         if (service.portLabel().isEmpty()) {
-            return new Endpoint(own.orElse(""), 0).at(service.address());
+            boolean hasNetwork =
+                    service.declaration().owner().isEmpty() && !service.ports().isEmpty();
+            return new Endpoint(own.orElse(hasNetwork ? service.ports().get(0).address() : ""), 0)
+                    .at(service.address());
         }
-        Optional<Endpoint> found = Endpoint.of(service.portLabel(), service.ports(), own, parts.nodeAddress());
+        Optional<Endpoint> found =
+                Endpoint.of(service.portLabel(), ports(mode, service.task(), service), own, parts.nodeAddress());
         if (found.isEmpty()) {
             problems.accept("the group has no port \"" + service.portLabel() + "\"");
             return null;
@@ -68,9 +73,9 @@ final class ServiceAddresses {
         if (check.kind().equals("script")) {
             return Endpoint.NONE;
         }
-        Optional<String> own = check.isAtTask() ? tasks.ownAddress(taskOf(check, service)) : Optional.empty();
+        Optional<String> own = ownAddress(check.addressMode(), taskOf(check, service));
         String label = check.portLabel().isEmpty() ? service.portLabel() : check.portLabel();
-        return Endpoint.of(label, service.ports(), own, "127.0.0.1")
+        return Endpoint.of(label, ports(check.addressMode(), taskOf(check, service), service), own, "127.0.0.1")
                 .map(found -> check.addressMode() == AddressMode.AUTO ? found.at(service.address()) : found)
                 .orElse(Endpoint.NONE);
     }
@@ -79,6 +84,41 @@ final class ServiceAddresses {
     boolean isPending(Check check, Declared service) {
         String task = taskOf(check, service);
         return check.isAtTask() && (tasks.scope(task).isResuming() || tasks.isAddressPending(task));
+    }
+
+    private AddressMode modeOf(Declared service) {
+        AddressMode written = service.declaration().service().addressMode();
+        boolean isAdvertised = written == AddressMode.AUTO
+                && service.address().isEmpty()
+                && !service.declaration().owner().isEmpty()
+                && holds(service.task(), TaskSetup::advertisesAddress);
+        return isAdvertised ? AddressMode.OWN : written;
+    }
+
+    private Optional<String> ownAddress(AddressMode mode, String task) {
+        return mode.isOwn() ? tasks.ownAddress(task, mode == AddressMode.OWN_IPV6) : Optional.empty();
+    }
+
+    /** The node's network is the own network of a task that runs in it, so its inner ports are the node's. */
+    private List<TaskLaunch.Port> ports(AddressMode mode, String task, Declared service) {
+        if (!mode.isOwn() || !holds(task, TaskSetup::isInHostNetwork)) {
+            return service.ports();
+        }
+        return service.ports().stream()
+                .map(port -> new TaskLaunch.Port(port.label(), port.address(), port.to(), port.to()))
+                .toList();
+    }
+
+    private interface Condition {
+        boolean holdsFor(TaskSetup task) throws DriverFault;
+    }
+
+    private boolean holds(String task, Condition condition) {
+        try {
+            return condition.holdsFor(tasks.scope(task).setup());
+        } catch (DriverFault reportedByTheTask) {
+            return false;
+        }
     }
 
     private static String taskOf(Check check, Declared service) {

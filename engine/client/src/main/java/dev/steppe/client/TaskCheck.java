@@ -61,8 +61,8 @@ final class TaskCheck {
             new Resources(1, 1, 1));
 
     /** Attributes that Nomad's clients report, and Steppe's do not. */
-    private static final List<String> UNKNOWN_ATTRIBUTES = List.of(
-            "attr.consul.", "attr.platform.", "attr.plugins.cni.", "attr.unique.consul.", "attr.unique.platform.");
+    private static final List<String> UNKNOWN_ATTRIBUTES =
+            List.of("attr.consul.", "attr.platform.", "attr.unique.consul.", "attr.unique.platform.");
 
     private static final Set<String> OTHER_KERNELS = Set.of("darwin", "freebsd", "windows");
 
@@ -82,13 +82,15 @@ final class TaskCheck {
 
     private final Job job;
     private final TaskGroup group;
+    private final DriverPolicies nodes;
     private final List<TaskLaunch.Port> ports;
     private final TaskLaunch.Network network;
     private @Nullable TaskEnvironment variables; // built on demand: most tasks have no target
     /** The names that the tasks of the group set in their own environments, or get when they start. */
     private final Set<String> declared = new TreeSet<>();
 
-    TaskCheck(Job job, TaskGroup group) {
+    TaskCheck(Job job, TaskGroup group, DriverPolicies nodes) {
+        this.nodes = nodes;
         this.job = job;
         this.group = group;
         ports = group.needs().network().ports().stream()
@@ -154,6 +156,12 @@ final class TaskCheck {
                     "is " + task.driver()
                             + ", a plugin of Nomad that clients cannot load; the task finds no node unless"
                             + " one has a plugin of Steppe with that name");
+        }
+        if (!task.driver().isEmpty() && !NOMAD_PLUGINS.contains(task.driver()) && nodes.lacks(task.driver())) {
+            findings.add(
+                    Severity.IGNORED,
+                    "Driver",
+                    "is " + task.driver() + ", which no node of this region offers; install or enable it on a client");
         }
         for (int i = 0; i < settings.artifacts().size(); i++) {
             scheme(
@@ -245,8 +253,14 @@ final class TaskCheck {
             }
         }
         try {
-            driver.validate(launch(task, settings))
-                    .forEach(warning -> findings.add(Severity.IGNORED, "Config", ": " + warning));
+            TaskLaunch launch = launch(task, settings);
+            driver.validate(launch).forEach(warning -> findings.add(Severity.IGNORED, "Config", ": " + warning));
+            nodes.refusal(driver, launch)
+                    .filter(refusal -> !quotesTarget(refusal))
+                    .ifPresent(refusal -> findings.add(
+                            Severity.IGNORED,
+                            "Config",
+                            "is allowed on no node of this region. The task will fail with: " + refusal.getMessage()));
         } catch (DriverFault violation) {
             if (quotesTarget(violation)) {
                 findings.add(

@@ -92,14 +92,18 @@ final class TaskEnvironment {
             env.put("NOMAD_IP_" + label, port.address());
             env.put("NOMAD_PORT_" + label, Integer.toString(port.to()));
             env.put("NOMAD_ADDR_" + label, endpoint);
-            env.put("NOMAD_HOST_IP_" + label, port.address());
+            env.put((port.address().contains(":") ? "NOMAD_IPv6_" : "NOMAD_IPv4_") + label, port.address());
             env.put("NOMAD_HOST_PORT_" + label, Integer.toString(port.number()));
-            env.put("NOMAD_HOST_ADDR_" + label, endpoint);
-            env.put("NOMAD_ALLOC_PORT_" + label, Integer.toString(port.to()));
-            if (!network.preferredAddress().isEmpty()) {
-                env.put("NOMAD_ALLOC_INTERFACE_" + label, network.interfaceName());
-                env.put("NOMAD_ALLOC_IP_" + label, network.preferredAddress());
-                env.put("NOMAD_ALLOC_ADDR_" + label, endpoint(network.preferredAddress(), port.to()));
+            // Nomad keeps the dashes of a label in the remaining names.
+            for (String spelling : List.of(label, identifier(port.label(), "-"))) {
+                env.put("NOMAD_HOST_IP_" + spelling, port.address());
+                env.put("NOMAD_HOST_ADDR_" + spelling, endpoint);
+                env.put("NOMAD_ALLOC_PORT_" + spelling, Integer.toString(port.to()));
+                if (!network.preferredAddress().isEmpty()) {
+                    env.put("NOMAD_ALLOC_INTERFACE_" + spelling, network.interfaceName());
+                    env.put("NOMAD_ALLOC_IP_" + spelling, network.preferredAddress());
+                    env.put("NOMAD_ALLOC_ADDR_" + spelling, endpoint(network.preferredAddress(), port.to()));
+                }
             }
         }
     }
@@ -252,8 +256,15 @@ final class TaskEnvironment {
     }
 
     private static String identifier(String name) {
+        return identifier(name, "");
+    }
+
+    /** @param kept the characters that stay beside letters and digits */
+    private static String identifier(String name, String kept) {
         StringBuilder result = new StringBuilder();
-        name.chars().map(c -> c < 128 && Character.isLetterOrDigit(c) ? c : '_').forEach(c -> result.append((char) c));
+        name.chars()
+                .map(c -> (c < 128 && Character.isLetterOrDigit(c)) || kept.indexOf(c) >= 0 ? c : '_')
+                .forEach(c -> result.append((char) c));
         return result.toString();
     }
 }

@@ -252,7 +252,7 @@ final class TaskSetup {
                 TaskOptions.of(variables.replaced(settings.config())),
                 variables.env(),
                 directoriesWithLogs(),
-                ports(),
+                network().isMember() ? parts.networks().mapped(ports()) : ports(),
                 devices(),
                 mounts(variables),
                 limits(),
@@ -370,15 +370,29 @@ final class TaskSetup {
         return driver.hasOwnFiles() || (driver.hasOwnRoot() && !directories.isWithoutOwnRoot(task.name()));
     }
 
-    /** The ports of the allocation, with the numbers that this task listens on. */
+    /** Whether the services of the task have its own address by default. */
+    boolean advertisesAddress() throws DriverFault {
+        return driver.hasOwnNetwork(TaskOptions.of(settings.config())) && driver.advertisesAddress(replacedConfig());
+    }
+
+    /** Whether the task listens on the addresses of the node. */
+    boolean isInHostNetwork() throws DriverFault {
+        return !network().isMember() && !driver.hasOwnNetwork(replacedConfig());
+    }
+
+    private TaskOptions replacedConfig() throws DriverFault {
+        return TaskOptions.of(variables(true).replaced(settings.config()));
+    }
+
+    /** The ports of the allocation. As in Nomad, a port has its {@code to} even where nothing maps it. */
     List<TaskLaunch.Port> ports() throws DriverFault {
         TaskOptions config = TaskOptions.of(settings.config());
         boolean isMapped = network().isMember() || driver.hasOwnNetwork(config);
         Map<String, Integer> mapped = driver.mappedPorts(config);
         List<TaskLaunch.Port> ports = new ArrayList<>();
         for (Held.Port port : allocation.held().ports()) {
-            int to = mapped.getOrDefault(port.label(), port.to());
-            int inside = isMapped && to > 0 ? to : port.number();
+            int to = isMapped ? mapped.getOrDefault(port.label(), port.to()) : port.to();
+            int inside = to > 0 ? to : port.number();
             ports.add(new TaskLaunch.Port(port.label(), address(port), port.number(), inside));
         }
         return ports;

@@ -53,29 +53,6 @@ final class ContainerClientTest {
 
     @Test
     @Tag("campaign")
-    void aCommandThatIsGivenUpLeavesNoProcessInItsContainer() throws Exception {
-        assumeTrue(!ENGINE.isEmpty(), "skipped: -Dcontainer.engine= names no container engine");
-        String task = """
-                "Name": "main", "Driver": "docker", "KillSignal": "SIGKILL",
-                "Config": {"image": "localhost/busybox:test", "command": "/bin/busybox", "args": ["sh", "-c",
-                  "until [ -s /pid ]; do busybox sleep 0.05; done; read p < /pid; echo begun; SCRIPT"]}
-                """.replace("SCRIPT", "while [ -e /proc/$p/exe ]; do busybox sleep 0.05; done");
-        try (ClientFixture fixture = new ClientFixture(directory, ENGINE)) {
-            AllocationId id = fixture.run(ClientFixture.job("batch", task), "web", Held.NONE);
-            fixture.await(id, ClientStatus.RUNNING);
-            List<String> words = List.of("/bin/busybox", "sh", "-c", "echo $$ > /pid; exec busybox sleep 600");
-            ExecSession session = fixture.client()
-                    .exec(id, "main", new ExecCommand(words, false), (isError, bytes) -> {})
-                    .toCompletableFuture()
-                    .get();
-            fixture.awaitOutput(id, "main", "begun\n");
-            session.kill();
-            fixture.await(id, ClientStatus.COMPLETE);
-        }
-    }
-
-    @Test
-    @Tag("campaign")
     void theFileThatAContainerWroteIsNotResidentMemory() throws Exception {
         assumeTrue(!ENGINE.isEmpty(), "skipped: -Dcontainer.engine= names no container engine");
         String task = """

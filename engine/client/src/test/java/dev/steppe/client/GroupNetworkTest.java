@@ -165,6 +165,7 @@ final class GroupNetworkTest {
                     task("reader", "raw_exec", FETCH + " echo $NOMAD_ALLOC_ADDR_http $NOMAD_ADDR_http;" + IDLE));
             fixture.awaitOutput(id, "reader", "served\n10.77.0.2:80 " + ADDRESS + ":" + PORT + "\n");
             awaitServed(ADDRESS);
+            awaitServed("127.0.0.1");
             assertEquals("", shell("/bin/busybox wget -qO- http://127.0.0.1:80 2> /dev/null || true"));
             fixture.await(id, update -> update.network().equals(new NetworkStatus("eth0", "10.77.0.2", "")));
             String before = leftovers(directory);
@@ -247,6 +248,7 @@ final class GroupNetworkTest {
                 """.formatted(BRIDGE));
         Path plugin = Files.writeString(directory.resolve("last"), """
                 #!/bin/sh
+                [ -n "$CNI_COMMAND" ] || exit
                 cd %s; echo "$CNI_COMMAND" >> calls; echo "$CNI_ARGS" > args
                 [ "$CNI_COMMAND" = DEL ] || { %s; }
                 """.formatted(directory, onAdd));

@@ -65,6 +65,7 @@ final class JobCheckTest {
             IGNORED     | takes the task out | network { mode = "bridge" } | driver = "docker"; config {; image = "a"; network_mode = "host"; }
             IGNORED     | uses NOMAD_ALLOC_IP_a | network {; port "a" {}; } | env { A = "${NOMAD_ALLOC_IP_a}" }
             UNSUPPORTED | csi_plugin (CSIPluginConfig) needs CSI plugins | '' | csi_plugin {; id = "a"; type = "node"; }
+            IGNORED     | which nothing maps | network {; port "a" { to = 80 }; } | ''
             IGNORED     | a plugin of Nomad | '' | driver = "exec2"
             IGNORED     | Volumes.v.MountOptions | volume "v" {; type = "host"; source = "v"; mount_options { fs_type = "a" }; } | ''
             IGNORED     | only on Linux | constraint {; attribute = "${attr.kernel.name}"; value = "windows"; } | ''

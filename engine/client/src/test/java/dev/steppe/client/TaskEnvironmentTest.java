@@ -80,6 +80,7 @@ final class TaskEnvironmentTest {
     @Test
     void aPortIsKnownByItsLabelAsWritten() {
         assertEquals("8080 64", variables().replaced("${NOMAD_PORT_http-api} ${NOMAD_MEMORY_LIMIT}"));
+        assertEquals("10.0.0.1:20000", variables().env().get("NOMAD_HOST_ADDR_http-api"));
     }
 
     @Test

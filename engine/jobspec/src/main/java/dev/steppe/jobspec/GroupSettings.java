@@ -238,14 +238,24 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
 
     /** Which address a service or check has. */
     public enum AddressMode {
-        /** The {@code address} of the service if it has one, else as {@link #HOST}. */
+        /**
+         * The {@code address} of the service if it has one. Else as {@link #OWN} for the service of a task whose driver
+         * advertises its address, and as {@link #HOST} for all others.
+         */
         AUTO,
         /** The node's address and port. */
         HOST,
         /**
          * The address of the task's or the allocation's own network and the port within it; without one, the node's.
          */
-        OWN
+        OWN,
+        /** As {@link #OWN}, with the allocation's IPv6 address if it has one. */
+        OWN_IPV6;
+
+        /** Whether it selects the task's or the allocation's own network. */
+        public boolean isOwn() {
+            return this == OWN || this == OWN_IPV6;
+        }
     }
 
     /**
@@ -284,7 +294,7 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
 
         /** Whether it connects to the task's or the allocation's own address, and not to the node's. */
         public boolean isAtTask() {
-            return addressMode == AddressMode.OWN;
+            return addressMode.isOwn();
         }
 
         /** The same check with {@code replacement} applied to each text that may have targets. */

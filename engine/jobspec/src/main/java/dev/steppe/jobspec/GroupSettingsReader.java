@@ -413,9 +413,7 @@ public final class GroupSettingsReader {
 
     private AddressMode addressMode(ObjectReader owner) {
         String mode = owner.keyword("AddressMode", "auto");
-        if (mode.equals("alloc_ipv6")) {
-            add(Severity.IGNORED, owner.pathOf("AddressMode"), "is alloc_ipv6, which clients treat as alloc");
-        } else if (!List.of("auto", "host", "driver", "alloc").contains(mode)) {
+        if (!List.of("auto", "host", "driver", "alloc", "alloc_ipv6").contains(mode)) {
             add(
                     Severity.IGNORED,
                     owner.pathOf("AddressMode"),
@@ -423,7 +421,8 @@ public final class GroupSettingsReader {
         }
         return switch (mode) {
             case "host" -> AddressMode.HOST;
-            case "driver", "alloc", "alloc_ipv6" -> AddressMode.OWN;
+            case "driver", "alloc" -> AddressMode.OWN;
+            case "alloc_ipv6" -> AddressMode.OWN_IPV6;
             default -> AddressMode.AUTO;
         };
     }

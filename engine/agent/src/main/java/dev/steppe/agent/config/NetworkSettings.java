@@ -5,6 +5,7 @@ import dev.steppe.ip.IpNetwork;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the settings of the {@code client} block that concern the networks of allocations. */
 final class NetworkSettings {
@@ -28,7 +29,15 @@ final class NetworkSettings {
                 definitions.isEmpty() ? DEFAULT.configDirectory() : path(client, "cni_config_dir", definitions),
                 bridgeName(client),
                 bridgeSubnet(client),
-                client.flag("bridge_network_hairpin_mode", DEFAULT.isHairpin()));
+                client.flag("bridge_network_hairpin_mode", DEFAULT.isHairpin()),
+                bindsWildcard(client));
+    }
+
+    /** Null if it is not set: the default depends on the client's directory. */
+    private static @Nullable Boolean bindsWildcard(ConfigSection client) {
+        String name = "bind_wildcard_default_host_network";
+        String text = client.text(name, "");
+        return text.isEmpty() ? null : client.flag(name, true);
     }
 
     private static Path path(ConfigSection client, String name, String text) {

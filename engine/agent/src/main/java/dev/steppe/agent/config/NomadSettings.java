@@ -59,7 +59,7 @@ final class NomadSettings {
             new Ignored("client", "bridge_network_subnet_ipv6", "the bridge has only IPv4; define a CNI network"),
             new Ignored(
                     "client",
-                    "network_speed cpu_disable_dmidecode disk_free_mb cgroup_parent bind_wildcard_default_host_network"
+                    "network_speed cpu_disable_dmidecode disk_free_mb cgroup_parent"
                             + " gc_volumes_on_node_gc host_volumes_dir host_volume_plugin_dir"
                             + " common_plugin_dir node_max_allocs nomad_service_discovery users template"
                             + " fingerprint",

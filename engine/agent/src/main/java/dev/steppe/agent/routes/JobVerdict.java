@@ -15,9 +15,9 @@ import dev.steppe.jobspec.JobReading;
 import dev.steppe.jobspec.JobRequest;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Multiregion;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,33 +36,32 @@ record JobVerdict(List<String> errors, List<String> warnings) {
         }
         RegionState state = region.feed().state();
         JobVersion stored = new JobWriter(state.rows()).newest(accepted.job().key());
-        return of(
-                accepted,
-                stored == null ? null : stored.spec(),
-                () -> FleetTraits.of(state.view()).hasOtherNodes(),
-                () -> FleetTraits.of(state.view()).hasConsul());
+        FleetTraits fleet = FleetTraits.of(state.view());
+        Multiregion spread = accepted.job().multiregion();
+        boolean runsHere = spread == null || names(spread, region.name());
+        return of(accepted, stored == null ? null : stored.spec(), runsHere ? fleet : fleet.withoutPolicies());
+    }
+
+    private static boolean names(Multiregion spread, String region) {
+        return spread.regions().stream().anyMatch(named -> named.name().equals(region));
     }
 
     /**
      * Two kinds of errors are only warnings. What Steppe's own client cannot run may run on other nodes. What the
      * stored version has as well must not keep a job, whose other groups may be running, from being started or changed.
      */
-    static JobVerdict of(
-            JobReading.Accepted reading,
-            @Nullable Job stored,
-            BooleanSupplier hasOtherNodes,
-            BooleanSupplier hasConsul) {
-        List<JobFinding> findings = CHECK.findings(reading.job());
+    static JobVerdict of(JobReading.Accepted reading, @Nullable Job stored, FleetTraits fleet) {
+        List<JobFinding> findings = CHECK.findings(reading.job(), fleet.policies());
         if (findings.isEmpty()) {
             return new JobVerdict(List.of(), reading.warnings());
         }
-        if (findings.stream().anyMatch(JobVerdict::needsConsul) && hasConsul.getAsBoolean()) {
+        if (findings.stream().anyMatch(JobVerdict::needsConsul) && fleet.hasConsul()) {
             findings =
                     findings.stream().filter(finding -> !needsConsul(finding)).toList();
         }
         List<JobFinding> errors = new ArrayList<>(findings);
         errors.removeIf(finding -> finding.severity() == Severity.IGNORED || needsConsul(finding));
-        if (!errors.isEmpty() && hasOtherNodes.getAsBoolean()) {
+        if (!errors.isEmpty() && fleet.hasOtherNodes()) {
             errors.removeIf(finding -> finding.severity() == Severity.UNSUPPORTED);
         }
         if (!errors.isEmpty() && stored != null) {

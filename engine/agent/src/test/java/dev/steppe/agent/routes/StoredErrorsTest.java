@@ -3,6 +3,7 @@ package dev.steppe.agent.routes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.client.DriverPolicies;
 import dev.steppe.jobspec.JobReading;
 import dev.steppe.jobspec.JobRequest;
 import java.util.List;
@@ -30,8 +31,10 @@ final class StoredErrorsTest {
 
     @Test
     void warnsOfAnErrorThatTheStoredVersionHasAndRefusesANewOne() throws Exception {
-        JobVerdict verdict =
-                JobVerdict.of(job(REFUSED, REFUSED), job(REFUSED, PLAIN).job(), () -> false, () -> false);
+        JobVerdict verdict = JobVerdict.of(
+                job(REFUSED, REFUSED),
+                job(REFUSED, PLAIN).job(),
+                new FleetTraits(0, false, false, DriverPolicies.UNKNOWN));
         assertEquals(List.of("group \"a\""), groups(verdict.warnings()));
         assertEquals(List.of("group \"b\""), groups(verdict.errors()));
     }

@@ -76,6 +76,7 @@ abstract class ContainerDriver implements DriverValidator {
             if (engine().settings().allowsHostVolumes()) {
                 attributes.put(prefix + ".volumes.enabled", "true");
             }
+            engine().describe().forEach((name, value) -> attributes.put(prefix + "." + name, value));
             attributes.put(NodeNetwork.bridgeAttribute(name()), "true");
             attributes.put(prefix + ".secrets_in_memory", Boolean.toString(seesClientMounts()));
             return status(engine(), attributes);
@@ -115,6 +116,11 @@ abstract class ContainerDriver implements DriverValidator {
     }
 
     @Override
+    public boolean advertisesAddress(TaskOptions config) throws DriverFault {
+        return ContainerSpec.advertisesAddress(config.unread());
+    }
+
+    @Override
     public boolean hasGroupNetwork() {
         return true;
     }
@@ -145,6 +151,23 @@ abstract class ContainerDriver implements DriverValidator {
     }
 
     @Override
+    public List<String> policyOptions() {
+        return List.of(
+                "allow_caps",
+                "allow_host_volumes",
+                "allow_privileged",
+                "allow_runtimes",
+                "pids_limit",
+                "socket.name",
+                "volumes.enabled");
+    }
+
+    @Override
+    public void checkPolicy(TaskLaunch launch, Map<String, String> policy) throws DriverFault {
+        spec(launch, new EngineSettings(new DriverContext(Path.of("/"), policy)));
+    }
+
+    @Override
     public void prepareDirectories(TaskLaunch launch) throws DriverFault {
         try {
             ContainerDirectories.open(launch);
@@ -166,7 +189,7 @@ abstract class ContainerDriver implements DriverValidator {
     @Override
     public RunningTask start(TaskLaunch launch) throws DriverFault {
         try {
-            return engine().start(spec(launch, engine().settings()));
+            return engine().start(spec(launch, engine().settings()), seesClientMounts());
         } catch (IOException e) {
             throw DriverFault.passing("the container could not be started: " + e.getMessage());
         }

@@ -14,12 +14,17 @@ import java.lang.System.Logger.Level;
 import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -35,6 +40,7 @@ final class ContainerEngine implements AutoCloseable {
     /** More starts at a time make each one so slow that it runs into its timeout. */
     private static final int STARTS_MAX = 8;
 
+    private static final Path SWAPPINESS = Path.of("/sys/fs/cgroup/memory/memory.swappiness");
     private static final String CLIENT = "steppe.client";
     private static final String ALLOCATION = ContainerSpec.NOMAD_LABEL + "alloc_id";
     private static final String TASK = "steppe.task";
@@ -46,12 +52,15 @@ final class ContainerEngine implements AutoCloseable {
     private final ImageCollector collector;
     private final ImageFetcher fetcher;
     private final NamespaceAnchor anchors;
+    private final SharedSources sharedSources;
     private final Semaphore starts = new Semaphore(STARTS_MAX, true);
     /** Tells the containers of this driver from those of others on the same engine. */
     private final String owner;
 
     private @Nullable ContainerWatch watch;
     private volatile String version = "";
+    private final Map<String, String> description = new ConcurrentHashMap<>();
+    private volatile @Nullable String describedVersion;
     private volatile JsonNode podmanHost = MissingNode.getInstance();
 
     ContainerEngine(EngineClient client, EngineSettings settings) {
@@ -63,7 +72,13 @@ final class ContainerEngine implements AutoCloseable {
                 client, settings, settings.context().directory().resolve("images.json"));
         fetcher = new ImageFetcher(client, settings, collector);
         anchors = new NamespaceAnchor(client);
+        sharedSources = new SharedSources(settings.context().directory().resolve("sources"));
         collector.restore();
+        try {
+            sharedSources.releaseAll();
+        } catch (IOException e) {
+            LOG.log(Level.WARNING, "mounts of an earlier client remain in {0}: {1}", sharedSources.directory(), e);
+        }
     }
 
     EngineSettings settings() {
@@ -84,6 +99,30 @@ final class ContainerEngine implements AutoCloseable {
             LOG.log(Level.WARNING, "the container engine does not report its version: {0}", e.getMessage());
         }
         return version;
+    }
+
+    /** Attributes of the engine, after {@code driver.NAME.}. A slow engine keeps those that it had. */
+    SortedMap<String, String> describe() {
+        try {
+            if (!version.equals(describedVersion)) { // Podman starts several programs for this.
+                JsonNode info = client.find(Request.get("/info"), DESCRIPTION_MAX_MS);
+                Set<String> runtimes = new TreeSet<>();
+                info.path("Runtimes").fieldNames().forEachRemaining(runtimes::add);
+                description.put("runtimes", String.join(",", runtimes));
+                description.put("os_type", info.path("OSType").asText());
+                describedVersion = version;
+            }
+            description.put(
+                    "bridge_ip",
+                    client.find(Request.get("/networks/bridge"), DESCRIPTION_MAX_MS)
+                            .at("/IPAM/Config/0/Gateway")
+                            .asText());
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "the container engine does not describe itself", e);
+        }
+        SortedMap<String, String> known = new TreeMap<>(description);
+        known.values().removeIf(String::isEmpty);
+        return known;
     }
 
     boolean isPodman() throws IOException {
@@ -114,18 +153,25 @@ final class ContainerEngine implements AutoCloseable {
         }
     }
 
-    /** Does those steps of a start that an earlier client has not done. */
-    RunningTask start(ContainerSpec spec) throws IOException, DriverFault {
+    /**
+     * Does those steps of a start that an earlier client has not done.
+     *
+     * @param seesMounts whether the engine sees what the client mounts
+     */
+    RunningTask start(ContainerSpec spec, boolean seesMounts) throws IOException, DriverFault {
         String name = nameOf(spec.launch().runId());
         awaitTurn(name);
         try {
             JsonNode container = inspect(name);
-            if (spec.namespace() != null
+            if ((spec.namespace() != null || !spec.sharedSources().isEmpty())
                     && container.at("/State/Status").asText().equals("created")) {
-                delete(name); // Its anchor may have ended meanwhile.
+                delete(name); // Its anchor may have ended meanwhile, and its shared sources are released.
                 container = MissingNode.getInstance();
             }
             if (container.isMissingNode()) {
+                if (seesMounts) {
+                    sharedSources.pin(name, spec);
+                }
                 create(name, spec);
                 container = inspect(name);
             }
@@ -137,6 +183,7 @@ final class ContainerEngine implements AutoCloseable {
             return follow(container);
         } finally {
             starts.release();
+            sharedSources.release(name);
         }
     }
 
@@ -155,6 +202,11 @@ final class ContainerEngine implements AutoCloseable {
     private void create(String name, ContainerSpec spec) throws IOException, DriverFault {
         TaskLaunch launch = spec.launch();
         ContainerDirectories.checkSources(launch.directories().task(), spec.sources());
+        SharedSources.check(spec);
+        // Control groups of version 1 may not count swap, and then only this keeps a container from it.
+        if (!spec.hasHost("MemorySwappiness") && spec.isSwapless() && Files.exists(SWAPPINESS)) {
+            spec.setHost("MemorySwappiness", 0);
+        }
         IdMapping engineIds = engineIds();
         if (!engineIds.covers(Owner.of(launch.directories().task()))) { // A rootless engine could not enter it.
             ContainerDirectories.handOver(launch, engineIds.outside(ContainerUser.ROOT));
@@ -210,14 +262,15 @@ final class ContainerEngine implements AutoCloseable {
                 + "\", which has no running container; make it a prestart sidecar with the same driver");
     }
 
-    private void begin(String name, ContainerSpec spec, JsonNode container) throws IOException {
+    private void begin(String name, ContainerSpec spec, JsonNode container) throws IOException, DriverFault {
         if (spec.hasHost("Ulimits") && container.at("/HostConfig/Ulimits").isEmpty()) {
             LOG.log(Level.WARNING, "{0} runs without its ulimit, which the engine has dropped", name);
         }
         try {
             ContainerDirectories.handOver(spec.launch(), userOnMachine(name, spec, container));
+            SharedSources.check(spec); // Another task may have begun meanwhile.
             client.call(Request.post("/containers/" + name + "/start", null), RESPONSE_MAX_MS);
-        } catch (IOException e) {
+        } catch (IOException | DriverFault e) {
             delete(name);
             throw e;
         }

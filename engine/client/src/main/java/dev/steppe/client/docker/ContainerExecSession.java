@@ -7,10 +7,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
@@ -24,14 +22,16 @@ final class ContainerExecSession implements ExecSession {
     private static final int RESIZES_MAX = 100;
 
     private final EngineClient engine;
+    private final CommandProcesses processes;
     private final String id;
     private final SocketChannel channel;
     private final CompletableFuture<Integer> exit = new CompletableFuture<>();
 
     /** @param channel on which the engine was asked to start the command {@code id} */
     ContainerExecSession(
-            EngineClient engine, String id, SocketChannel channel, boolean hasTerminal, ExecOutput output) {
-        this.engine = engine;
+            CommandProcesses processes, String id, SocketChannel channel, boolean hasTerminal, ExecOutput output) {
+        engine = processes.engine();
+        this.processes = processes;
         this.id = id;
         this.channel = channel;
         ResponseDecoder.Body body = hasTerminal
@@ -60,36 +60,26 @@ final class ContainerExecSession implements ExecSession {
         }
     }
 
-    /** The API cannot end a command, but names its process, which a client with the right to do so kills. */
     private void killProcesses() {
         try {
-            JsonNode state = engine.call(EngineClient.Request.get("/exec/" + id + "/json"), RESPONSE_MAX_MS);
-            long pid = state.path("Pid").asLong();
-            String container = state.path("ContainerID").asText();
-            // In another pid namespace than the engine's, the number means another process.
-            if (state.path("Running").asBoolean()
-                    && !container.isEmpty()
-                    && Files.readString(Path.of("/proc/" + pid + "/cgroup")).contains(container)) {
-                ProcessHandle.of(pid).ifPresent(process -> {
-                    List<ProcessHandle> descendants = process.descendants().toList();
-                    process.destroyForcibly();
-                    descendants.forEach(ProcessHandle::destroyForcibly);
-                });
-            }
+            processes.kill(id);
+        } catch (EngineClient.Refused e) {
+            LOG.log(Level.DEBUG, "the container of a command has ended", e);
         } catch (IOException e) {
-            LOG.log(Level.DEBUG, "a command in a container may still run", e);
+            LOG.log(Level.WARNING, "a command may still run in the container {0}: {1}", processes.container(), e);
         }
     }
 
-    /** The engine knows it shortly after the output has ended. */
+    /** The engine knows it shortly after the output has ended, unless the command has only closed its output. */
     private int exitCode() throws IOException {
-        long endNs = System.nanoTime() + RESPONSE_MAX_MS * 1_000_000;
-        JsonNode state = engine.call(EngineClient.Request.get("/exec/" + id + "/json"), RESPONSE_MAX_MS);
-        while (state.path("Running").asBoolean() && System.nanoTime() < endNs) {
+        while (channel.isOpen()) {
+            JsonNode state = engine.call(EngineClient.Request.get("/exec/" + id + "/json"), RESPONSE_MAX_MS);
+            if (!state.path("Running").asBoolean()) {
+                return state.path("ExitCode").asInt();
+            }
             LockSupport.parkNanos(LOOK_NS);
-            state = engine.call(EngineClient.Request.get("/exec/" + id + "/json"), RESPONSE_MAX_MS);
         }
-        return state.path("ExitCode").asInt();
+        throw new ClosedChannelException();
     }
 
     @Override

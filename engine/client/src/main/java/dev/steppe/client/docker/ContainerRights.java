@@ -1,6 +1,7 @@
 package dev.steppe.client.docker;
 
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.driver.TaskLaunch;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,10 +13,8 @@ import java.util.TreeMap;
 /**
  * Decides what a job may give its container on this node. Each rule lists what is harmless; anything else needs the
  * operator's consent. A method returns the value that it has accepted.
- *
- * @param task the task's directory
  */
-record ContainerRights(EngineSettings settings, Path task) {
+record ContainerRights(EngineSettings settings, TaskLaunch.Directories directories) {
     /** What engines give every container. */
     private static final List<String> DEFAULT_CAPABILITIES = List.of(
             "AUDIT_WRITE",
@@ -173,11 +172,21 @@ record ContainerRights(EngineSettings settings, Path task) {
         return Map.of("Type", type, "Config", all);
     }
 
-    /** A path of the task's own, or any other one only if the operator allows that. */
-    Path hostPath(String source) throws DriverFault {
+    /**
+     * A path of the task's own or of the shared directory, or any other one only if the operator allows that. Another
+     * task's {@code local} may be read; the client relies on nobody changing it while that task does not run.
+     */
+    Path hostPath(String source, boolean isReadOnly) throws DriverFault {
+        Path task = directories.task();
         Path path = task.resolve(source).normalize();
-        if (source.startsWith("/") || !path.startsWith(task)) {
-            requireHostVolumes("the volume \"" + source + "\" is outside of the task's directory");
+        boolean isOwn = path.startsWith(task) || path.startsWith(directories.shared());
+        int depth = task.getNameCount();
+        boolean isOfSibling = path.getNameCount() > depth
+                && path.startsWith(task.resolveSibling(path.getName(depth - 1)).resolve("local"));
+        if (source.startsWith("/") || !(isOwn || isOfSibling)) {
+            requireHostVolumes("the volume \"" + source + "\" is outside of the task's directory and of ../alloc");
+        } else if (!isOwn && !isReadOnly) {
+            requireHostVolumes("the volume \"" + source + "\" belongs to another task and is not read-only");
         }
         return path;
     }

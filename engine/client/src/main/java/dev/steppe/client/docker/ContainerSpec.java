@@ -25,9 +25,14 @@ final class ContainerSpec {
     /** Begins the labels by which log shippers and monitors know the containers of Nomad. */
     static final String NOMAD_LABEL = "com.hashicorp.nomad.";
 
+    static final String ADVERTISE_IPV6 = "advertise_ipv6_address";
+
+    static final String IPV6_LABEL = "steppe." + ADVERTISE_IPV6;
     static final long MIB = 1 << 20;
     private static final Set<String> AUTH_KEYS =
             Set.of("identitytoken", "password", "server_address", "tls_verify", "username");
+    private static final Set<String> BUILT_IN_NETWORKS =
+            Set.of("bridge", "default", "host", "none", "pasta", "private", "slirp4netns", "task");
     private static final int PORT_MAX = 65_535;
     private static final long CFS_PERIOD_US = 100_000;
     private static final long CFS_MIN_US = 1_000;
@@ -53,7 +58,7 @@ final class ContainerSpec {
         this.launch = launch;
         this.settings = settings;
         config = launch.config().unread();
-        rights = new ContainerRights(settings, launch.directories().task());
+        rights = new ContainerRights(settings, launch.directories());
         image = ImageSource.of(config, settings);
         isInGroupNetwork = !launch.network().isHost() && !leavesGroupNetwork(config);
         config.textMap("auth").keySet().stream()
@@ -249,7 +254,10 @@ final class ContainerSpec {
             rights.checkVolumeOptions(options);
             String source = areNamed && !parts[0].contains("/")
                     ? rights.namedVolume(parts[0])
-                    : rights.hostPath(parts[0]).toString();
+                    : rights.hostPath(
+                                    parts[0],
+                                    options.contains("ro") && !options.contains("rw") && !options.contains("U"))
+                            .toString();
             bind(source, parts[1], options, settings.value("volumes.selinuxlabel"));
         }
     }
@@ -272,6 +280,37 @@ final class ContainerSpec {
             }
         }
         return sources;
+    }
+
+    /** The sources that other tasks of the allocation can change, unless the node allows every path anyway. */
+    List<Path> sharedSources() {
+        TaskLaunch.Directories own = launch.directories();
+        return sources().stream()
+                .filter(source -> !settings.allowsHostVolumes()
+                        && source.startsWith(own.task().resolve("..").normalize())
+                        && !source.startsWith(own.task())
+                        && !source.equals(own.shared()))
+                .distinct()
+                .toList();
+    }
+
+    /** Mounts {@code other} wherever the container would mount {@code source}. */
+    void replaceSource(Path source, Path other) {
+        String prefix = source + ":";
+        binds.replaceAll(bind -> bind.startsWith(prefix) ? other + ":" + bind.substring(prefix.length()) : bind);
+        mounts.forEach(mount -> mount.replace("Source", source.toString(), other.toString()));
+    }
+
+    /** The engines' default is as much swap again as memory. */
+    void limitSwap() {
+        if (!hasHost("MemorySwap")) {
+            setHost("MemorySwap", host.getOrDefault("Memory", 0L)); // memory and swap together
+        }
+    }
+
+    /** Whether its limit leaves no room for swap. */
+    boolean isSwapless() {
+        return hasHost("Memory") && Objects.equals(host.get("Memory"), host.get("MemorySwap"));
     }
 
     private void readLimits() throws DriverFault {
@@ -329,7 +368,8 @@ final class ContainerSpec {
     private void readRights() throws DriverFault {
         boolean isPrivileged = config.flag("privileged", false);
         if (isPrivileged && !settings.allowsPrivileged()) {
-            throw DriverFault.lasting("privileged containers are off on this node; its operator can allow them");
+            throw DriverFault.lasting(
+                    "privileged containers are off on this node; its operator can allow them by allow_privileged");
         }
         setHost("Privileged", isPrivileged);
         setHost("CapAdd", rights.addedCapabilities(config.texts("cap_add")));
@@ -386,6 +426,11 @@ final class ContainerSpec {
     /** Whether a task names a network of its own. {@code bridge} is the default, and yields to that of a group. */
     static boolean leavesGroupNetwork(TaskOptions config) throws DriverFault {
         return !network(config).equals("bridge");
+    }
+
+    /** Whether a task is in a network that was created in the engine, or wants its IPv6 address to be known. */
+    static boolean advertisesAddress(TaskOptions config) throws DriverFault {
+        return !BUILT_IN_NETWORKS.contains(network(config).split(":", 2)[0]) || config.flag(ADVERTISE_IPV6, false);
     }
 
     /** The engine's network; a {@link #namespace} replaces it. */

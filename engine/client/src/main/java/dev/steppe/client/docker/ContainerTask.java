@@ -14,6 +14,7 @@ import dev.steppe.client.driver.TaskStats;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,8 @@ import java.util.stream.Stream;
 final class ContainerTask implements RunningTask {
     private static final long RESPONSE_MAX_MS = 60_000;
     private static final long STATS_MAX_MS = 10_000;
+    private static final String IPV4 = "IPAddress";
+    private static final String IPV6 = "GlobalIPv6Address";
 
     private final EngineClient engine;
     private final String id;
@@ -94,9 +97,10 @@ final class ContainerTask implements RunningTask {
     @Override
     public Optional<String> address() throws DriverFault {
         try {
-            JsonNode networks =
-                    engine.call(Request.get(path("/json")), STATS_MAX_MS).at("/NetworkSettings/Networks");
-            return Stream.of("IPAddress", "GlobalIPv6Address")
+            JsonNode container = engine.call(Request.get(path("/json")), STATS_MAX_MS);
+            JsonNode networks = container.at("/NetworkSettings/Networks");
+            boolean prefersIpv6 = container.at("/Config/Labels").has(ContainerSpec.IPV6_LABEL);
+            return (prefersIpv6 ? Stream.of(IPV6, IPV4) : Stream.of(IPV4, IPV6))
                     .flatMap(field -> networks.findValuesAsText(field).stream())
                     .filter(address -> !address.isEmpty())
                     .findFirst();
@@ -145,12 +149,20 @@ final class ContainerTask implements RunningTask {
 
     @Override
     public ExecSession exec(ExecCommand command, ExecOutput output) throws DriverFault {
+        CommandProcesses processes = CommandProcesses.in(engine, id);
         Map<String, Object> body = Map.of(
-                "AttachStdin", true,
-                "AttachStdout", true,
-                "AttachStderr", true,
-                "Tty", command.hasTerminal(),
-                "Cmd", command.words());
+                "Env",
+                List.of(processes.mark()),
+                "AttachStdin",
+                true,
+                "AttachStdout",
+                true,
+                "AttachStderr",
+                true,
+                "Tty",
+                command.hasTerminal(),
+                "Cmd",
+                command.words());
         try {
             String execId = engine.call(Request.post(path("/exec"), body), RESPONSE_MAX_MS)
                     .path("Id")
@@ -158,7 +170,7 @@ final class ContainerTask implements RunningTask {
             Map<String, String> upgrade = Map.of("Connection", "Upgrade", "Upgrade", "tcp");
             Map<String, Object> start = Map.of("Detach", false, "Tty", command.hasTerminal());
             var channel = engine.open(new Request("POST", "/exec/" + execId + "/start", start, upgrade));
-            return new ContainerExecSession(engine, execId, channel, command.hasTerminal(), output);
+            return new ContainerExecSession(processes, execId, channel, command.hasTerminal(), output);
         } catch (IOException e) {
             throw DriverFault.passing(
                     "the command could not be started in the container " + id + ": " + e.getMessage());

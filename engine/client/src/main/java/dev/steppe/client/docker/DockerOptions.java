@@ -53,7 +53,9 @@ final class DockerOptions {
             }
             checks.refuseRest(DRIVER);
         }
-        spec.ignore("advertise_ipv6_address", "clients advertise no addresses of containers");
+        if (config.flag(ContainerSpec.ADVERTISE_IPV6, false)) {
+            spec.addLabels(Map.of(ContainerSpec.IPV6_LABEL, "true"));
+        }
         spec.ignore("container_exists_attempts", "each start has a container name of its own");
         if (!spec.image().verifiesTls()) {
             spec.warnings().add("auth.tls_verify has no effect with Docker; list the registry as insecure there");
@@ -69,6 +71,7 @@ final class DockerOptions {
             spec.setHost("Memory", hardBytes);
             spec.setHost("MemoryReservation", limits.memoryBytes());
         }
+        spec.limitSwap();
         spec.setHost("CpusetCpus", config.text("cpuset_cpus", ""));
     }
 
@@ -134,7 +137,9 @@ final class DockerOptions {
         Map<String, Object> volume = volumeOptions(mount);
         switch (type) {
             case "bind" -> {
-                fields.put("Source", rights.hostPath(source).toString());
+                fields.put(
+                        "Source",
+                        rights.hostPath(source, mount.flag("readonly", false)).toString());
                 ContainerSpec.put(fields, "BindOptions", bind);
             }
             case "tmpfs" -> fields.put("TmpfsOptions", tmpfs);

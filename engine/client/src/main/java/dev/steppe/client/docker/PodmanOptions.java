@@ -59,6 +59,7 @@ final class PodmanOptions {
         spec.setHost("ShmSize", bytes("shm_size"));
         spec.setHost("MemoryReservation", bytes("memory_reservation"));
         spec.setHost("MemorySwap", config.text("memory_swap", "").equals("-1") ? -1 : bytes("memory_swap"));
+        spec.limitSwap();
         long swappiness = config.number("memory_swappiness");
         if (swappiness > SWAPPINESS_MAX) {
             throw DriverFault.lasting("\"memory_swappiness\" in the task's config must be 0 to " + SWAPPINESS_MAX);

@@ -1,6 +1,7 @@
 package dev.steppe.client.driver;
 
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,6 +22,17 @@ public interface DriverValidator extends TaskDriver {
      * @return a warning for each part of the task that will not work as written
      */
     List<String> validate(TaskLaunch launch) throws DriverFault;
+
+    /** The options by which an operator allows or refuses tasks. Nodes publish their values, so none may be secret. */
+    default List<String> policyOptions() {
+        return List.of();
+    }
+
+    /**
+     * Refuses a valid task as a node would whose {@link #policyOptions} are {@code policy}. Has the limits of
+     * {@link #validate}. Servers warn of a task that every node refuses.
+     */
+    default void checkPolicy(TaskLaunch launch, Map<String, String> policy) throws DriverFault {}
 
     /** New instances of such drivers on the class path, by name. */
     static SortedMap<String, DriverValidator> installed() {

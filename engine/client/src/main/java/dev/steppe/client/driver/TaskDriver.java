@@ -83,6 +83,14 @@ public interface TaskDriver extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Whether others reach a task that {@link #hasOwnNetwork} at its {@link RunningTask#address}, so that its services
+     * have that address by default.
+     */
+    default boolean advertisesAddress(TaskOptions config) throws DriverFault {
+        return false;
+    }
+
     /** Whether tasks run in the {@link TaskLaunch#network}. A group that has one of its own is refused if not. */
     default boolean hasGroupNetwork() {
         return false;

@@ -29,6 +29,7 @@ public final class AllocationNetworks {
 
     private final Path directory;
     private final NetworkConfig config;
+    private final boolean isWildcard;
     private final Map<String, Network> networks = new ConcurrentHashMap<>();
     /** Left by an earlier client, and of no use to an allocation. */
     private final Queue<String> stale = new ConcurrentLinkedQueue<>();
@@ -47,8 +48,13 @@ public final class AllocationNetworks {
         private static final Network OF_DRIVER = new Network(null, NetworkStatus.NONE, TaskLaunch.Dns.NONE);
     }
 
-    /** Touches no file. The directory is created with the first network. */
-    public AllocationNetworks(Path directory, NetworkConfig config) {
+    /**
+     * Touches no file. The directory is created with the first network.
+     *
+     * @param isWildcard whether mapped ports are on all addresses of the node
+     */
+    public AllocationNetworks(Path directory, NetworkConfig config, boolean isWildcard) {
+        this.isWildcard = isWildcard;
         this.directory = directory;
         this.config = config;
     }
@@ -99,6 +105,15 @@ public final class AllocationNetworks {
     /** The network, if it is complete. */
     public Optional<Network> find(String name) {
         return Optional.ofNullable(networks.get(name));
+    }
+
+    /** The ports as a network of an allocation maps them: without an address if they are on all. */
+    public List<TaskLaunch.Port> mapped(List<TaskLaunch.Port> ports) {
+        return ports.stream()
+                .map(port -> isWildcard && !port.address().contains(":")
+                        ? new TaskLaunch.Port(port.label(), "", port.number(), port.to())
+                        : port)
+                .toList();
     }
 
     /** Records that the driver of the allocation's only task provides its network, whatever is installed later. */

@@ -154,7 +154,7 @@ final class Attachment {
             for (TaskLaunch.Port port : state.request().ports()) {
                 for (String protocol : List.of("tcp", "udp")) {
                     mappings.addObject()
-                            .put("hostIP", port.address())
+                            .put("hostIP", port.address()) // empty for all addresses
                             .put("hostPort", port.number())
                             .put("containerPort", port.to())
                             .put("protocol", protocol);

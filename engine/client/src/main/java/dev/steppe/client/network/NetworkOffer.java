@@ -87,8 +87,11 @@ public final class NetworkOffer {
         return network;
     }
 
-    /** {@code node} with a network for each mode, and with the obstacles, which the scheduler quotes. */
-    public Node publishedBy(Node node) {
+    /**
+     * {@code node} with a network for each mode, the versions of the plugins, and the obstacles, which the scheduler
+     * quotes. Runs each plugin that is new.
+     */
+    public Node publishedBy(Node node) throws IOException {
         List<NodeNetwork> all = new ArrayList<>(node.equipment().networks());
         for (String mode : networks.keySet()) {
             if (!mode.equals(NONE)
@@ -100,6 +103,7 @@ public final class NetworkOffer {
         obstacles.forEach((mode, obstacle) -> attributes.put(
                 NodeNetwork.obstacleAttribute(mode),
                 obstacle.substring(0, Math.min(obstacle.length(), OBSTACLE_MAX_CHARS))));
+        attributes.putAll(PluginVersions.attributes(config.pluginPath()));
         if (has(BRIDGE)) {
             attributes.put("nomad.bridge.hairpin_mode", Boolean.toString(config.isHairpin()));
         }

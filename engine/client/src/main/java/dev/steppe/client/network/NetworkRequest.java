@@ -11,7 +11,7 @@ import java.util.TreeMap;
  *
  * @param mode {@code bridge}, {@code none} or {@code cni/NAME}
  * @param publicId of the allocation, by which plugins know it
- * @param ports of the node, each of which leads to its {@code to} for TCP and UDP
+ * @param ports of the node, each of which leads to its {@code to} for TCP and UDP; from all addresses if it has none
  * @param args for the plugins
  */
 public record NetworkRequest(

@@ -161,15 +161,35 @@ public abstract class IsolatingDriver extends ProcessDriver {
                     .forEach(granted::add);
         }
         for (String name : granted) {
-            if (!allowed.contains(name) && !allowed.contains(Capabilities.ALL)) {
-                throw DriverFault.lasting("the task wants the capability " + name + ", which this node does not allow;"
-                        + " its operator can add it to allow_caps of the driver " + name());
-            } else if (!own.contains(name) || !TaskUser.isRoot()) {
+            requireAllowed(name, allowed);
+            if (!own.contains(name) || !TaskUser.isRoot()) {
                 throw DriverFault.lasting("the task wants the capability " + name
                         + ", but only a client that is root and has it can grant it");
             }
         }
         return List.copyOf(granted);
+    }
+
+    private void requireAllowed(String capability, Set<String> allowed) throws DriverFault {
+        if (!allowed.contains(capability) && !allowed.contains(Capabilities.ALL)) {
+            throw DriverFault.lasting("the task wants the capability " + capability + ", which this node does not"
+                    + " allow; its operator can add it to allow_caps of the driver " + name());
+        }
+    }
+
+    @Override
+    public final List<String> policyOptions() {
+        return List.of(ALLOW_CAPS);
+    }
+
+    @Override
+    public final void checkPolicy(TaskLaunch launch, Map<String, String> policy) throws DriverFault {
+        SortedSet<String> allowed = Capabilities.of(ALLOW_CAPS, items(policy.getOrDefault(ALLOW_CAPS, CAPS_DEFAULT)));
+        for (String capability : Request.of(launch.config().unread()).added()) {
+            if (!capability.equals(Capabilities.ALL)) {
+                requireAllowed(capability, allowed);
+            }
+        }
     }
 
     private static List<String> ownCapabilities() throws DriverFault {

@@ -11,9 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Runs a Java program with the JVM of the node; user, root and limits are those of {@link ExecDriver}. */
 public final class JavaDriver extends IsolatingDriver {
+    /** Guarded by the class, as is the description. */
+    private static String describedProgram = "";
+
+    private static Map<String, String> description = Map.of();
+
     /** Found by {@link java.util.ServiceLoader}. */
     public JavaDriver() {
         // Opened later, by its client.
@@ -31,17 +37,33 @@ public final class JavaDriver extends IsolatingDriver {
             return DriverStatus.absent(missing().orElse("there is no java in " + Programs.PATH));
         }
         try {
-            return status(Map.of("driver.java.version", version(java.get())));
+            return status(attributes(java.get()));
         } catch (IOException e) {
             return DriverStatus.absent(java.get() + " does not run: " + e);
         }
     }
 
-    /** As the file {@code release} of the Java installation says, or else the program itself. */
-    private static String version(Path java) throws IOException {
-        Path release = java.toRealPath().resolveSibling("../release").normalize();
-        String text = Files.exists(release) ? Files.readString(release) : output(java);
-        String marker = Files.exists(release) ? "JAVA_VERSION=\"" : "version \"";
+    /** Runs the program only when it is another than before. */
+    private static synchronized Map<String, String> attributes(Path java) throws IOException {
+        String program = java.toRealPath() + " " + Files.getLastModifiedTime(java);
+        if (!program.equals(describedProgram)) {
+            // Options from the environment are reported first.
+            List<String> lines = output(java)
+                    .lines()
+                    .dropWhile(line -> !line.contains("version \""))
+                    .toList();
+            description = new TreeMap<>(Map.of("driver.java.version", version(String.join("\n", lines))));
+            if (lines.size() > 2) {
+                description.put("driver.java.runtime", lines.get(1));
+                description.put("driver.java.vm", lines.get(2));
+            }
+            describedProgram = program;
+        }
+        return Map.copyOf(description);
+    }
+
+    private static String version(String text) throws IOException {
+        String marker = "version \"";
         int start = text.indexOf(marker) + marker.length();
         int end = text.indexOf('"', start);
         if (start < marker.length() || end < 0) {

@@ -157,6 +157,40 @@ public final class QemuDriver implements DriverValidator {
     }
 
     @Override
+    public List<String> policyOptions() {
+        return options().stream().map(DriverOption::name).toList();
+    }
+
+    @Override
+    public void checkPolicy(TaskLaunch launch, Map<String, String> policy) throws DriverFault {
+        GuestConfig guest = new GuestConfig(launch);
+        List<String> emulators = elements(policy.getOrDefault("emulators_allowlist", ""));
+        if (!emulators.isEmpty() && !emulators.contains(guest.architecture())) {
+            throw DriverFault.lasting("the emulator \"" + guest.architecture()
+                    + "\" is off on this node; its operator can add it to emulators_allowlist");
+        }
+        GuestFiles files = files(launch, policy, true, false);
+        files.resolve(guest.imagePath());
+        allowedArguments(guest, files, policy);
+    }
+
+    private static GuestFiles files(
+            TaskLaunch launch, Map<String, String> options, boolean hasOwnRoot, boolean isOnDisk) {
+        List<Path> imagePaths = elements(options.getOrDefault("image_paths", "")).stream()
+                .map(Path::of)
+                .toList();
+        return new GuestFiles(launch.directories(), imagePaths, hasOwnRoot, isOnDisk);
+    }
+
+    private static List<String> allowedArguments(GuestConfig guest, GuestFiles files, Map<String, String> options)
+            throws DriverFault {
+        List<String> allowlist = elements(options.getOrDefault("args_allowlist", ""));
+        return allowlist.isEmpty()
+                ? GuestArguments.byDefault(guest.args(), files)
+                : GuestArguments.byAllowlist(guest.args(), allowlist);
+    }
+
+    @Override
     public void check(TaskLaunch launch) throws DriverFault {
         processes.check(asProcess(launch, false));
     }
@@ -195,14 +229,9 @@ public final class QemuDriver implements DriverValidator {
                     + " constraint that ${attr.driver.qemu.kvm} is true, or remove \"accelerator\"");
         }
         Emulator emulator = emulatorOf(guest.architecture());
-        List<Path> imagePaths = listOption("image_paths").stream().map(Path::of).toList();
-        GuestFiles files = new GuestFiles(launch.directories(), imagePaths, hasOwnRoot(), isOnDisk);
+        GuestFiles files = files(launch, context().options(), hasOwnRoot(), isOnDisk);
         List<String> arguments = new ArrayList<>(guest.arguments(emulator, files, hasKvm));
-        List<String> allowlist = listOption("args_allowlist");
-        arguments.addAll(
-                allowlist.isEmpty()
-                        ? GuestArguments.byDefault(guest.args(), files)
-                        : GuestArguments.byAllowlist(guest.args(), allowlist));
+        arguments.addAll(allowedArguments(guest, files, context().options()));
         return asProcess(launch, guest, emulator.program().toString(), arguments);
     }
 

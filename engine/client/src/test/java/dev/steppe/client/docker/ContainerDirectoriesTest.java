@@ -20,6 +20,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The directories that a container mounts; no engine is needed. */
 final class ContainerDirectoriesTest {
@@ -66,6 +68,25 @@ final class ContainerDirectoriesTest {
         assertThrows(
                 DriverFault.class,
                 () -> check("mount", Map.of("type", "bind", "source", "local/out/new", "target", "/a")));
+    }
+
+    @Test
+    void aSharedSourceThatCannotBePinnedNeedsATaskThatIsAlone() throws IOException, DriverFault {
+        Files.createSymbolicLink(
+                Files.createDirectory(allocation.resolve("alloc")).resolve("out"), task);
+        EngineSettings settings = new EngineSettings(new DriverContext(task, Map.of()));
+        ContainerSpec data = DockerOptions.read(launch("volumes", "../alloc/data:/a"), settings);
+        SharedSources.check(data);
+        ContainerSpec out = DockerOptions.read(launch("volumes", "../alloc/out:/a"), settings);
+        assertThrows(DriverFault.class, () -> SharedSources.check(out));
+        Files.createDirectory(allocation.resolve("other"));
+        assertThrows(DriverFault.class, () -> SharedSources.check(data));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"..", "../..", "../other", "../other/secrets", "../other/local", "../alloc/../../x"})
+    void refusesWhatWouldLetAContainerChangeAnotherTasksDirectory(String source) {
+        assertThrows(DriverFault.class, () -> check("volumes", source + ":/a"));
     }
 
     @Test

@@ -2,11 +2,15 @@ package dev.steppe.client.docker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.steppe.client.docker.EngineClient.Request;
 import dev.steppe.client.driver.DriverContext;
+import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.driver.ExecCommand;
+import dev.steppe.client.driver.ExecSession;
 import dev.steppe.client.driver.Reclaim;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskDriver;
@@ -16,6 +20,7 @@ import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -108,6 +113,94 @@ final class RealContainerTest {
             assertTrue(exists("/images/" + image));
             driver.reclaim(Reclaim.REQUESTED);
             assertFalse(exists("/images/" + image));
+        }
+    }
+
+    /** The arguments of the container's processes that sleep for more than its first one does. */
+    private static List<String> sleepers(RunningTask task) throws IOException {
+        List<String> found = new ArrayList<>();
+        RealEngine.client()
+                .call(Request.get("/containers/" + task.handle() + "/top?ps_args=args"), TIMEOUT_MS)
+                .path("Processes")
+                .forEach(process -> found.add(process.path(0).asText().strip()));
+        return found.stream()
+                .filter(args -> args.startsWith("busybox sleep 70"))
+                .sorted()
+                .toList();
+    }
+
+    @Test
+    void aCommandThatIsGivenUpLeavesNoProcess() throws Exception {
+        String script = "(busybox setsid busybox sleep 701 &); (busybox env -i PATH=/bin busybox sleep 702 &);"
+                + " busybox sleep 703; echo no > /local/next";
+        List<String> words = List.of("/bin/busybox", "sh", "-c", script);
+        try (TaskDriver driver = open(new DockerDriver())) {
+            TaskLaunch launch = launch("main", "", "exec busybox sleep 600", Map.of());
+            RunningTask task = driver.start(launch);
+            try {
+                ExecSession session = task.exec(new ExecCommand(words, false), (isError, bytes) -> {});
+                Eventually.equal(3, () -> sleepers(task).size());
+                session.kill();
+                Eventually.equal(List.of(), () -> sleepers(task));
+
+                ExecSession atOnce = task.exec(new ExecCommand(words, false), (isError, bytes) -> {});
+                atOnce.kill();
+                atOnce.exit().handle((code, fault) -> "").toCompletableFuture().get();
+                Eventually.equal(List.of(), () -> sleepers(task));
+                assertFalse(Files.exists(launch.directories().local().resolve("next")));
+
+                // As a client does that is not root.
+                CommandProcesses marked = CommandProcesses.in(RealEngine.client(), task.handle());
+                List<String> withMark = List.of("/bin/busybox", "env", marked.mark(), "busybox", "sh", "-c", script);
+                task.exec(new ExecCommand(withMark, false), (isError, bytes) -> {});
+                Eventually.equal(3, () -> sleepers(task).size());
+                marked.killFromInside();
+                Eventually.equal(List.of(), () -> sleepers(task));
+            } finally {
+                task.kill();
+                task.remove();
+            }
+        }
+    }
+
+    @Test
+    void aContainerMountsPartsOfItsAllocationButNoLinkLeadsOut() throws Exception {
+        try (TaskDriver driver = open(new DockerDriver())) {
+            assumeTrue(driver.seesClientMounts(), "skipped: the engine does not see the client's mounts");
+            Map<String, Object> options = Map.of(
+                    "volumes", List.of("../alloc/link:/a", "../alloc/new/below:/b", "../other/local:/c:ro"),
+                    "mount", Map.of("type", "bind", "source", "../alloc/data/file", "target", "/d"));
+            TaskLaunch launch = launch("main", "", "busybox cat /a/file /c/file /d; echo 3 > /b/file", options);
+            Path shared = launch.directories().shared();
+            Files.writeString(Files.createDirectory(shared.resolve("data")).resolve("file"), "1");
+            Files.writeString(
+                    Files.createDirectories(directory.resolve("other/local")).resolve("file"), "2");
+            Files.createSymbolicLink(shared.resolve("link"), Path.of("data"));
+            assertEquals("121", run(driver, launch));
+            assertEquals("3\n", text(shared.resolve("new/below/file")));
+            assertFalse(Files.readString(Path.of("/proc/self/mounts")).contains(directory.toString()));
+
+            Files.createSymbolicLink(shared.resolve("out"), Path.of("../driver"));
+            TaskLaunch escaping = launch("second", "", "true", Map.of("volumes", List.of("../alloc/out/new:/a")));
+            String refusal = assertThrows(DriverFault.class, () -> driver.start(escaping))
+                    .getMessage();
+            assertTrue(refusal.contains("leads out of ../alloc"), refusal);
+        }
+    }
+
+    @Test
+    void describesTheEngineAndLimitsSwap() throws Exception {
+        try (TaskDriver driver = open(new DockerDriver())) {
+            Map<String, String> attributes = Eventually.value(
+                    () -> driver.status().attributes(), all -> all.containsKey("driver.docker.bridge_ip"));
+            assertTrue(attributes.get("driver.docker.bridge_ip").endsWith(".1"), attributes.toString());
+            assertTrue(attributes.get("driver.docker.runtimes").contains("runc"), attributes.toString());
+            assertEquals("linux", attributes.get("driver.docker.os_type"));
+            String script =
+                    "cd /sys/fs/cgroup; busybox cat memory/memory.memsw.limit_in_bytes memory.swap.max 2> /dev/null";
+            String limit = run(driver, launch("main", "", script, Map.of("memory_hard_limit", 128)));
+            assumeTrue(!limit.isEmpty(), "skipped: the kernel does not count swap");
+            assertTrue(List.of((128 << 20) + "\n", "0\n").contains(limit), limit);
         }
     }
 
