@@ -12,6 +12,7 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.IdentityIssuer;
+import dev.steppe.leader.AgentWiring;
 import dev.steppe.leader.HeartbeatConfig;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.leader.PendingRegistrations;
@@ -161,6 +162,12 @@ public final class RegionServer implements AutoCloseable {
         RegionServer server = new RegionServer(config, tuning, parts, host, shutdown, world.clock());
         failStop.whenStopped(server::onFault);
         return server;
+    }
+
+    /** Fails if a server with this rollout watcher would not open. */
+    @Internal
+    public static void checkWatcher(String name, SortedMap<String, String> settings) throws OperatingFault {
+        AgentWiring.Plugin unused = ServerWiring.plugin(name, settings);
     }
 
     /** Sets who answers the requests of clients for services while this server leads; until then they are refused. */

@@ -43,6 +43,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.ServiceLoader;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
@@ -216,7 +217,7 @@ final class ServerWiring {
         AgentWiring.Agents wired = agentWiring.wire(
                 raft,
                 scheduling(),
-                plugin(),
+                plugin(config.watcherName(), config.watcher()),
                 new AgentWiring.Environment(
                         world.wallClock(),
                         world.watch(),
@@ -292,13 +293,13 @@ final class ServerWiring {
                 .toList());
     }
 
-    private AgentWiring.@Nullable Plugin plugin() throws OperatingFault {
-        RolloutWatcherProvider provider = WatcherProviders.choose(WatcherProviders.installed(), config.watcherName());
+    static AgentWiring.@Nullable Plugin plugin(String name, SortedMap<String, String> settings) throws OperatingFault {
+        RolloutWatcherProvider provider = WatcherProviders.choose(WatcherProviders.installed(), name);
         if (provider == null) {
             return null;
         }
         try {
-            return AgentWiring.Plugin.of(provider, config.watcher());
+            return AgentWiring.Plugin.of(provider, settings);
         } catch (IllegalArgumentException refusal) {
             throw new OperatingFault(
                     "the rollout watcher " + provider.name() + " refuses its settings: " + refusal.getMessage(),

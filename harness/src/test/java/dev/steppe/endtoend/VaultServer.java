@@ -108,6 +108,11 @@ final class VaultServer implements AutoCloseable {
         return ApiJson.MAPPER.readTree(response.body());
     }
 
+    /** Reads as root. */
+    JsonNode read(String path) throws Exception {
+        return ApiJson.MAPPER.readTree(send(ROOT, "GET", path, "").body());
+    }
+
     /** What Vault knows of a token; a missing node if it is not valid. */
     JsonNode lookUp(String token) throws Exception {
         return ApiJson.MAPPER

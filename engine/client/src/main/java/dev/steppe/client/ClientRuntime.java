@@ -141,18 +141,34 @@ public final class ClientRuntime implements AutoCloseable {
     public static ClientRuntime openWithDrivers(
             ClientConfig config, Node declared, ClientListener listener, Predicate<String> isSelected)
             throws OperatingFault {
-        for (Map.Entry<String, ClientConfig.Volume> volume : config.volumes().entrySet()) {
-            if (!Files.exists(volume.getValue().path())) {
-                throw new OperatingFault("the host volume \"" + volume.getKey() + "\" is at "
-                        + volume.getValue().path() + ", which is not there: create it, or mount its disk");
-            }
-        }
+        checkVolumes(config);
         try {
             return open(config, declared, listener, LocalMachine.open(config, isSelected));
         } catch (MissingAddressException e) {
             throw new OperatingFault(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
             throw new OperatingFault("the client's directory " + config.directory() + " cannot be used: " + e, e);
+        }
+    }
+
+    /** Fails if this machine lacks a volume, a driver or an address that {@code config} names. Changes nothing. */
+    @Internal
+    public static void check(ClientConfig config) throws OperatingFault {
+        checkVolumes(config);
+        DriverSet.checkInstalled(config);
+        try {
+            NodeFingerprint.checkNetworks(config.settings().machine());
+        } catch (IOException e) {
+            throw new OperatingFault(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static void checkVolumes(ClientConfig config) throws OperatingFault {
+        for (Map.Entry<String, ClientConfig.Volume> volume : config.volumes().entrySet()) {
+            if (!Files.exists(volume.getValue().path())) {
+                throw new OperatingFault("the host volume \"" + volume.getKey() + "\" is at "
+                        + volume.getValue().path() + ", which is not there: create it, or mount its disk");
+            }
         }
     }
 

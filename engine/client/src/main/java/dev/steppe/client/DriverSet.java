@@ -21,6 +21,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -62,13 +63,25 @@ final class DriverSet implements AutoCloseable {
                 throw new OperatingFault("the directory of the driver " + driver.name() + " cannot be used: " + e, e);
             }
         }
+        checkNames(config, set.drivers.keySet());
+        return set;
+    }
+
+    /** Refuses options for a driver that is not on the class path; opens none. */
+    static void checkInstalled(ClientConfig config) throws OperatingFault {
+        Set<String> names = new TreeSet<>();
+        ServiceLoader.load(TaskDriver.class, DriverSet.class.getClassLoader())
+                .forEach(driver -> names.add(driver.name()));
+        checkNames(config, names);
+    }
+
+    private static void checkNames(ClientConfig config, Set<String> present) throws OperatingFault {
         for (String name : config.drivers().keySet()) {
-            if (!set.drivers.containsKey(name)) {
+            if (!present.contains(name)) {
                 throw new OperatingFault("there are options for the driver \"" + name
-                        + "\", which does not exist; there are " + set.drivers.keySet());
+                        + "\", which does not exist; there are " + present);
             }
         }
-        return set;
     }
 
     SortedMap<String, TaskDriver> byName() {

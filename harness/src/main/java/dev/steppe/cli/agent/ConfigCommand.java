@@ -2,10 +2,10 @@ package dev.steppe.cli.agent;
 
 import dev.steppe.agent.config.AgentConfigReader;
 import dev.steppe.agent.config.Setting;
-import dev.steppe.agent.process.AgentProcess;
+import dev.steppe.agent.process.StartChecks;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.console.Console;
-import dev.steppe.runtime.SystemClocks;
+import dev.steppe.server.ServerWorld;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ public final class ConfigCommand extends ParentCommand {
             if (!reading.invalidValues().isEmpty()) {
                 throw new OperatingFault(String.join(System.lineSeparator(), reading.invalidValues()));
             }
-            for (String warning : AgentProcess.validate(reading.config(), SystemClocks.epoch())) {
+            for (String warning : StartChecks.run(reading.config(), ServerWorld.real())) {
                 spec.commandLine().getErr().println("warning: " + warning);
             }
             warn(spec, reading);

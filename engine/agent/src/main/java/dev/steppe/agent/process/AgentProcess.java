@@ -4,7 +4,6 @@ import dev.steppe.agent.audit.AuditLog;
 import dev.steppe.agent.config.AgentConfig;
 import dev.steppe.agent.config.ConsulAdvertisement;
 import dev.steppe.agent.config.IdentityConfig;
-import dev.steppe.agent.health.Problem;
 import dev.steppe.agent.routes.ApiOptions;
 import dev.steppe.agent.routes.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
@@ -15,7 +14,6 @@ import dev.steppe.model.job.StrategyFields;
 import dev.steppe.server.ServerWorld;
 import java.util.List;
 import java.util.Objects;
-import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /** A server, a client, or both, behind the HTTP API. Started and closed by one thread. */
@@ -45,7 +43,7 @@ public final class AgentProcess implements AutoCloseable {
 
     private void open(AgentConfig started, ServerWorld world) throws OperatingFault {
         config = started;
-        AgentCertificates shared = preflight(started, world.wallClock());
+        AgentCertificates shared = AgentCertificates.open(started, world.wallClock());
         certificates = shared.watch();
         AgentDirectory.prepare(started.directory(), started.directory().resolve("server"));
         audit = started.audit() == null ? null : AuditLog.open(started.audit(), world.wallClock()::time);
@@ -90,18 +88,6 @@ public final class AgentProcess implements AutoCloseable {
             String identity = started.name() + " " + started.directory().toAbsolutePath();
             inConsul = AgentRegistrar.start(advertisement.consul(), identity, advertisement.services(started));
         }
-    }
-
-    /** Fails as a start with {@code config} would, as far as that can be known without a change; returns warnings. */
-    public static List<String> validate(AgentConfig config, EpochClock wallClock) throws OperatingFault {
-        return preflight(config, wallClock).watch().problems().stream()
-                .map(Problem::message)
-                .toList();
-    }
-
-    /** The first part of every start, which changes nothing. */
-    private static AgentCertificates preflight(AgentConfig config, EpochClock wallClock) throws OperatingFault {
-        return AgentCertificates.open(config, wallClock);
     }
 
     /**

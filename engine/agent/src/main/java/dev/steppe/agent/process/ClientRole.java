@@ -91,17 +91,7 @@ final class ClientRole implements AutoCloseable {
                     "client", known.with(own.servers()), transport, world.clock(), TIMEOUT_MS, known::keep);
             ClientSession session = new ClientSession(servers, world.clock(), System.err::println);
             MachineClient machine = MachineClient.open(
-                    new ClientConfig(
-                            directory,
-                            config.region(),
-                            own.drivers(),
-                            volumes(own),
-                            own.reserved(),
-                            world.clock(),
-                            world.wallClock(),
-                            own.settings()),
-                    declared(nodeId, instance, credentials, config, own),
-                    session);
+                    clientOf(config, own, world), declared(nodeId, instance, credentials, config, own), session);
             RemoteRights rights = new RemoteRights(servers, world.clock(), directory.resolve("acl-enabled"));
             if (config.server() == null && config.acl().mode() == AclConfig.Mode.AS_REGION) {
                 session.onFullResponse(rights::refreshRegion);
@@ -123,6 +113,18 @@ final class ClientRole implements AutoCloseable {
             loops.close();
             throw fault;
         }
+    }
+
+    static ClientConfig clientOf(AgentConfig config, AgentConfig.Client own, ServerWorld world) {
+        return new ClientConfig(
+                config.directory().resolve("client"),
+                config.region(),
+                own.drivers(),
+                volumes(own),
+                own.reserved(),
+                world.clock(),
+                world.wallClock(),
+                own.settings());
     }
 
     private static SortedMap<String, ClientConfig.Volume> volumes(AgentConfig.Client own) {

@@ -20,16 +20,9 @@ record ClusterChoice(RegionClusterIds ids, AgentConfig.Server own, ServerDirecto
      * Refuses the directory of another region, and one that a restore has replaced.
      */
     long choose(PeerClusters peers) throws OperatingFault {
-        directory.checkWhole();
-        LogIdentity stored = directory.identity();
+        LogIdentity stored = storedIdentity();
         if (stored == null) {
             return ofEmptyDirectory(peers.survey(own, own.isJoining() ? FIRST_SURVEY_MS : SURVEY_MS));
-        }
-        if (!directory.isOf(ids, stored.clusterId())) {
-            throw new OperatingFault(directory.path() + " has the log of another region than " + ids.region()
-                    + " (cluster 0x" + Long.toHexString(stored.clusterId())
-                    + "); nothing was changed: check region and data_dir, or take the log over with"
-                    + " steppe server restore --any-region");
         }
         for (Peer peer : peers.survey(own, SURVEY_MS)) {
             OperatingFault replaced = replacement(stored.clusterId(), peer);
@@ -41,6 +34,20 @@ record ClusterChoice(RegionClusterIds ids, AgentConfig.Server own, ServerDirecto
             directory.bindTo(ids.region());
         }
         return stored.clusterId();
+    }
+
+    /** Null for an empty directory. Refuses the directory of another region; changes nothing. */
+    @Nullable
+    LogIdentity storedIdentity() throws OperatingFault {
+        directory.checkWhole();
+        LogIdentity stored = directory.identity();
+        if (stored != null && !directory.isOf(ids, stored.clusterId())) {
+            throw new OperatingFault(directory.path() + " has the log of another region than " + ids.region()
+                    + " (cluster 0x" + Long.toHexString(stored.clusterId())
+                    + "); nothing was changed: check region and data_dir, or take the log over with"
+                    + " steppe server restore --any-region");
+        }
+        return stored;
     }
 
     private long ofEmptyDirectory(List<Peer> peers) throws OperatingFault {

@@ -139,7 +139,7 @@ final class ServerRole implements AutoCloseable {
     }
 
     /** The only server of a region makes its keys; several need the same ones. */
-    private static VariableKeys keys(AgentConfig config, AgentConfig.@Nullable Server own) {
+    static VariableKeys keys(AgentConfig config, AgentConfig.@Nullable Server own) {
         Path named = own == null ? null : own.variablesKeyFile();
         if (named != null) {
             return VariableKeys.shared(named);

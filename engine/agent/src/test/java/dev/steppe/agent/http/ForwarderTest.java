@@ -25,23 +25,28 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A forwarder whose time the test advances, before HTTP servers whose responses the test gives. */
 @Timeout(120)
@@ -56,6 +61,10 @@ final class ForwarderTest {
 
     private final Vertx loops = VertxHttpServer.loops();
     private Forwarder forwarder = new Forwarder(loops, null);
+
+    private final Map<String, TlsCredentials> credentials = new TreeMap<>();
+    private final BlockingQueue<String> tlsFailures = new LinkedBlockingQueue<>();
+    private volatile long aheadMs;
 
     @TempDir
     private Path directory;
@@ -449,15 +458,96 @@ final class ForwarderTest {
         String name = holder.replace('/', '-');
         CertificateAuthority.in(directory)
                 .issue(name, new CertificateAuthority.Names("sched://steppe/" + holder, List.of()), 1);
-        return new HttpTls(
-                TlsCredentials.open(
-                        new TlsConfig.Pem(
+        Path lists = directory.resolve("crl.pem");
+        boolean unused = CertificateAuthority.in(directory).prepareList();
+        TlsCredentials opened = TlsCredentials.open(
+                new TlsConfig.Pem(
                                 directory.resolve("ca.pem"),
                                 directory.resolve(name + ".pem"),
-                                directory.resolve(name + "-key.pem")),
-                        System::currentTimeMillis),
-                ClientCertificates.OPTIONAL,
-                (address, reason) -> {});
+                                directory.resolve(name + "-key.pem"))
+                        .withRevocations(lists),
+                () -> System.currentTimeMillis() + aheadMs);
+        credentials.put(name, opened);
+        return new HttpTls(opened, ClientCertificates.OPTIONAL, (address, reason) -> tlsFailures.add(reason));
+    }
+
+    private void renew(String name) throws Exception {
+        CertificateAuthority authority = CertificateAuthority.open(directory);
+        authority.issue(name, authority.names(name), 30);
+    }
+
+    private void reloadAll() throws OperatingFault {
+        for (TlsCredentials identity : credentials.values()) {
+            identity.reload();
+        }
+    }
+
+    /** Forwards a request, on a pooled connection if there is one, and lets the agent respond. */
+    private void assertReaches(Agent agent) throws Exception {
+        CompletableFuture<String> response = forward(region("west", agent), READ);
+        Eventually.holds("the request has arrived or failed", () -> response.isDone() || !agent.requests.isEmpty());
+        assertEquals("", response.getNow(""));
+        agent.take().respond("here");
+        assertEquals("200 here", response.get());
+    }
+
+    @Test
+    void keepsOpenRequestsAndDropsPooledConnectionsWhenCertificatesAndAuthorityAreReplaced() throws Exception {
+        forwarder = new Forwarder(loops, tls("east/server"));
+        Agent west = new Agent(tls("west/server")).become(CURRENT);
+        CompletableFuture<String> open = forward(region("west", west), READ);
+        Received held = west.take();
+        assertReaches(west);
+
+        renew("west-server");
+        reloadAll();
+        assertReaches(west);
+        renew("east-server");
+        reloadAll();
+        assertReaches(west);
+        aheadMs = TimeUnit.DAYS.toMillis(2);
+        assertReaches(west);
+
+        CertificateAuthority.open(directory).addAuthority(Duration.ofDays(60));
+        reloadAll();
+        renew("west-server");
+        renew("east-server");
+        credentials.get("west-server").reload();
+        assertReaches(west);
+        CertificateAuthority.open(directory).retireOthers();
+        reloadAll();
+        assertReaches(west);
+
+        held.respond("late");
+        assertEquals("200 late", open.get());
+        assertEquals(List.of(), List.copyOf(tlsFailures));
+    }
+
+    @Test
+    void doesNotReuseAConnectionToAnAgentWhoseCertificateHasExpired() throws Exception {
+        forwarder = new Forwarder(loops, tls("east/server"));
+        Agent west = new Agent(tls("west/server")).become(CURRENT);
+        renew("east-server");
+        reloadAll();
+        assertReaches(west);
+        aheadMs = TimeUnit.DAYS.toMillis(2);
+        String response = forward(region("west", west), READ).get();
+        assertTrue(response.startsWith("502") && response.contains("has expired"), response);
+        assertTrue(tlsFailures.take().contains("has expired"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"east-server, west-server", "west-server, east-server"})
+    void endsTheOpenRequestsOfARevokedPeerAtEitherEnd(String revoked, String informed) throws Exception {
+        forwarder = new Forwarder(loops, tls("east/server"));
+        Agent west = new Agent(tls("west/server")).become(CURRENT);
+        CompletableFuture<String> open = forward(region("west", west), READ);
+        west.take();
+        CertificateAuthority authority = CertificateAuthority.open(directory);
+        authority.revoke(List.of(CertificateAuthority.certificateIn(authority.file(revoked))));
+        credentials.get(informed).reload();
+        assertTrue(open.get().startsWith("502"), open.get());
+        assertEquals(0, west.requests.size());
     }
 
     @Test

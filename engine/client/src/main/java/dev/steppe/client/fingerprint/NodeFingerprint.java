@@ -39,6 +39,11 @@ public final class NodeFingerprint {
         return new NodeFingerprint(new MachineFiles(Path.of("/")), GPU_PROGRAM, MachineConfig.DETECTED);
     }
 
+    /** Fails if the default network of {@code stated} selects no address of this machine. */
+    public static void checkNetworks(MachineConfig stated) throws IOException {
+        List<NodeNetwork> unused = HostNetworks.of(stated.networks(), InterfaceAddress.ofThisMachine());
+    }
+
     /** Describes the machine whose files are below {@code root}, with another program that lists GPUs. */
     static NodeFingerprint of(Path root, String gpuProgram) {
         return new NodeFingerprint(new MachineFiles(root), gpuProgram, MachineConfig.DETECTED);
