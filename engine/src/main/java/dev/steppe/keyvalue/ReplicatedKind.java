@@ -41,6 +41,11 @@ public enum ReplicatedKind {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /** {@code KIND/NAME}: how the tables of replication and its status name an object. */
+    public String keyOf(String name) {
+        return word() + "/" + name;
+    }
+
     /** Whether the rows belong to the {@link AclTables}. */
     public boolean isAcl() {
         return this == POLICY || this == ROLE || this == TOKEN;

@@ -46,12 +46,30 @@ public record ReplicationStatus(
             RowCodec.TEXT,
             (state, accessorId, row) -> AclTables.TOMBSTONES.stored(state, accessorId) == null);
 
+    /** What has become of the region's own policies, roles and tokens that were in the way, by {@code KIND/NAME}. */
+    public static final KeyValueTable<String, String> CONFLICTS =
+            new KeyValueTable<>("replication/conflict/", KeyCodec.NAME, RowCodec.TEXT, KeyValueTable.Owner.none());
+
+    private static final RowCodec<Long> TIME = RowCodec.json(
+            1, timeMs -> new JsonFields().put("TimeMs", timeMs.longValue()), fields -> fields.number("TimeMs"));
+
+    /**
+     * In the authoritative region: when it last deleted or narrowed a policy, role or global token, by
+     * {@code KIND/NAME}. In Unix milliseconds; 0 for the deletion of a token.
+     */
+    public static final KeyValueTable<String, Long> WITHDRAWALS =
+            new KeyValueTable<>("replication/withdrawal/", KeyCodec.NAME, TIME, KeyValueTable.Owner.none());
+
+    /** One row with the newest time of the {@link #WITHDRAWALS} that the region has received while it followed. */
+    public static final KeyValueTable<String, Long> WITHDRAWN =
+            new KeyValueTable<>("replication/withdrawn", KeyCodec.SINGLE, TIME, KeyValueTable.Owner.none());
+
     private static final Version UNKNOWN = Version.outsideHistories(Long.MAX_VALUE);
 
     /** Whether the region follows the authoritative region. */
     public enum Phase {
         FOLLOWING,
-        /** The history of the authoritative region lacks the accepted version. Nothing is copied. */
+        /** The history of the authoritative region lacks the accepted version. Only withdrawals are copied. */
         DIVERGED,
         /** The first copy after a divergence: a missing token may have been lost rather than deleted. */
         RESUMING

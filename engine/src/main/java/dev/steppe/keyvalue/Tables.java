@@ -119,6 +119,10 @@ public final class Tables {
             ReplicationStatus.COMPLETED,
             ReplicationStatus.COPIES,
             ReplicationStatus.REVOCATIONS,
+            ReplicationStatus.CONFLICTS,
+            ReplicationStatus.WITHDRAWALS,
+            ReplicationStatus.WITHDRAWN,
+            FollowerProgress.TABLE,
             AclTables.ONE_TIME_TOKENS,
             AclTables.BOOTSTRAP,
             AclTables.ENABLED);

@@ -41,6 +41,7 @@ record Growth(long bytes, boolean isNewWork) {
             VariableLock.TABLE,
             FederatedRegion.TABLE,
             ReplicationStatus.REVOCATIONS,
+            ReplicationStatus.WITHDRAWALS,
             AclTables.BOOTSTRAP,
             AclTables.ENABLED,
             AclTables.ONE_TIME_TOKENS);

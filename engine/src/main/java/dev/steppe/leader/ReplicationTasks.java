@@ -34,6 +34,8 @@ final class ReplicationTasks {
     private long term;
 
     private int leaderId = -1;
+    /** Of the state that the replicator has compared with; a restore changes it. */
+    private long shiftIndex;
 
     /** What a server with links to other regions knows of them. */
     record Wiring(Authority authority, RegionDirectory directory, FederationTasks.RegionLinks links, Entropy entropy) {}
@@ -107,7 +109,8 @@ final class ReplicationTasks {
         if (wiring == null || wiring.authority().source().isEmpty() || !view.follows(ApplyRule.KEEPS_ACLS)) {
             return 0;
         }
-        if (replicator == null) {
+        if (replicator == null || shiftIndex != view.shift().index()) {
+            shiftIndex = view.shift().index();
             Authority authority = wiring.authority();
             ServerEffects effects = new ServerEffects(wiring.links());
             replicator = authority.isElsewhere()

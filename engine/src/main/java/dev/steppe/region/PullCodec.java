@@ -4,6 +4,7 @@ import dev.steppe.codec.MalformedBytes;
 import dev.steppe.codec.WireReader;
 import dev.steppe.codec.WireWriter;
 import dev.steppe.region.RegionMessage.Change;
+import dev.steppe.region.RegionMessage.Progress;
 import dev.steppe.region.RegionMessage.Pull;
 import dev.steppe.region.RegionMessage.Pulled;
 import dev.steppe.region.RegionMessage.RequestId;
@@ -20,6 +21,11 @@ final class PullCodec {
         writer.var(pull.revocations().size());
         pull.revocations()
                 .forEach(revocation -> writer.text(revocation.accessorId()).text(revocation.revokerId()));
+        Progress progress = pull.progress();
+        if (progress != null) {
+            writer.i64(progress.epoch()).i64(progress.index()).flag(progress.isDiverged());
+            writer.texts(progress.withheld());
+        }
     }
 
     static void write(Pulled pulled, WireWriter writer) {
@@ -29,7 +35,7 @@ final class PullCodec {
                 .forEach(change -> writer.i64(change.index()).text(change.key()).text(change.value()));
     }
 
-    static Pull readPull(RequestId id, WireReader reader) throws MalformedBytes {
+    static Pull readPull(RequestId id, WireReader reader, boolean hasProgress) throws MalformedBytes {
         long afterIndex = reader.i64();
         String afterKey = reader.text();
         long hash = reader.i64();
@@ -37,7 +43,9 @@ final class PullCodec {
         for (int left = reader.count(2); left > 0; left--) {
             revocations.add(new Revocation(reader.text(), reader.text()));
         }
-        return new Pull(id, afterIndex, afterKey, hash, revocations);
+        Progress progress =
+                hasProgress ? new Progress(reader.i64(), reader.i64(), reader.flag(), reader.texts()) : null;
+        return new Pull(id, afterIndex, afterKey, hash, revocations, progress);
     }
 
     static Pulled readPulled(RequestId id, WireReader reader) throws MalformedBytes {

@@ -14,6 +14,9 @@ public sealed interface RegionMessage {
      * The message as a server that supports {@code level} can read it. Older builds have no ACLs, and need no token.
      */
     default RegionMessage readableAt(int level) {
+        if (this instanceof Pull pull && !ApplyRule.RECORDS_WITHDRAWALS.holdsAt(level)) {
+            return new Pull(pull.id(), pull.afterIndex(), pull.afterKey(), pull.hash(), pull.revocations());
+        }
         if (ApplyRule.KEEPS_ACLS.holdsAt(level)) {
             return this;
         }
@@ -118,12 +121,36 @@ public sealed interface RegionMessage {
      *
      * @param hash of the objects that the sender has received; while it is current, the response is held back
      * @param revocations tokens that the authoritative region still has, and that the sender has deleted
+     * @param progress null if the sender or the receiver is below level 3
      */
-    record Pull(RequestId id, long afterIndex, String afterKey, long hash, List<Revocation> revocations)
+    record Pull(
+            RequestId id,
+            long afterIndex,
+            String afterKey,
+            long hash,
+            List<Revocation> revocations,
+            @Nullable Progress progress)
             implements PullMessage {
         /** Takes an ordered copy. */
         public Pull {
             revocations = List.copyOf(revocations);
+        }
+
+        /** Without progress. */
+        public Pull(RequestId id, long afterIndex, String afterKey, long hash, List<Revocation> revocations) {
+            this(id, afterIndex, afterKey, hash, revocations, null);
+        }
+    }
+
+    /**
+     * The newest version whose withdrawals the sender has committed; its index is 0 if there is none in this term.
+     *
+     * @param withheld the keys of the objects whose withdrawal it could not carry out
+     */
+    record Progress(long epoch, long index, boolean isDiverged, List<String> withheld) {
+        /** Takes an ordered copy. */
+        public Progress {
+            withheld = List.copyOf(withheld);
         }
     }
 

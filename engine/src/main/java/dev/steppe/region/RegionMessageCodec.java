@@ -43,6 +43,7 @@ public final class RegionMessageCodec {
     // Kind 9 belongs to DirectoryMessageCodec.
     private static final int PULL = 12;
     private static final int PULLED = 13;
+    private static final int PULL_WITH_PROGRESS = 23;
     private static final int LOOK_WITH_TOKEN = 20;
     private static final int COMMAND_WITH_TOKEN = 21;
     private static final int DENIED = 22;
@@ -85,7 +86,7 @@ public final class RegionMessageCodec {
             id(NOT_LEADER, notLeader.id());
             writer.i32(notLeader.leaderId());
         } else if (message instanceof RegionMessage.Pull pull) {
-            id(PULL, pull.id());
+            id(pull.progress() == null ? PULL : PULL_WITH_PROGRESS, pull.id());
             PullCodec.write(pull, writer);
         } else if (message instanceof RegionMessage.Pulled pulled) {
             id(PULLED, pulled.id());
@@ -196,7 +197,8 @@ public final class RegionMessageCodec {
             case ANSWERED -> readAnswered(readId(), false);
             case ANSWERED_WITH_LEVEL -> readAnswered(readMarkedId(), true);
             case NOT_LEADER -> new NotLeader(readId(), reader.i32());
-            case PULL -> PullCodec.readPull(readId(), reader);
+            case PULL -> PullCodec.readPull(readId(), reader, false);
+            case PULL_WITH_PROGRESS -> PullCodec.readPull(readId(), reader, true);
             case PULLED -> PullCodec.readPulled(readId(), reader);
             case HINT -> new Hint(readKey());
             default -> throw MalformedBytes.unsupported("no region message is of kind " + kind);

@@ -17,6 +17,7 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.StateView;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,11 @@ public record Authority(String region, String source) {
     /** Whether another region is authoritative. */
     public boolean isElsewhere() {
         return !source.isEmpty() && !source.equals(region);
+    }
+
+    /** Whether this region is authoritative. */
+    public boolean isHere() {
+        return source.equals(region);
     }
 
     /** Whether the region copies from another one. Until its upgrade is complete, it works as it did. */
@@ -104,6 +110,16 @@ public record Authority(String region, String source) {
         return !exists || new ObjectKey(kind, name).isCopyIn(state);
     }
 
+    /** Whether the token is a copy, or a global token that the region has yet to compare with the other region's. */
+    public boolean mayHaveCopied(StateReads state, String accessorId) {
+        return isFollowedIn(state)
+                && (ObjectKey.ofToken(accessorId).isCopyIn(state)
+                        || (state.keyValue(COMPLETED_KEY) == null
+                                && !ReplicatedKind.TOKEN
+                                        .read(state, region, accessorId)
+                                        .isEmpty()));
+    }
+
     /**
      * The writes that delete a token in this region. A global token is revoked, even if it is no copy yet: it never
      * comes back, and the authoritative region deletes it too, unless {@code revokerId} is no management token there.
@@ -116,7 +132,9 @@ public record Authority(String region, String source) {
         Write deletion = AclTables.TOKENS.delete(accessorId, Command.ANY_INDEX);
         boolean isGlobal = key.isCopyIn(state)
                 || !ReplicatedKind.TOKEN.read(state, region, accessorId).isEmpty();
-        if (!isFollowedIn(state) || !isGlobal) {
+        if (isHere() && (isGlobal || AclTables.TOKENS.stored(state, accessorId) == null)) {
+            return with(deletion, Withdrawals.record(state, List.of(key), Withdrawals.FINAL));
+        } else if (!isFollowedIn(state) || !isGlobal) {
             return List.of(deletion);
         }
         KeyValue earlier = ReplicationStatus.REVOCATIONS.stored(state, accessorId);
@@ -125,6 +143,26 @@ public record Authority(String region, String source) {
                 Revocations.tombstone(accessorId, ReplicatedKind.TOKEN.read(state, region, accessorId)),
                 ReplicationStatus.COPIES.delete(key.text(), Command.ANY_INDEX),
                 ReplicationStatus.REVOCATIONS.put(accessorId, revokerId, earlier == null ? 0 : earlier.modifyIndex()));
+    }
+
+    /**
+     * The writes that store or delete a policy or role, or change a token, by {@code write}. The authoritative region
+     * records it if that may take a right away, so that it reaches diverged regions too.
+     */
+    public List<Write> aclChange(StateReads state, Write write, long wallTimeMs) {
+        ObjectKey key = isHere() ? objectOf(write.key()) : null;
+        if (key == null) {
+            return List.of(write);
+        }
+        String before = key.kind().read(state, region, key.name());
+        boolean isWithdrawal = write.kind() == Kind.DELETE
+                || (!before.isEmpty()
+                        && !Narrowing.isWithin(key.kind(), before, write.value().text()));
+        return with(write, Withdrawals.record(state, isWithdrawal ? List.of(key) : List.of(), Math.max(1, wallTimeMs)));
+    }
+
+    private static List<Write> with(Write first, List<Write> others) {
+        return Stream.concat(Stream.of(first), others.stream()).toList();
     }
 
     /** The write that accepts the history of the authoritative region as it is now; null unless it has diverged. */
@@ -141,7 +179,7 @@ public record Authority(String region, String source) {
     public String divergence() {
         return "region " + source + " may lack changes that region " + region
                 + " has, as after a restore, with empty servers, or after a change of authoritative_region;"
-                + " the copies are kept, and nothing is replicated: restore a newer backup of "
+                + " the copies are kept, and only revocations are replicated: restore a newer backup of "
                 + source + ", or accept its state with steppe acl replication resume --region " + region;
     }
 

@@ -3,6 +3,7 @@ package dev.steppe.replication;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.ReplicatedKind;
+import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.region.RegionMessage.Change;
@@ -14,6 +15,7 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The objects of the authoritative region, in the order of their last change. Owned by {@link Publisher}. */
@@ -33,6 +35,7 @@ final class Catalog {
     private List<NodePool> pools = List.of();
     private @Nullable KeyValue aclMarker;
     private long index;
+    private long withdrawalIndex;
 
     Catalog(String region) {
         this.region = region;
@@ -41,6 +44,11 @@ final class Catalog {
     /** The log index of the view that it shows. */
     long index() {
         return index;
+    }
+
+    /** The entry of the newest withdrawal; 0 if there is none. */
+    long withdrawalIndex() {
+        return withdrawalIndex;
     }
 
     long hash() {
@@ -59,8 +67,11 @@ final class Catalog {
         KeyValue marker = AclTables.marker(view);
         for (ReplicatedKind kind : ReplicatedKind.ALL) {
             if (!kind.isAcl() || !Objects.equals(marker, aclMarker)) {
-                kind.tables().forEach(table -> compare(view, kind, table));
+                kind.tables().forEach(table -> compare(view, table, name -> update(view, kind, name)));
             }
+        }
+        if (!Objects.equals(marker, aclMarker)) {
+            compare(view, ReplicationStatus.WITHDRAWALS, key -> updateWithdrawal(view, key));
         }
         aclMarker = marker;
         if (!pools.equals(view.pools())) {
@@ -71,8 +82,9 @@ final class Catalog {
         return hash() != hashBefore;
     }
 
-    /** Walks the former and the present rows of a table side by side. */
-    private void compare(StateView view, ReplicatedKind kind, KeyValueTable<String, ?> table) {
+    /** Walks the former and the present rows of a table side by side, and passes on the names that have changed. */
+    private void compare(StateView view, KeyValueTable<String, ?> table, Consumer<String> onChange) {
+        Consumer<KeyValue> update = row -> onChange.accept(Objects.requireNonNull(table.keyOf(row.key())));
         List<KeyValue> present = view.keyValues(table.prefix(), "", Integer.MAX_VALUE);
         List<KeyValue> former = Objects.requireNonNullElse(rows.put(table.prefix(), present), List.of());
         int next = 0;
@@ -82,21 +94,27 @@ final class Catalog {
                 KeyValue formerRow = former.get(next++);
                 isUnchanged = formerRow.equals(row);
                 if (!isUnchanged) {
-                    update(view, kind, table.keyOf(formerRow.key()));
+                    update.accept(formerRow);
                 }
             }
             if (!isUnchanged) {
-                update(view, kind, table.keyOf(row.key()));
+                update.accept(row);
             }
         }
-        former.subList(next, former.size()).forEach(row -> update(view, kind, table.keyOf(row.key())));
+        former.subList(next, former.size()).forEach(update);
     }
 
-    private void update(StateView view, ReplicatedKind kind, @Nullable String name) {
-        if (name == null) {
-            return;
-        }
-        Change change = new Change(index, new ObjectKey(kind, name).text(), kind.read(view, region, name));
+    private void update(StateView view, ReplicatedKind kind, String name) {
+        put(new Change(index, new ObjectKey(kind, name).text(), kind.read(view, region, name)));
+    }
+
+    private void updateWithdrawal(StateView view, String key) {
+        KeyValue row = ReplicationStatus.WITHDRAWALS.stored(view, key);
+        withdrawalIndex = Math.max(withdrawalIndex, row == null ? 0 : row.modifyIndex());
+        put(new Change(index, Withdrawals.publishedKey(key), Withdrawals.publishedValue(view, key)));
+    }
+
+    private void put(Change change) {
         if (!objects.put(change.key(), change.value())) {
             return;
         }

@@ -11,6 +11,7 @@ import dev.steppe.keyvalue.ReplicationStatus.Phase;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.region.RegionMessage.Progress;
 import dev.steppe.replication.Replicator.Effects;
 import dev.steppe.replication.Replicator.Outcome;
 import dev.steppe.state.StateView;
@@ -37,6 +38,8 @@ final class Copier {
     private final Effects effects;
     /** Objects that may differ from those of the authoritative region. */
     private final TreeSet<ObjectKey> suspects = new TreeSet<>();
+    /** While the region has diverged: the ACLs that may have been withdrawn since they were last examined. */
+    private final TreeSet<ObjectKey> withdrawn = new TreeSet<>();
     /** Objects that do differ, and why. They are examined again, less and less often. */
     private final TreeMap<ObjectKey, String> differences = new TreeMap<>();
     /** Null while {@link #objects} is no whole version. */
@@ -47,6 +50,8 @@ final class Copier {
     /** Null unless the region was authoritative. */
     private @Nullable Demotion demotion;
 
+    private Progress progress = new Progress(0, 0, false, List.of());
+    private long newestWithdrawalMs;
     private boolean hasStarted;
     private boolean hasWork;
     private boolean isWriting;
@@ -63,6 +68,8 @@ final class Copier {
         private final List<Write> writes = new ArrayList<>();
         private Command.@Nullable Combinable command;
         private int chars;
+        /** Whether the entry only makes room for its object, and what the operator must know of that. */
+        private Displacement.@Nullable Step step;
     }
 
     Copier(Authority authority, ObjectSet objects, Effects effects) {
@@ -72,14 +79,37 @@ final class Copier {
     }
 
     void onChange(String keyText) {
+        ObjectKey ofWithdrawal = Withdrawals.objectOf(keyText);
+        if (ofWithdrawal != null) {
+            suspect(ofWithdrawal);
+            newestWithdrawalMs = Math.max(newestWithdrawalMs, Withdrawals.timeMs(objects, ofWithdrawal));
+        }
         ObjectKey key = ObjectKey.parse(keyText);
         if (key != null) {
-            suspects.add(key);
+            suspect(key);
             if (key.kind() != ReplicatedKind.TOKEN) { // Nothing waits for a token, and tokens change often.
                 retryGapMs = RETRY_MIN_MS;
                 retryMs = 0;
             }
         }
+    }
+
+    private void suspect(ObjectKey key) {
+        hasWork = true;
+        suspects.add(key);
+        if (key.kind().isAcl()) {
+            withdrawn.add(key);
+        }
+    }
+
+    /** What the region has committed of the withdrawals. */
+    Progress progress() {
+        return progress;
+    }
+
+    /** Whether a whole version has yet to be worked through. */
+    boolean isBusy() {
+        return history != null && (hasWork || isWriting);
     }
 
     /** The objects are the newest version of {@code newHistory}; null if they are only a part of it. */
@@ -96,7 +126,7 @@ final class Copier {
     /** A token may have been revoked here. */
     void onAclChange(StateView view) {
         for (String accessorId : ReplicationStatus.REVOCATIONS.keys(view)) {
-            hasWork |= suspects.add(ObjectKey.ofToken(accessorId));
+            suspect(ObjectKey.ofToken(accessorId));
         }
     }
 
@@ -105,7 +135,7 @@ final class Copier {
             return 0;
         }
         if (!differences.isEmpty() && nowMs >= retryMs) {
-            hasWork |= suspects.addAll(differences.keySet());
+            differences.keySet().forEach(this::suspect);
             retryMs = nowMs + retryGapMs;
             retryGapMs = Math.min(RETRY_MAX_MS, 2 * retryGapMs);
         }
@@ -128,7 +158,7 @@ final class Copier {
             isWriting = true;
             effects.propose(
                     batch.command == null ? rows : new Command.WithKeyValues(batch.command, rows),
-                    outcome -> onOutcome(batch.keys, outcome, nowMs));
+                    outcome -> onOutcome(batch, outcome, nowMs));
         }
         return 1;
     }
@@ -145,23 +175,46 @@ final class Copier {
             batch.writes.addAll(demotion(view).next(view));
             return status.at(Phase.DIVERGED, Version.outsideHistories(ownHistory.modifyIndex()), offer.head());
         }
+        long wallTimeMs = view.timeline().confirmedWallMs(nowMs);
         if (!offer.contains(status.accepted())) {
-            return status.at(Phase.DIVERGED, status.accepted(), offer.head());
+            fill(batch, Phase.DIVERGED, view, wallTimeMs);
+            ReplicationStatus diverged = status.at(Phase.DIVERGED, status.accepted(), offer.head());
+            hasWork |= !withdrawn.isEmpty();
+            return withdrawn.isEmpty() ? settled(diverged, batch, view) : diverged;
         }
         Phase phase = status.phase() == Phase.FOLLOWING ? Phase.FOLLOWING : Phase.RESUMING;
-        fill(batch, phase, view, view.timeline().confirmedWallMs(nowMs));
-        if (!suspects.isEmpty()) {
+        fill(batch, phase, view, wallTimeMs);
+        if (!suspects.isEmpty() || batch.step != null) {
             hasWork = true;
             return status.at(phase, offer.head(), offer.head());
         }
         if (ReplicationStatus.COMPLETED.stored(view, "") == null) {
             batch.writes.add(ReplicationStatus.COMPLETED.put("", Opaque.NONE, 0));
         }
+        if (newestWithdrawalMs > Withdrawals.followedMs(view)) {
+            batch.writes.add(ReplicationStatus.WITHDRAWN.put("", newestWithdrawalMs, Command.ANY_INDEX));
+        }
+        return settled(status.at(Phase.FOLLOWING, offer.head(), offer.head()), batch, view);
+    }
+
+    /** The status when every object has been examined. The version is confirmed once none is left to be written. */
+    private ReplicationStatus settled(ReplicationStatus status, Batch batch, StateView view) {
+        if (batch.keys.isEmpty()) {
+            List<String> withheld = differences.keySet().stream()
+                    .filter(key -> Withdrawals.timeMs(objects, key) != Withdrawals.NONE)
+                    .filter(key -> !presentValue(key, view).isEmpty())
+                    .map(ObjectKey::text)
+                    .toList();
+            Version version = status.offered();
+            if (withheld.size() <= BATCH_OBJECTS_MAX) { // A list that is cut would confirm the rest.
+                progress = new Progress(version.epoch(), version.index(), status.phase() == Phase.DIVERGED, withheld);
+            }
+        }
         SortedMap<String, String> shown = new TreeMap<>();
         differences.entrySet().stream()
                 .limit(SHOWN_DIFFERENCES_MAX)
                 .forEach(difference -> shown.put(difference.getKey().text(), difference.getValue()));
-        return status.at(Phase.FOLLOWING, offer.head(), offer.head()).withDifferences(shown);
+        return status.withDifferences(shown);
     }
 
     private Demotion demotion(StateView view) {
@@ -174,20 +227,28 @@ final class Copier {
 
     /** ACLs change together, as far as they fit. Any other object may be in use, and has an entry of its own. */
     private void fill(Batch batch, Phase phase, StateView view, long wallTimeMs) {
-        for (int count = 0; count < BATCH_OBJECTS_MAX && !suspects.isEmpty(); count++) {
-            ObjectKey key = suspects.first();
+        TreeSet<ObjectKey> queue = phase == Phase.DIVERGED ? withdrawn : suspects;
+        Displacement displacement = new Displacement(authority, objects, view);
+        for (int count = 0; count < BATCH_OBJECTS_MAX && !queue.isEmpty(); count++) {
+            ObjectKey key = queue.first();
             String value = objects.get(key.text());
             boolean fits = singleCount == 0 && key.kind().isAcl() && batch.chars + value.length() <= BATCH_CHARS;
             if (!batch.keys.isEmpty() && !fits) {
                 return;
             }
-            suspects.remove(key);
+            queue.remove(key);
+            withdrawn.remove(key);
             try {
-                List<Write> writes = examine(key, value, phase, view, wallTimeMs);
+                Displacement.Step step = phase == Phase.DIVERGED ? null : displacement.before(key, value);
+                if (step != null) {
+                    makeRoom(batch, key, step);
+                    return;
+                }
+                List<Write> writes = phase != Phase.DIVERGED || isWithdrawn(key, value, view)
+                        ? examine(key, value, phase, view, wallTimeMs)
+                        : List.of();
                 if (!writes.isEmpty()) {
-                    batch.command = key.kind()
-                                    .read(view, authority.region(), key.name())
-                                    .equals(value)
+                    batch.command = presentValue(key, view).equals(value)
                             ? null
                             : key.kind().command(key.name(), value);
                     batch.keys.add(key);
@@ -203,12 +264,48 @@ final class Copier {
         }
     }
 
+    /** A step has an entry of its own, since it must see what the objects before it have become. */
+    private void makeRoom(Batch batch, ObjectKey key, Displacement.Step step) {
+        if (batch.keys.isEmpty()) {
+            batch.keys.add(key);
+            batch.writes.addAll(step.writes());
+            batch.step = step;
+        } else {
+            suspect(key);
+        }
+    }
+
+    /**
+     * Whether a diverged region takes the {@code value}: the authoritative region has deleted or narrowed the object
+     * since the region last followed. What a restore has undone stays, and nobody gains a right.
+     */
+    private boolean isWithdrawn(ObjectKey key, String value, StateView view) {
+        differences.remove(key);
+        long timeMs = Withdrawals.timeMs(objects, key);
+        String present = presentValue(key, view);
+        if (timeMs != Withdrawals.FINAL && timeMs <= Withdrawals.followedMs(view)) {
+            return false;
+        } else if (value.isEmpty()) {
+            return true;
+        } else if (present.isEmpty() || Narrowing.isWithin(key.kind(), present, value)) {
+            return false;
+        }
+        differences.put(key, "region " + authority.source() + " has changed it, and may have added rights: resume");
+        return Narrowing.isWithin(key.kind(), value, present);
+    }
+
+    private String presentValue(ObjectKey key, StateView view) {
+        return key.kind().read(view, authority.region(), key.name());
+    }
+
     /** The writes that give an object the {@code value} of the authoritative region; notes why, if it keeps another. */
     private List<Write> examine(ObjectKey key, String value, Phase phase, StateView view, long wallTimeMs) {
         String name = key.name();
-        String present = key.kind().read(view, authority.region(), name);
+        String present = presentValue(key, view);
         boolean isToken = key.kind() == ReplicatedKind.TOKEN;
-        boolean isCopy = key.isCopyIn(view);
+        // The ID of a withdrawn token or role is no accident, unlike the name of a policy.
+        boolean isCopy = key.isCopyIn(view)
+                || (phase == Phase.DIVERGED && key.kind() != ReplicatedKind.POLICY && !present.isEmpty());
         if (isToken && AclTables.TOMBSTONES.stored(view, name) != null) {
             if (!value.isEmpty()) {
                 return differs(key, "it is deleted here, but not in region " + authority.source());
@@ -227,7 +324,9 @@ final class Copier {
         List<Write> writes = new ArrayList<>();
         if (!present.equals(value)) {
             writes.addAll(key.kind().writes(view, authority.region(), name, value));
-            if (isToken && value.isEmpty() && phase == Phase.FOLLOWING) {
+            if (isToken
+                    && value.isEmpty()
+                    && (phase == Phase.FOLLOWING || Withdrawals.timeMs(objects, key) == Withdrawals.FINAL)) {
                 writes.add(Revocations.tombstone(name, present));
             }
         }
@@ -250,19 +349,25 @@ final class Copier {
         return List.of();
     }
 
-    private void onOutcome(List<ObjectKey> keys, Outcome outcome, long proposedMs) {
+    private void onOutcome(Batch batch, Outcome outcome, long proposedMs) {
+        List<ObjectKey> keys = batch.keys;
         isWriting = false;
         hasWork = true;
         singleCount = Math.max(0, singleCount - keys.size());
-        if (outcome.isApplied()) {
+        if (outcome.isApplied() && batch.step != null) {
+            keys.forEach(this::suspect);
+            if (!batch.step.warning().isEmpty()) {
+                effects.warn(batch.step.warning());
+            }
+        } else if (outcome.isApplied()) {
             keys.forEach(differences::remove);
         } else if (outcome.refusal().isEmpty() || keys.isEmpty()) {
-            suspects.addAll(keys);
+            keys.forEach(this::suspect);
             writeMs = proposedMs + RETRY_MIN_MS;
         } else if (keys.size() == 1) {
             differences.put(keys.get(0), outcome.refusal());
         } else {
-            suspects.addAll(keys);
+            keys.forEach(this::suspect);
             singleCount = keys.size();
         }
     }

@@ -21,7 +21,9 @@ final class Demotion {
     Demotion(String region, StateView view) {
         Catalog catalog = new Catalog(region);
         catalog.refresh(view);
-        catalog.after(0, "").forEach(change -> unmarked.add(change.key()));
+        catalog.after(0, "").stream()
+                .filter(change -> ObjectKey.parse(change.key()) != null)
+                .forEach(change -> unmarked.add(change.key()));
     }
 
     /** The keys of the objects that have no mark yet. */

@@ -48,6 +48,7 @@ public final class Follower implements Replicator {
     private long sequence;
     private long sentMs;
     private long pullMs;
+    private long receivedMs;
     private long silentFromMs;
 
     /** Follows the region {@code source} in {@code term}, which begins at {@code nowMs}. */
@@ -73,6 +74,7 @@ public final class Follower implements Replicator {
         } else if (message instanceof Pulled pulled && pulled.id().equals(openId)) {
             String error = pulled.refusal().isEmpty() ? receive(pulled) : pulled.refusal();
             copier.onError(error);
+            receivedMs = nowMs;
             silentFromMs = nowMs + SILENCE_MAX_MS;
             endPull(error.isEmpty() ? PULL_GAP_MS : Publisher.HOLD_MS);
         }
@@ -125,12 +127,15 @@ public final class Follower implements Replicator {
                             ? "no leader of region " + source + " responds; it may be down, or of an older release"
                             : "region " + source + " is not federated with this one");
         }
-        return pull(view, nowMs) + copier.doWork(view, nowMs);
+        return copier.doWork(view, nowMs) + pull(view, nowMs);
     }
 
     private int pull(StateView view, long nowMs) {
         if (nowMs < pullMs || !directory.isKnown(source)) {
             return 0;
+        }
+        if (openId == null && copier.isBusy() && nowMs < receivedMs + Publisher.HOLD_MS) {
+            return 0; // The pull is to confirm the version, for which the response to a deletion waits.
         }
         boolean hasNews = false;
         if (areRevocationsStale) {
@@ -149,7 +154,10 @@ public final class Follower implements Replicator {
         openId = id;
         sentMs = nowMs;
         memberId = directory.leader(source);
-        effects.send(source, memberId, new Pull(id, lastChange.index(), lastChange.key(), objects.hash(), revocations));
+        effects.send(
+                source,
+                memberId,
+                new Pull(id, lastChange.index(), lastChange.key(), objects.hash(), revocations, copier.progress()));
         return 1;
     }
 }

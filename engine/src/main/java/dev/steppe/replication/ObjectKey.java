@@ -28,7 +28,7 @@ record ObjectKey(ReplicatedKind kind, String name) implements Comparable<ObjectK
 
     /** {@code KIND/NAME}. */
     String text() {
-        return kind.word() + "/" + name;
+        return kind.keyOf(name);
     }
 
     /** Whether the region has the object from the authoritative region. */

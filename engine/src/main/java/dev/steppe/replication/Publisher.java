@@ -38,6 +38,7 @@ public final class Publisher implements Replicator {
     private final Entropy entropy;
     private final Catalog catalog;
     private final TreeMap<String, OpenPull> pulls = new TreeMap<>();
+    private final FollowerRows followers = new FollowerRows();
     private Version lastProposed = Version.NONE;
     private @Nullable KeyValue historyRow;
     private @Nullable ReplicationHistory history;
@@ -54,6 +55,7 @@ public final class Publisher implements Replicator {
         private boolean isReadable;
 
         private boolean hasRevocations;
+        private boolean isRecorded;
 
         private OpenPull(int memberId, Pull pull, long dueMs) {
             this.memberId = memberId;
@@ -76,13 +78,18 @@ public final class Publisher implements Replicator {
         if (message instanceof Pull pull && (former == null || former.isReadable || nowMs >= former.dueMs)) {
             OpenPull open = new OpenPull(memberId, pull, nowMs + HOLD_MS);
             pulls.put(region, open);
+            followers.onPull(region, nowMs);
             effects.read(() -> open.isReadable = true);
         }
     }
 
     @Override
     public int doWork(StateView view, long nowMs) {
-        if (pulls.isEmpty() || isWriting || nowMs < writeMs) {
+        if (isWriting || nowMs < writeMs) {
+            return 0;
+        }
+        propose(followers.ofSilent(view, nowMs), nowMs);
+        if (pulls.isEmpty() || isWriting) {
             return 0;
         }
         // A version is shown before the next one is made, or a steady stream of writes would keep all from view.
@@ -101,7 +108,13 @@ public final class Publisher implements Replicator {
             if (open == null || !open.isReadable) {
                 continue;
             }
-            if (open.hasRevocations) {
+            List<Write> progress =
+                    open.isRecorded ? List.of() : FollowerRows.after(region, open.pull, catalog, current, view);
+            open.isRecorded = true;
+            if (!progress.isEmpty()) {
+                propose(progress, nowMs);
+                workCount++;
+            } else if (open.hasRevocations) {
                 open.hasRevocations = false;
                 propose(Revocations.accept(view, open.pull.revocations()), nowMs);
                 workCount++;

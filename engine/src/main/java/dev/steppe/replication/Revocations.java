@@ -51,7 +51,10 @@ final class Revocations {
                         revocation.accessorId(), AclTables.TOKENS.delete(revocation.accessorId(), Command.ANY_INDEX));
             }
         }
-        return new ArrayList<>(deletions.values());
+        List<Write> writes = new ArrayList<>(deletions.values());
+        writes.addAll(Withdrawals.record(
+                state, deletions.keySet().stream().map(ObjectKey::ofToken).toList(), Withdrawals.FINAL));
+        return writes;
     }
 
     /**

@@ -36,7 +36,7 @@ record EmbeddedAcls(EngineSender sender, EpochClock wallClock, Authority authori
     public CompletableFuture<EngineAnswer> putRole(AclRole role) {
         Write write = AclTables.ROLES.put(Required.value("role", role).id(), role, Command.ANY_INDEX);
         return sender.onceCurrentIf(
-                Rights::isManagement, view -> writeUnless(AclTables.missingPolicy(view, role), write));
+                Rights::isManagement, view -> writeUnless(AclTables.missingPolicy(view, role), view, write));
     }
 
     @Override
@@ -56,7 +56,8 @@ record EmbeddedAcls(EngineSender sender, EpochClock wallClock, Authority authori
                 nowMs,
                 expirationTimeMs);
         Write write = AclTables.TOKENS.put(token.accessorId(), token, 0);
-        return sender.onceCurrentIf(Rights::isManagement, view -> writeUnless(AclTables.missingRole(view, spec), write))
+        return sender.onceCurrentIf(
+                        Rights::isManagement, view -> writeUnless(AclTables.missingRole(view, spec), view, write))
                 .thenApply(response -> new Issued(response, token.accessorId(), secret));
     }
 
@@ -70,6 +71,7 @@ record EmbeddedAcls(EngineSender sender, EpochClock wallClock, Authority authori
                     ? refused("cannot find token " + accessorId)
                     : writeUnless(
                             AclTables.missingRole(view, spec),
+                            view,
                             AclTables.TOKENS.replace(
                                     view, accessorId, row.value().with(spec)));
         });
@@ -110,12 +112,18 @@ record EmbeddedAcls(EngineSender sender, EpochClock wallClock, Authority authori
         return AclTables.existing(table, view, table.keys(view));
     }
 
-    private CompletableFuture<EngineAnswer> writeUnless(String violation, Write write) {
-        return violation.isEmpty() ? write(write) : refused(violation);
+    private CompletableFuture<EngineAnswer> writeUnless(String violation, StateView view, Write write) {
+        return violation.isEmpty() ? write(view, write) : refused(violation);
     }
 
     private CompletableFuture<EngineAnswer> write(Write write) {
-        return sender.propose(new Command.WriteKeyValues(List.of(write)));
+        return authority.isHere()
+                ? sender.onceCurrentIf(Rights::isManagement, view -> write(view, write))
+                : sender.propose(new Command.WriteKeyValues(List.of(write)));
+    }
+
+    private CompletableFuture<EngineAnswer> write(StateView view, Write write) {
+        return sender.propose(new Command.WriteKeyValues(authority.aclChange(view, write, wallClock.time())));
     }
 
     private static CompletableFuture<EngineAnswer> refused(String violation) {

@@ -106,6 +106,11 @@ final class RegionMessageCodecTest {
         assertGolden(
                 "000c" + id + "0100000000000000" + "026b" + "0200000000000000" + "02" + "0261" + "0262",
                 new RegionMessage.Pull(ID, 1, "k", 2, List.of(new RegionMessage.Revocation("a", "b"))));
+        RegionMessage pull =
+                new RegionMessage.Pull(ID, 1, "k", 2, List.of(), new RegionMessage.Progress(3, 4, true, List.of("p")));
+        String pulling = id + "0100000000000000" + "026b" + "0200000000000000" + "00";
+        assertGolden("0017" + pulling + "0300000000000000" + "0400000000000000" + "01" + "02" + "0270", pull);
+        assertGolden("000c" + pulling, pull.readableAt(2));
         assertGolden(
                 "000d" + id + "0272" + "0268" + "01" + "02" + "0300000000000000" + "026b" + "0276",
                 new RegionMessage.Pulled(ID, "r", "h", true, List.of(new RegionMessage.Change(3, "k", "v"))));

@@ -9,12 +9,16 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.cli.CommandRun;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +48,11 @@ final class AuthoritativeRegionTest {
     private int firstPort;
     private ApiClient east;
     private ApiClient west;
+
+    /** The running agents, and how each was started. */
+    private final Map<String, Started> started = new TreeMap<>();
+
+    private record Started(AgentProcess agent, String serverSetting, String block) {}
 
     private record Token(String accessor, String secret) {
         String path() {
@@ -94,9 +103,9 @@ final class AuthoritativeRegionTest {
      */
     @Test
     void replicatesWritesAndRevokesWithoutTheAuthoritativeRegion() throws Exception {
-        AgentProcess follower = start("west", AUTHORITY, "");
+        start("west", AUTHORITY, "");
         send(403, west, "", "GET", "/v1/jobs", ""); // Not even an acl block is needed to keep it closed.
-        AgentProcess source = start("east", AUTHORITY, ACLS);
+        start("east", AUTHORITY, ACLS);
         bootstrap(east);
         awaitStatus(200, west, ROOT, "/v1/jobs");
         send(400, west, "", "PUT", "/v1/acl/bootstrap", "");
@@ -111,13 +120,16 @@ final class AuthoritativeRegionTest {
         send(404, east, ROOT, "GET", local.path(), "");
         send(403, west, local.secret(), "PUT", "/v1/acl/policy/readers", READERS);
         send(200, east, ROOT, "DELETE", deleted.path(), "");
-        awaitStatus(404, west, ROOT, deleted.path());
+        send(404, west, ROOT, "GET", deleted.path(), "");
+        Token own = token(east, ROOT, "/v1/acl/token", "{'Type':'management','Global':true}");
+        send(200, west, own.secret(), "DELETE", own.path(), "");
+        send(404, east, ROOT, "GET", own.path(), "");
 
-        agents.end(source);
+        end("east");
         send(200, west, revoked.secret(), "GET", "/v1/jobs", "");
-        assertTrue(send(200, west, ROOT, "DELETE", revoked.path(), "").contains("still valid elsewhere"));
-        send(200, west, local.secret(), "DELETE", revokedHere.path(), "");
-        agents.end(follower);
+        assertContains("still valid elsewhere", send(500, west, ROOT, "DELETE", revoked.path(), ""));
+        assertContains("your token is local", send(500, west, local.secret(), "DELETE", revokedHere.path(), ""));
+        end("west");
         start("west", AUTHORITY, "");
         send(403, west, revoked.secret(), "GET", "/v1/jobs", "");
 
@@ -129,6 +141,74 @@ final class AuthoritativeRegionTest {
         send(200, east, revokedHere.secret(), "GET", "/v1/jobs", "");
         send(404, west, ROOT, "GET", revokedHere.path(), "");
         send(404, west, ROOT, "GET", revoked.path(), "");
+        awaitWarning("may be valid in region east", west);
+        assertContains("MissingRevocations: token/" + revokedHere.accessor(), steppe("east", "acl replication status"));
+        send(200, west, ROOT, "DELETE", revokedHere.path(), "");
+        Eventually.equal(false, () -> health(west).contains("replication"));
+
+        end("west");
+        assertContains("may still be valid in west", send(500, east, ROOT, "DELETE", "/v1/acl/policy/readers", ""));
+        assertContains("MissingRevocations: policy/readers", steppe("east", "acl replication status"));
+        start("west", AUTHORITY, "");
+        awaitStatus(404, west, ROOT, "/v1/acl/policy/readers");
+        Eventually.equal(false, () -> steppe("east", "acl replication status").contains("Revocations"));
+    }
+
+    @Test
+    void copiedTokensHaveTheRightsOfTheAuthoritativeRegionAndOwnTokensKeepTheirs() throws Exception {
+        start("west", "", ACLS);
+        bootstrap(west);
+        for (String name : List.of("developer", "only-in-west", "anonymous")) {
+            policy(west, ROOT, name, "write");
+        }
+        policy(west, ROOT, "viewer", "read");
+        role(west, ROOT, "team", "viewer");
+        String attached = "{'Name':'task','Rules':'node { policy = \\'%s\\' }','JobACL':{'Namespace':'default'}}";
+        send(200, west, ROOT, "PUT", "/v1/acl/policy/task", attached.formatted("write"));
+        Map<String, String> levels = new TreeMap<>(Map.of("", "deny"));
+        levels.put(client(west, ROOT, "'Policies':['developer']").secret(), "write");
+        levels.put(client(west, ROOT, "'Policies':['only-in-west']").secret(), "write");
+        levels.put(client(west, ROOT, "'Policies':['viewer']").secret(), "read");
+        levels.put(client(west, ROOT, "'Roles':[{'Name':'team'}]").secret(), "read");
+        end("west");
+
+        start("east", AUTHORITY, ACLS);
+        Token root = token(east, "", "/v1/acl/bootstrap", "{'BootstrapSecret':'" + ROOT + "'}");
+        policy(east, ROOT, "developer", "read");
+        policy(east, ROOT, "viewer", "write");
+        role(east, ROOT, "team", "viewer");
+        send(200, east, ROOT, "PUT", "/v1/acl/policy/task", attached.formatted("read"));
+        levels.put(client(east, ROOT, "'Global':true,'Policies':['developer']").secret(), "read");
+        levels.put(
+                client(east, ROOT, "'Global':true,'Policies':['only-in-west']").secret(), "deny");
+        levels.put(client(east, ROOT, "'Global':true,'Roles':[{'Name':'team'}]").secret(), "write");
+        start("west", AUTHORITY, ACLS);
+        Eventually.equal("following", () -> state(west, ROOT));
+        assertLevelsInWest(levels);
+        assertContains(root.accessor(), send(200, west, ROOT, "GET", "/v1/acl/token/self", ""));
+        assertEquals(
+                1,
+                new ObjectMapper()
+                                .readTree(send(200, west, ROOT, "GET", "/v1/acl/policies?prefix=task", ""))
+                                .findValuesAsText("Namespace")
+                                .stream()
+                                .filter("default"::equals)
+                                .count());
+
+        restartAll();
+        assertLevelsInWest(levels);
+        awaitWarning("set aside", west);
+        assertContains(
+                "policy/developer was in conflict: the region's own is now named developer-local-",
+                steppe("east", "acl replication status"));
+        steppe("west", "acl replication acknowledge");
+        Eventually.equal(false, () -> health(west).contains("replication"));
+    }
+
+    private void assertLevelsInWest(Map<String, String> levels) throws Exception {
+        for (Map.Entry<String, String> entry : levels.entrySet()) {
+            assertEquals(entry.getValue(), level(west, entry.getKey()), levels + " at " + entry.getKey());
+        }
     }
 
     /** A region that federates keeps what it has, and a deletion elsewhere takes nothing from under a job. */
@@ -170,37 +250,118 @@ final class AuthoritativeRegionTest {
 
     @Test
     void keepsCopiesWhenTheAuthoritativeRegionIsRestoredOrEmpty() throws Exception {
-        AgentProcess source = start("east", AUTHORITY, ACLS);
+        start("east", AUTHORITY, ACLS);
         start("west", AUTHORITY, ACLS);
         bootstrap(west);
         Token deleted = token(east, ROOT, "/v1/acl/token", READER);
-        awaitStatus(200, west, ROOT, deleted.path());
-        AgentClient operator = AgentClient.of(source.address(), "", "").withToken(ROOT);
-        Path backup = directory.resolve("east.snap");
-        try (InputStream snapshot = operator.open("/v1/operator/snapshot")) {
-            Files.copy(snapshot, backup);
-        }
+        Token revoked = token(east, ROOT, "/v1/acl/token", READER);
+        policy(east, ROOT, "narrowed", "write");
+        policy(east, ROOT, "widened", "read");
+        String role = role(east, ROOT, "team", "narrowed");
+        Token narrowed = client(east, ROOT, "'Global':true,'Policies':['narrowed']");
+        Token widened = client(east, ROOT, "'Global':true,'Policies':['widened']");
+        send(200, east, ROOT, "DELETE", "/v1/acl/policy/readers", "");
+        Path backup = save("east");
         send(200, east, ROOT, "DELETE", deleted.path(), "");
+        policy(east, ROOT, "readers", "read");
+        Token lost = token(east, ROOT, "/v1/acl/token", READER);
         Token later = token(east, ROOT, "/v1/acl/token", READER);
         awaitStatus(200, west, ROOT, later.path());
 
-        operator.upload("/v1/operator/snapshot", backup);
+        end("west"); // It sees the restore and the first change as one.
+        assertContains("take only revocations", restore("east", backup));
+        Eventually.passes(() -> policy(east, ROOT, "narrowed", "read"));
+        policy(east, ROOT, "widened", "write");
+        start("west", AUTHORITY, ACLS);
         Eventually.equal("diverged", () -> state(west, ROOT));
-        send(200, west, ROOT, "GET", later.path(), "");
         awaitStatus(404, east, ROOT, deleted.path());
+        for (String path : List.of(revoked.path(), role, lost.path())) {
+            send(200, east, ROOT, "DELETE", path, "");
+            send(404, west, ROOT, "GET", path, "");
+        }
         assertTrue(
                 send(200, west, "", "GET", "/v1/metrics?format=prometheus", "").contains("state=\"diverged\"} 1"));
+
+        restartAll();
+        assertLevelsInWest(Map.of(narrowed.secret(), "read", widened.secret(), "read", later.secret(), "read"));
+        awaitWarning("replication has diverged", west);
+        awaitWarning("region west does not follow region east", east);
+        send(200, east, ROOT, "DELETE", "/v1/acl/policy/readers", "");
+        assertEquals("deny", level(west, later.secret()));
         send(200, west, ROOT, "PUT", "/v1/acl/replication/resume", "");
-        awaitStatus(404, west, ROOT, later.path());
-        send(404, west, ROOT, "GET", deleted.path(), "");
+        send(404, west, ROOT, "GET", later.path(), "");
         send(400, west, ROOT, "PUT", "/v1/acl/replication/resume", "");
 
-        agents.end(source);
+        restartAll();
+        assertEquals("write", level(west, widened.secret()));
+        Path ofWest = save("west");
+        send(200, west, ROOT, "DELETE", widened.path(), "");
+        restore("west", ofWest);
+        awaitStatus(404, west, ROOT, widened.path());
+        send(404, west, ROOT, "GET", deleted.path(), "");
+        Eventually.equal(false, () -> (health(west) + health(east)).contains("replication"));
+
+        end("east");
         Files.move(directory.resolve("east"), directory.resolve("lost"));
         start("east", AUTHORITY, ACLS);
         Token ofStranger = token(east, "", "/v1/acl/bootstrap", "");
         Eventually.equal("diverged", () -> state(west, ROOT));
         send(404, west, ROOT, "GET", ofStranger.path(), "");
+    }
+
+    @Test
+    void anotherRegionSucceedsALostOneWhichFollowsWhenItReturns() throws Exception {
+        start("east", AUTHORITY, ACLS);
+        start("west", AUTHORITY, ACLS);
+        bootstrap(east);
+        Token deleted = token(east, ROOT, "/v1/acl/token", READER);
+        awaitStatus(200, west, ROOT, deleted.path());
+        end("east");
+        end("west");
+
+        String successor = AUTHORITY.replace("east", "west");
+        start("west", successor, ACLS);
+        assertContains("may still be valid in east", send(500, west, ROOT, "DELETE", deleted.path(), ""));
+        Token created = token(west, ROOT, "/v1/acl/token", READER);
+        start("east", successor, ACLS);
+        awaitStatus(404, east, ROOT, deleted.path());
+        assertEquals("diverged", state(east, ROOT));
+        send(404, east, ROOT, "GET", created.path(), "");
+        steppe("west", "acl replication resume --region east");
+        send(200, east, ROOT, "GET", created.path(), "");
+
+        restartAll();
+        send(200, east, ROOT, "DELETE", created.path(), "");
+        send(404, west, ROOT, "GET", created.path(), "");
+        assertEquals("following", state(east, ROOT));
+    }
+
+    @Test
+    void aResetYieldsAGlobalTokenInTheAuthoritativeRegionAndALocalOneElsewhere() throws Exception {
+        start("east", AUTHORITY, ACLS);
+        start("west", AUTHORITY, ACLS);
+        Token lost = token(east, "", "/v1/acl/bootstrap", "");
+        awaitStatus(200, west, lost.secret(), "/v1/jobs");
+        end("east");
+        Token local = reset(west, "west");
+        start("east", AUTHORITY, ACLS);
+        Token global = reset(east, "east");
+        awaitStatus(200, west, global.secret(), "/v1/jobs");
+        send(200, west, global.secret(), "DELETE", lost.path(), "");
+
+        restartAll();
+        for (ApiClient api : List.of(east, west)) {
+            send(404, api, global.secret(), "GET", lost.path(), "");
+            assertContains("already done", send(400, api, "", "PUT", "/v1/acl/bootstrap", ""));
+        }
+        send(200, west, local.secret(), "GET", "/v1/acl/tokens", "");
+        send(404, east, global.secret(), "GET", local.path(), "");
+    }
+
+    private Token reset(ApiClient api, String region) throws Exception {
+        String refusal = send(400, api, "", "PUT", "/v1/acl/bootstrap", "");
+        Files.writeString(directory.resolve(region + "/server/acl-bootstrap-reset"), refusal.replaceAll("[^0-9]", ""));
+        return token(api, "", "/v1/acl/bootstrap", "");
     }
 
     private AgentProcess start(String region, String serverSetting, String block) throws Exception {
@@ -222,7 +383,88 @@ final class AuthoritativeRegionTest {
                 """.formatted(
                         region, port, serverSetting, isEast ? "west" : "east", otherPort, otherPort + 2, block));
         LocalAgents.ready(agent);
+        started.put(region, new Started(agent, serverSetting, block));
         return agent;
+    }
+
+    private void end(String region) {
+        agents.end(started.remove(region).agent());
+    }
+
+    private void restartAll() throws Exception {
+        Map<String, Started> before = new TreeMap<>(started);
+        before.keySet().forEach(this::end);
+        for (Map.Entry<String, Started> entry : before.entrySet()) {
+            start(
+                    entry.getKey(),
+                    entry.getValue().serverSetting(),
+                    entry.getValue().block());
+        }
+    }
+
+    private Path save(String region) throws Exception {
+        Path backup = directory.resolve(region + ".snap");
+        try (InputStream snapshot = operator(region).open("/v1/operator/snapshot")) {
+            Files.copy(snapshot, backup);
+        }
+        return backup;
+    }
+
+    /** Returns the warning. */
+    private String restore(String region, Path backup) throws Exception {
+        return operator(region)
+                .upload("/v1/operator/snapshot", backup)
+                .firstValue("X-Nomad-Warnings")
+                .orElse("");
+    }
+
+    private AgentClient operator(String region) throws OperatingFault {
+        return AgentClient.of(started.get(region).agent().address(), "", "").withToken(ROOT);
+    }
+
+    private String steppe(String region, String words) {
+        String line = words + " --token " + ROOT + " --address "
+                + started.get(region).agent().address();
+        return CommandRun.merged(List.of(line.split(" ", -1))).endedWith(0).out();
+    }
+
+    private static void policy(ApiClient api, String secret, String name, String level) throws Exception {
+        String rules = "'Rules':'namespace \\'*\\' { policy = \\'" + level + "\\' }'";
+        send(200, api, secret, "PUT", "/v1/acl/policy/" + name, "{'Name':'" + name + "'," + rules + "}");
+    }
+
+    /** Returns its path. */
+    private static String role(ApiClient api, String secret, String name, String policy) throws Exception {
+        String body = "{'Name':'" + name + "','Policies':[{'Name':'" + policy + "'}]}";
+        return "/v1/acl/role/"
+                + new ObjectMapper()
+                        .readTree(send(200, api, secret, "PUT", "/v1/acl/role", body))
+                        .path("ID")
+                        .asText();
+    }
+
+    private static Token client(ApiClient api, String secret, String fields) throws Exception {
+        return token(api, secret, "/v1/acl/token", "{'Type':'client'," + fields + "}");
+    }
+
+    /** What the secret may do with jobs: {@code write}, {@code read} or {@code deny}. */
+    private static String level(ApiClient api, String secret) throws Exception {
+        if (api.send("DELETE", "/v1/job/absent", "", "X-Nomad-Token", secret).status() != 403) {
+            return "write";
+        }
+        return api.send("GET", "/v1/job/absent", "", "X-Nomad-Token", secret).status() == 403 ? "deny" : "read";
+    }
+
+    private static String health(ApiClient api) throws Exception {
+        return send(200, api, "", "GET", "/v1/agent/health", "");
+    }
+
+    private static void awaitWarning(String part, ApiClient api) {
+        Eventually.passes(() -> assertContains(part, health(api)));
+    }
+
+    private static void assertContains(String part, String text) {
+        assertTrue(text.contains(part), text);
     }
 
     private static void bootstrap(ApiClient api) throws Exception {

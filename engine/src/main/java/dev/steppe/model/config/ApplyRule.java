@@ -312,6 +312,8 @@ public enum ApplyRule {
      * allocations only after such a request. Before, it was.
      */
     REQUESTS_OF_SYSTEM_JOBS_STAY(3),
+    /** The authoritative region records what it withdraws, and other regions report how far they have followed. */
+    RECORDS_WITHDRAWALS(3),
     /** Allocations hold named amounts of their nodes and of the region's limits. Before, such meta has no effect. */
     AMOUNTS_HAVE_NAMES(3),
     /** A job may be held, or await other jobs. Before, such meta has no effect. */

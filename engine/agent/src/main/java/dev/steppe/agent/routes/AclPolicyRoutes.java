@@ -23,6 +23,7 @@ import dev.steppe.model.acl.JobAcl;
 import dev.steppe.model.acl.Rights;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 
 /** Routes of ACL policies. A client token sees only its own. */
 final class AclPolicyRoutes {
@@ -38,9 +39,15 @@ final class AclPolicyRoutes {
             Field.computed("CreateIndex"),
             Field.computed("ModifyIndex"));
 
-    private AclPolicyRoutes() {}
+    private final LongSupplier wallClock;
+    private final RevocationCheck revocations;
 
-    static List<Route> routes() {
+    AclPolicyRoutes(LongSupplier wallClock, RevocationCheck revocations) {
+        this.wallClock = wallClock;
+        this.revocations = revocations;
+    }
+
+    List<Route> routes() {
         return List.of(
                 Route.read(
                                 "/v1/acl/policies",
@@ -57,10 +64,10 @@ final class AclPolicyRoutes {
                         .needs(Rule.FILTERED),
                 Route.read(POLICY, "shows an ACL policy", ApiAclPolicy.class, AclPolicyRoutes::show)
                         .needs(Rule.FILTERED),
-                Route.write("PUT", POLICY, "creates or changes an ACL policy", void.class, AclPolicyRoutes::put)
+                Route.write("PUT", POLICY, "creates or changes an ACL policy", void.class, this::put)
                         .needs(Rule.MANAGEMENT)
                         .reading(FIELDS),
-                Route.write("DELETE", POLICY, "deletes an ACL policy", void.class, AclPolicyRoutes::delete)
+                Route.write("DELETE", POLICY, "deletes an ACL policy", void.class, this::delete)
                         .needs(Rule.MANAGEMENT));
     }
 
@@ -93,7 +100,7 @@ final class AclPolicyRoutes {
                         () -> ApiJson.tree(ApiAclPolicy.of(row)));
     }
 
-    private static CompletionStage<Written> put(Call call) {
+    private CompletionStage<Written> put(Call call) {
         AclRequests.requireEnabled(call);
         Description body = new Description(call.json());
         String name = call.path("name");
@@ -113,16 +120,20 @@ final class AclPolicyRoutes {
         AclPolicy policy = new AclPolicy(name, body.text("Description"), body.text("Rules"), text.rules(), jobAcl);
         AclRequests.check("policy", policy.violation());
         ReplicationRoutes.requireWritableHere(call, ReplicatedKind.POLICY, name);
-        return write(call, AclTables.POLICIES.put(name, policy, Command.ANY_INDEX));
+        return write(call, AclTables.POLICIES.put(name, policy, Command.ANY_INDEX))
+                .thenApply(commit -> new Written(commit.index(), null));
     }
 
-    private static CompletionStage<Written> delete(Call call) {
+    private CompletionStage<Written> delete(Call call) {
         AclRequests.requireEnabled(call);
         ReplicationRoutes.requireWritableHere(call, ReplicatedKind.POLICY, call.path("name"));
-        return write(call, AclTables.POLICIES.delete(call.path("name"), Command.ANY_INDEX));
+        return write(call, AclTables.POLICIES.delete(call.path("name"), Command.ANY_INDEX))
+                .thenCompose(commit ->
+                        revocations.confirmed(call, ReplicatedKind.POLICY, call.path("name"), commit.index()));
     }
 
-    private static CompletionStage<Written> write(Call call, Write write) {
-        return call.region().write(write).thenApply(attempt -> new Written(attempt.index(), null));
+    private CompletionStage<AclRequests.Commit> write(Call call, Write write) {
+        return AclRequests.write(
+                call, view -> call.region().access().authority().aclChange(view, write, wallClock.getAsLong()));
     }
 }

@@ -16,6 +16,7 @@ import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.KeyValueTable.Row;
 import dev.steppe.keyvalue.ReplicatedKind;
@@ -27,6 +28,7 @@ import dev.steppe.state.StateView;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Routes of ACL roles. A client token sees only its own. */
@@ -42,9 +44,15 @@ final class AclRoleRoutes {
             Field.computed("CreateIndex"),
             Field.computed("ModifyIndex"));
 
-    private AclRoleRoutes() {}
+    private final LongSupplier wallClock;
+    private final RevocationCheck revocations;
 
-    static List<Route> routes() {
+    AclRoleRoutes(LongSupplier wallClock, RevocationCheck revocations) {
+        this.wallClock = wallClock;
+        this.revocations = revocations;
+    }
+
+    List<Route> routes() {
         return List.of(
                 Route.read("/v1/acl/roles", "lists ACL roles", ApiAclRole[].class, AclRoleRoutes::list)
                         .needs(Rule.FILTERED)
@@ -61,13 +69,13 @@ final class AclRoleRoutes {
                                 ApiAclRole.class,
                                 (call, state) -> show(call, state, AclTables.ROLES.get(state.view(), call.path("id"))))
                         .needs(Rule.FILTERED),
-                Route.write("PUT", "/v1/acl/role", "creates an ACL role", ApiAclRole.class, AclRoleRoutes::put)
+                Route.write("PUT", "/v1/acl/role", "creates an ACL role", ApiAclRole.class, this::put)
                         .needs(Rule.MANAGEMENT)
                         .reading(FIELDS),
-                Route.write("PUT", ROLE, "changes an ACL role", ApiAclRole.class, AclRoleRoutes::put)
+                Route.write("PUT", ROLE, "changes an ACL role", ApiAclRole.class, this::put)
                         .needs(Rule.MANAGEMENT)
                         .reading(FIELDS),
-                Route.write("DELETE", ROLE, "deletes an ACL role", void.class, AclRoleRoutes::delete)
+                Route.write("DELETE", ROLE, "deletes an ACL role", void.class, this::delete)
                         .needs(Rule.MANAGEMENT));
     }
 
@@ -111,7 +119,7 @@ final class AclRoleRoutes {
                         () -> ApiJson.tree(ApiAclRole.of(row)));
     }
 
-    private static CompletionStage<Written> put(Call call) {
+    private CompletionStage<Written> put(Call call) {
         AclRequests.requireEnabled(call);
         Description body = new Description(call.json());
         String givenId = body.text("ID");
@@ -135,7 +143,9 @@ final class AclRoleRoutes {
                             stored == null && !givenId.isEmpty()
                                     ? "cannot find role " + id
                                     : AclTables.missingPolicy(view, role));
-                    return List.of(
+                    return change(
+                            call,
+                            view,
                             stored == null
                                     ? AclTables.ROLES.put(id, role, 0)
                                     : AclTables.ROLES.replace(view, id, role));
@@ -144,15 +154,22 @@ final class AclRoleRoutes {
                         new Written(commit.index(), ApiJson.tree(ApiAclRole.of(commit.row(AclTables.ROLES, id)))));
     }
 
-    private static CompletionStage<Written> delete(Call call) {
+    private CompletionStage<Written> delete(Call call) {
         AclRequests.requireEnabled(call);
-        ReplicationRoutes.requireWritableHere(call, ReplicatedKind.ROLE, call.path("id"));
-        return AclRequests.write(call, view -> {
-                    if (AclTables.ROLES.stored(view, call.path("id")) == null) {
+        String id = call.path("id");
+        ReplicationRoutes.requireWritableHere(call, ReplicatedKind.ROLE, id);
+        return revocations
+                .isKeptElsewhere(call, ReplicatedKind.ROLE, id)
+                .thenCompose(isKept -> AclRequests.write(call, view -> {
+                    if (AclTables.ROLES.stored(view, id) == null && !isKept) {
                         throw new RequestRefused(ERROR, NO_ROLE);
                     }
-                    return List.of(AclTables.ROLES.delete(call.path("id"), Command.ANY_INDEX));
-                })
-                .thenApply(commit -> new Written(commit.index(), null));
+                    return change(call, view, AclTables.ROLES.delete(id, Command.ANY_INDEX));
+                }))
+                .thenCompose(commit -> revocations.confirmed(call, ReplicatedKind.ROLE, id, commit.index()));
+    }
+
+    private List<Write> change(Call call, StateView view, Write write) {
+        return call.region().access().authority().aclChange(view, write, wallClock.getAsLong());
     }
 }

@@ -7,7 +7,6 @@ import dev.steppe.agent.config.AclConfig;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiAclToken;
 import dev.steppe.agent.object.ApiJson;
-import dev.steppe.agent.object.ApiReplication;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Description;
 import dev.steppe.agent.routing.Field;
@@ -16,18 +15,18 @@ import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
-import dev.steppe.agent.state.RegionAccess;
+import dev.steppe.agent.state.Region.Attempt;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.KeyValueTable.Row;
 import dev.steppe.keyvalue.ReplicatedKind;
-import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.model.acl.AclRole;
 import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.acl.Secrets;
+import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.replication.Authority;
 import dev.steppe.state.StateView;
 import dev.steppe.text.DurationText;
@@ -40,7 +39,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** Routes of ACL tokens. A secret is known only when it is made, and when the request itself carries it. */
@@ -63,10 +61,10 @@ final class AclTokenRoutes {
 
     private final AclConfig config;
     private final LongSupplier wallClock;
-    private final ReplicationWaits waits;
+    private final RevocationCheck revocations;
 
-    AclTokenRoutes(AclConfig config, LongSupplier wallClock, ReplicationWaits waits) {
-        this.waits = waits;
+    AclTokenRoutes(AclConfig config, LongSupplier wallClock, RevocationCheck revocations) {
+        this.revocations = revocations;
         this.config = config;
         this.wallClock = wallClock;
     }
@@ -176,15 +174,15 @@ final class AclTokenRoutes {
         AclRequests.check("token", expirationTimeMs == 0 ? "" : ttlViolation(expirationTimeMs - nowMs));
         return AclRequests.write(
                         call,
-                        view -> put(
+                        view -> List.of(put(
                                 new AclToken(
                                         accessorId, Secrets.hash(secret), spec(body, view), nowMs, expirationTimeMs),
-                                view))
+                                view)))
                 .thenApply(commit -> written(commit, accessorId, secret));
     }
 
     /** Keeps an expiry or a secret that the request leaves out. Apply refuses a change of either. */
-    private static CompletionStage<Written> update(Call call, Description body, String accessorId) {
+    private CompletionStage<Written> update(Call call, Description body, String accessorId) {
         return AclRequests.write(call, view -> {
                     Row<String, AclToken> row = AclTables.TOKENS.get(view, accessorId);
                     if (row == null) {
@@ -199,7 +197,7 @@ final class AclTokenRoutes {
                             spec(body, view),
                             before.createTimeMs(),
                             expirationTimeMs == 0 ? before.expirationTimeMs() : expirationTimeMs);
-                    return put(token, view);
+                    return call.region().access().authority().aclChange(view, put(token, view), wallClock.getAsLong());
                 })
                 .thenApply(commit -> written(
                         commit,
@@ -207,12 +205,11 @@ final class AclTokenRoutes {
                         body.text("SecretID").isEmpty() ? knownSecret(call, accessorId) : body.text("SecretID")));
     }
 
-    private static List<Write> put(AclToken token, StateView view) {
+    private static Write put(AclToken token, StateView view) {
         AclRequests.check("token", token.violation());
-        return List.of(
-                AclTables.TOKENS.stored(view, token.accessorId()) == null
-                        ? AclTables.TOKENS.put(token.accessorId(), token, 0)
-                        : AclTables.TOKENS.replace(view, token.accessorId(), token));
+        return AclTables.TOKENS.stored(view, token.accessorId()) == null
+                ? AclTables.TOKENS.put(token.accessorId(), token, 0)
+                : AclTables.TOKENS.replace(view, token.accessorId(), token);
     }
 
     /** The response to a write of a token. */
@@ -286,38 +283,57 @@ final class AclTokenRoutes {
                 : "expiration time cannot be " + bound + " in the future (was " + DurationText.ofMillis(ttlMs) + ")";
     }
 
-    /** A copy is revoked here first, so that its deletion does not depend on the authoritative region. */
     private CompletionStage<Written> delete(Call call) {
         AclRequests.requireEnabled(call);
         String accessorId = call.path("accessor");
-        if (AclTables.TOKENS.stored(call.region().access().view(), accessorId) == null) {
-            ReplicationRoutes.requireWritableHere(call, ReplicatedKind.TOKEN, accessorId);
-        }
         Authority authority = call.region().access().authority();
-        String revokerId = Objects.requireNonNull(call.rights().token()).accessorId();
-        return AclRequests.write(call, view -> {
-                    AclRequests.check(
-                            AclTables.TOKENS.stored(view, accessorId) == null
-                                    ? "Cannot delete nonexistent tokens: " + accessorId
-                                    : "");
-                    return authority.tokenDeletion(view, accessorId, revokerId);
-                })
-                .thenCompose(commit -> deleted(call.region().access(), accessorId, commit.index()));
+        StateView known = call.region().access().view();
+        if (AclTables.TOKENS.stored(known, accessorId) == null) {
+            ReplicationRoutes.requireWritableHere(call, ReplicatedKind.TOKEN, accessorId);
+        } else if (authority.mayHaveCopied(known, accessorId)) {
+            return revocations.ofCopy(call, accessorId, () -> revoke(call, accessorId));
+        }
+        return revocations
+                .isKeptElsewhere(call, ReplicatedKind.TOKEN, accessorId)
+                .thenCompose(isKept -> delete(call, accessorId, isKept))
+                .thenCompose(commit -> isWorthlessElsewhere(commit.before(), accessorId)
+                        ? CompletableFuture.completedFuture(new Written(commit.index(), null))
+                        : revocations.confirmed(call, ReplicatedKind.TOKEN, accessorId, commit.index()));
     }
 
-    /** Gives a revocation the time to reach the authoritative region, and warns if it has not. */
-    private CompletionStage<Written> deleted(RegionAccess access, String accessorId, long index) {
-        Authority authority = access.authority();
-        BooleanSupplier isDeletedEverywhere =
-                () -> ReplicationStatus.REVOCATIONS.stored(access.view(), accessorId) == null;
-        if (isDeletedEverywhere.getAsBoolean()) {
-            return CompletableFuture.completedFuture(new Written(index, null));
-        }
-        ApiReplication.Revoked revoked = new ApiReplication.Revoked("the token is revoked in region "
-                + authority.region()
-                + ", but still valid elsewhere; region " + authority.source() + " deletes it when it can be reached,"
-                + " if your token is a global management token there");
-        return waits.until(isDeletedEverywhere)
-                .thenApply(unused -> new Written(index, isDeletedEverywhere.getAsBoolean() ? null : revoked));
+    /** Completes with the index of a state without the copy, which the authoritative region may have deleted first. */
+    private static CompletionStage<Long> revoke(Call call, String accessorId) {
+        return call.region().newestState().thenCompose(state -> {
+            if (AclTables.TOKENS.stored(state.view(), accessorId) == null) {
+                return CompletableFuture.completedFuture(state.view().index());
+            }
+            // A condition fails only if another request has revoked the token meanwhile.
+            return call.region()
+                    .write(deletion(call, state.view(), accessorId).toArray(Write[]::new))
+                    .thenApply(Attempt::index);
+        });
+    }
+
+    private static List<Write> deletion(Call call, StateView view, String accessorId) {
+        String revokerId = Objects.requireNonNull(call.rights().token()).accessorId();
+        return call.region().access().authority().tokenDeletion(view, accessorId, revokerId);
+    }
+
+    private static CompletionStage<AclRequests.Commit> delete(Call call, String accessorId, boolean mayBeAbsent) {
+        return AclRequests.write(call, view -> {
+            AclRequests.check(
+                    AclTables.TOKENS.stored(view, accessorId) == null && !mayBeAbsent
+                            ? "Cannot delete nonexistent tokens: " + accessorId
+                            : "");
+            return deletion(call, view, accessorId);
+        });
+    }
+
+    /** Whether the token is local, or has expired. */
+    private boolean isWorthlessElsewhere(StateView view, String accessorId) {
+        KeyValue row = AclTables.TOKENS.stored(view, accessorId);
+        return row != null
+                && (ReplicatedKind.TOKEN.read(view, "", accessorId).isEmpty()
+                        || AclTables.isExpired(row, wallClock.getAsLong()));
     }
 }

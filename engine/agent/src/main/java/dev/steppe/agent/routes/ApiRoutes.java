@@ -74,13 +74,14 @@ final class ApiRoutes {
         routes.addAll(QuotaRoutes.routes());
         routes.addAll(LimitRoutes.routes());
         routes.addAll(new RebalanceRoutes().routes());
-        routes.addAll(AclPolicyRoutes.routes());
-        routes.addAll(AclRoleRoutes.routes());
+        RevocationCheck revocations = new RevocationCheck(new StatePoller(executor));
+        routes.addAll(new AclPolicyRoutes(wallClock, revocations).routes());
+        routes.addAll(new AclRoleRoutes(wallClock, revocations).routes());
         routes.addAll(new AclLoginRoutes(options.acl(), wallClock).routes());
-        routes.addAll(
-                new AclTokenRoutes(options.acl(), wallClock, new ReplicationWaits(new StatePoller(executor))).routes());
+        routes.addAll(new AclTokenRoutes(options.acl(), wallClock, revocations).routes());
         routes.addAll(new IdentityRoutes(identities, options.identities()).routes());
-        routes.addAll(ReplicationRoutes.routes());
+        routes.addAll(new ReplicationRoutes(new StatePoller(executor)).routes());
+        ReplicationHealth.addTo(health, regions);
         routes.addAll(VolumeRoutes.routes());
         routes.addAll(VolumeDirectories.routes());
         routes.addAll(SearchRoutes.routes());

@@ -1,5 +1,8 @@
 package dev.steppe.agent.routes;
 
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+
+import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.http.ServedElsewhere;
 import dev.steppe.agent.object.ApiReplication;
 import dev.steppe.agent.routing.Call;
@@ -7,10 +10,15 @@ import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
+import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.agent.state.RegionState.Table;
+import dev.steppe.agent.state.StatePoller;
+import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.ReplicatedKind;
+import dev.steppe.keyvalue.ReplicationStatus;
+import dev.steppe.keyvalue.ReplicationStatus.Phase;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.replication.Authority;
 import java.util.List;
@@ -18,9 +26,15 @@ import java.util.concurrent.CompletionStage;
 
 /** Routes of the replication from the authoritative region, and the way of writes to that region. */
 final class ReplicationRoutes {
-    private ReplicationRoutes() {}
+    private static final long RESUMPTION_MS = 10_000;
 
-    static List<Route> routes() {
+    private final StatePoller poller;
+
+    ReplicationRoutes(StatePoller poller) {
+        this.poller = poller;
+    }
+
+    List<Route> routes() {
         return List.of(
                 Route.read(
                                 "/v1/acl/replication",
@@ -33,7 +47,14 @@ final class ReplicationRoutes {
                                 "/v1/acl/replication/resume",
                                 "accepts the state of an authoritative region that was restored",
                                 void.class,
-                                ReplicationRoutes::resume)
+                                this::resume)
+                        .needs(Rule.MANAGEMENT),
+                Route.write(
+                                "PUT",
+                                "/v1/acl/replication/acknowledge",
+                                "clears the list of the region's own ACLs that were set aside",
+                                void.class,
+                                ReplicationRoutes::acknowledge)
                         .needs(Rule.MANAGEMENT));
     }
 
@@ -52,11 +73,42 @@ final class ReplicationRoutes {
     }
 
     private static Found show(Call call, RegionState state) {
+        RegionAccess access = call.region().access();
         return Found.of(
-                state, () -> ApiReplication.of(call.region().access().authority(), state.view()), Table.KEY_VALUES);
+                state,
+                () -> ApiReplication.of(
+                        access.authority(),
+                        state.view(),
+                        access.places().regions().keySet()),
+                Table.KEY_VALUES);
     }
 
-    private static CompletionStage<Written> resume(Call call) {
+    /** What the operator must know after the region was restored from a snapshot. */
+    static List<String> restoreWarnings(RegionAccess access) {
+        Authority authority = access.authority();
+        if (authority.isElsewhere()) {
+            return List.of("tokens and policies are those of the snapshot until the region has copied region "
+                    + authority.source() + " again; repeat revocations that were made in this region alone");
+        }
+        return authority.isHere() && !access.places().regions().isEmpty()
+                ? List.of("regions that have copied later changes now take only revocations from this one: see"
+                        + " steppe acl replication status, and run steppe acl replication resume in each")
+                : List.of();
+    }
+
+    private static CompletionStage<Written> acknowledge(Call call) {
+        return AclRequests.write(call, view -> {
+                    List<Write> writes = ReplicationStatus.CONFLICTS.keys(view).stream()
+                            .map(key -> ReplicationStatus.CONFLICTS.delete(key, Command.ANY_INDEX))
+                            .toList();
+                    AclRequests.check(
+                            writes.isEmpty() ? "region " + call.region().name() + " lists no conflicts" : "");
+                    return writes;
+                })
+                .thenApply(commit -> new Written(commit.index(), null));
+    }
+
+    private CompletionStage<Written> resume(Call call) {
         Authority authority = call.region().access().authority();
         return AclRequests.write(call, view -> {
                     Write resumption = authority.resumption(view);
@@ -66,6 +118,25 @@ final class ReplicationRoutes {
                                     : "");
                     return List.of(resumption);
                 })
-                .thenApply(attempt -> new Written(attempt.index(), null));
+                .thenCompose(commit -> resumed(call.region().access(), commit.index()));
+    }
+
+    /** The entry has only accepted a version, which the authoritative region may have lost again. */
+    private CompletionStage<Written> resumed(RegionAccess access, long index) {
+        return poller.await(() -> ReplicationStatus.in(access.view()).phase() != Phase.RESUMING, RESUMPTION_MS)
+                .thenApply(unused -> {
+                    ReplicationStatus status = ReplicationStatus.in(access.view());
+                    if (status.phase() == Phase.FOLLOWING && status.error().isEmpty()) {
+                        return new Written(index, null);
+                    }
+                    String reason = status.phase() == Phase.DIVERGED
+                            ? "that region has lost changes again"
+                            : status.error().isEmpty() ? "it is still copying" : status.error();
+                    throw new RequestRefused(
+                            ERROR,
+                            "region " + access.region() + " has accepted the state of region "
+                                    + access.authority().source() + ", but does not follow it yet (" + reason
+                                    + "): see steppe acl replication status");
+                });
     }
 }

@@ -181,9 +181,10 @@ final class SnapshotRoutes {
             long index = new SnapshotSubmission(region)
                     .restore(upload.image(isCompressed), preview.index() + ageMs * LOST_ENTRIES_PER_MS);
             log(System.Logger.Level.INFO, "region " + region.name() + " was restored to entry " + preview.index());
-            preview.warnings().forEach(warning -> log(System.Logger.Level.WARNING, warning));
-            return () -> exchange.respond(
-                    Responses.written(new Route.Written(index, null), call.query(), preview.warnings()));
+            List<String> warnings = new ArrayList<>(preview.warnings());
+            warnings.addAll(ReplicationRoutes.restoreWarnings(region.access()));
+            warnings.forEach(warning -> log(System.Logger.Level.WARNING, warning));
+            return () -> exchange.respond(Responses.written(new Route.Written(index, null), call.query(), warnings));
         } catch (OperatingFault fault) {
             throw new RequestRefused(BAD_REQUEST, "failed to restore from snapshot: " + fault.getMessage());
         }

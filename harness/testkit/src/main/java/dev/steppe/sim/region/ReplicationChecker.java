@@ -26,6 +26,7 @@ import java.util.TreeSet;
  *   <li>A5: the authoritative region deletes a token only at the request of a global management token.
  *   <li>A6: no region diverges unless the authoritative region was restored.
  *   <li>A7: at rest the regions are equal, but for what a region has of its own or has revoked for itself.
+ *   <li>A8: at rest no region has what was deleted since the last restore, even if nobody has resumed it.
  * </ul>
  */
 final class ReplicationChecker {
@@ -42,6 +43,7 @@ final class ReplicationChecker {
     private final Set<String> localTokensOfSource = new TreeSet<>();
     private final Map<String, Follower> followers = new TreeMap<>();
     private boolean isRestored;
+    private long restoredMs;
 
     /** What has happened in a region that is not authoritative. */
     private static final class Follower {
@@ -92,6 +94,12 @@ final class ReplicationChecker {
 
     void onRestore() {
         isRestored = true;
+        restoredMs = world.nowMs();
+    }
+
+    /** A policy or role may be deleted although only a diverged region has it. */
+    void onDeletion(String key) {
+        deleted.add(key);
     }
 
     void onResume(SimRegion region) {
@@ -174,6 +182,24 @@ final class ReplicationChecker {
         if (!holds) {
             world.violate(rule, region.name() + " " + violation);
         }
+    }
+
+    /** The first deletion that has not arrived in a region; empty if there is none. */
+    String missingDeletion() {
+        SortedMap<String, Long> ofSource = versions(source.view());
+        for (String withdrawn : ReplicationStatus.WITHDRAWALS.keys(source.view())) {
+            String key = withdrawn.replace('/', ' ');
+            boolean isDue = key.startsWith(TOKEN)
+                    || ReplicationStatus.WITHDRAWALS.valueOr(source.view(), withdrawn, 0L) > restoredMs;
+            for (SimRegion region : world.regions()) {
+                if (isDue
+                        && !ofSource.containsKey(key)
+                        && versions(region.view()).containsKey(key)) {
+                    return region.name() + " still has " + key;
+                }
+            }
+        }
+        return "";
     }
 
     /** The first thing in which a region does not follow the authoritative one; empty if there is none. */

@@ -92,9 +92,9 @@ final class ReplicationOperator {
         switch (action) {
             case NONE -> {}
             case PUT_POLICY, CHANGE_COPY -> write(region, policy(name));
-            case DELETE_POLICY -> write(region, AclTables.POLICIES.delete(name, ANY));
+            case DELETE_POLICY -> delete("policy " + name, AclTables.POLICIES.delete(name, ANY));
             case PUT_ROLE -> write(region, AclTables.ROLES.put(roleId(name), role(name), ANY));
-            case DELETE_ROLE -> write(region, AclTables.ROLES.delete(roleId(name), ANY));
+            case DELETE_ROLE -> delete("role " + roleId(name), AclTables.ROLES.delete(roleId(name), ANY));
             case CREATE_TOKEN -> write(region, newToken(true));
             case CREATE_TOKENS -> write(region, newToken(true), newToken(true), newToken(false));
             case DELETE_TOKEN, REVOKE -> deleteToken(region, ADMIN);
@@ -152,6 +152,13 @@ final class ReplicationOperator {
                     region,
                     new Command.WriteKeyValues(authority(region).tokenDeletion(region.view(), accessorId, revokerId)));
         }
+    }
+
+    private void delete(String key, Write deletion) {
+        checker.onDeletion(key);
+        propose(
+                source,
+                new Command.WriteKeyValues(authority(source).aclChange(source.view(), deletion, world.nowMs())));
     }
 
     private Authority authority(SimRegion region) {

@@ -139,6 +139,12 @@ final class ReplicationRun implements SimRun {
         world.course().calm(true);
         world.regions().forEach(this::recover);
         world.run(5_000, () -> false); // Late messages and slow entries arrive.
+        for (long restedMs = 0; !checker.missingDeletion().isEmpty(); restedMs += 1_000) {
+            if (restedMs > REST_MS) {
+                throw new InvariantViolated("A8", checker.missingDeletion());
+            }
+            world.run(1_000, () -> false);
+        }
         for (long restedMs = 0; !checker.difference().isEmpty(); restedMs += 1_000) {
             if (restedMs > REST_MS) {
                 throw new InvariantViolated("A7", "the regions do not converge: " + checker.difference());

@@ -1,6 +1,7 @@
 package dev.steppe.sim.region;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
@@ -8,13 +9,19 @@ import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.ReplicationStatus;
+import dev.steppe.model.acl.AclPolicy;
 import dev.steppe.model.acl.AclRole;
+import dev.steppe.model.acl.AclRule;
 import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.acl.Capability.Scope;
 import dev.steppe.model.acl.Secrets;
+import dev.steppe.model.job.Opaque;
 import dev.steppe.region.RegionMessage;
 import dev.steppe.replication.Publisher;
 import dev.steppe.replication.Replicator;
 import dev.steppe.sim.Course;
+import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -68,20 +75,45 @@ final class ReplicationLoadTest {
 
     @Test
     void copiesTheRestOfABatchOfWhichApplyRefusesOneObject() {
-        write(follower, List.of(role(OWN, "admins")));
-        write(source, List.of(role(CLASHING, "admins"), role(OTHER, "readers"), token(0)));
+        write(follower, List.of(role(OWN, "admins"), ReplicationStatus.COPIES.put("role/" + OWN, Opaque.NONE, 0)));
+        write(source, List.of(role(CLASHING, "admins"), role(OTHER, "readers")));
+        // The deletion of the role with the same name falls into the next batch.
+        write(
+                source,
+                IntStream.range(0, 255).mapToObj(number -> policy("p" + number)).toList());
         federate();
-        assertEquals(List.of(OTHER, OWN), AclTables.ROLES.keys(follower.view()));
-        assertEquals(1, AclTables.TOKENS.keys(follower.view()).size());
-        assertEquals(
-                "{role/" + CLASHING + "=role with name admins already exists}",
-                ReplicationStatus.in(follower.view()).differences().toString());
-
-        write(follower, List.of(AclTables.ROLES.delete(OWN, Command.ANY_INDEX)));
-        assertTrue(world.run(
-                20_000,
-                () -> ReplicationStatus.in(follower.view()).differences().isEmpty()));
         assertEquals(List.of(CLASHING, OTHER), AclTables.ROLES.keys(follower.view()));
+        assertEquals(255, AclTables.POLICIES.keys(follower.view()).size());
+        assertTrue(ReplicationStatus.in(follower.view()).differences().isEmpty());
+    }
+
+    private static Write policy(String name) {
+        return AclTables.POLICIES.put(name, AclPolicy.of(name), 0);
+    }
+
+    /** More tokens than one entry renames, and a region that an earlier release has left with the conflict. */
+    @Test
+    void ownTokensKeepAPolicyThatACopiedTokenNames() {
+        Write wide = AclTables.POLICIES.put("any", AclPolicy.of("any", AclRule.of(Scope.NODE, "write")), 0);
+        List<Write> own = IntStream.rangeClosed(1, 300)
+                .mapToObj(number -> token(number, AclToken.Spec.client("", "any")))
+                .toList();
+        String copied = new UUID(0, 0).toString();
+        write(follower, own);
+        write(follower, List.of(wide, token(0), ReplicationStatus.COPIES.put("token/" + copied, Opaque.NONE, 0)));
+        write(source, List.of(token(0)));
+        world.observe((region, before, after) -> {
+            for (int number = 1; number <= own.size() && region == follower; number++) {
+                assertTrue(mayWriteNodes(after, new UUID(0, number).toString()), "token " + number);
+            }
+        });
+        federate();
+        assertFalse(mayWriteNodes(follower.view(), copied));
+        assertEquals(List.of("policy/any"), ReplicationStatus.CONFLICTS.keys(follower.view()));
+    }
+
+    private static boolean mayWriteNodes(StateView view, String accessorId) {
+        return AclTables.rightsOfAccessor(view, accessorId).allows(Capability.NODE_WRITE);
     }
 
     /** The simulated log cannot show this: a deposed leader there has the newest state. */
@@ -145,8 +177,11 @@ final class ReplicationLoadTest {
     }
 
     private static Write token(int number) {
+        return token(number, AclToken.Spec.client("", "any").global());
+    }
+
+    private static Write token(int number, AclToken.Spec spec) {
         String accessorId = new UUID(0, number).toString();
-        AclToken.Spec spec = AclToken.Spec.client("", "any").global();
         return AclTables.TOKENS.put(accessorId, new AclToken(accessorId, Secrets.hash(accessorId), spec, 0, 0), 0);
     }
 }
