@@ -52,6 +52,7 @@ final class RequestTable {
             ofNode(GatewayMessage.ReadPredecessors.class, (read, scope) -> scope.checkAllocation(read.allocation())),
             ofNode(GatewayMessage.ReadSpec.class, (read, scope) -> scope.checkAllocation(read.allocation())),
             ofNode(GatewayMessage.ReadVariables.class, (read, scope) -> scope.checkSecrets(read.allocation())),
+            ofNode(GatewayMessage.ReadTaskVariable.class, (read, scope) -> scope.checkSecrets(read.allocation())),
             ofNode(GatewayMessage.SignIdentity.class, (sign, scope) -> scope.checkSecrets(sign.allocation())),
             row(GatewayMessage.Submit.class, Role.JOB_OWNER)
                     .grantedBy((submit, rights, view) -> TokenRules.maySubmit(rights, submit.job())),

@@ -395,6 +395,7 @@ public final class GatewayCodec {
             case READ_SHUTDOWN -> new ReadShutdown(requestId, new AllocationId(reader.i64(), reader.i64()));
             case READ_VARIABLES, READ_VARIABLES_WITH_PATHS ->
                 VariableCodecs.read(requestId, kind == READ_VARIABLES_WITH_PATHS, reader);
+            case VariableCodecs.READ_TASK_VARIABLE -> VariableCodecs.readOfTask(requestId, reader);
             case WATCH_VARIABLES, WATCH_VARIABLES_WITH_PATHS ->
                 VariableCodecs.watch(requestId, kind == WATCH_VARIABLES_WITH_PATHS, reader);
             case READ_ALLOCATION_STATES -> new ReadAllocationStates(requestId, reader.text());

@@ -331,6 +331,18 @@ public sealed interface GatewayMessage {
     }
 
     /**
+     * Requests the variable at {@code path} for a template of one task. Answered {@link Variables}, or refused with
+     * {@code PERMISSION_DENIED}. A server of an earlier release receives a {@link ReadVariables} instead.
+     */
+    @Internal
+    record ReadTaskVariable(long requestId, AllocationId allocation, String task, String path) implements Ask {
+        /** The request without its task. */
+        public ReadVariables ofGroup() {
+            return new ReadVariables(requestId, allocation, List.of(path));
+        }
+    }
+
+    /**
      * Requests which allocations may read other variables than their client was told last, as soon as there are any.
      * Answered {@link ChangedVariables}; after 30 s also without a change. A newer request for the same node ends an
      * older one.

@@ -300,7 +300,7 @@ public final class LeaderRequests {
         }
         return request instanceof GatewayMessage.Renew renew && link.peerVersion() == 0
                 ? new GatewayMessage.Beat(renew.requestId(), renew.nodeIds())
-                : request;
+                : OlderPeers.readable(request, link.peerLevel());
     }
 
     /** Sends delayed requests again in the next {@link #doWork}: another server leads. */
@@ -325,12 +325,17 @@ public final class LeaderRequests {
                 learnedLeaderId = servers.leaderId();
             } else if (response instanceof GatewayMessage.Proxy proxy && !proxy.reachesLeader()) {
                 learnedLeaderId = learnedLeaderId == proxy.proxy().memberId() ? -1 : learnedLeaderId;
-            } else if (link != null && !request.isRelayed && !(response instanceof GatewayMessage.Busy)) {
+            } else if (link != null && !request.isRelayed && showsLeader(response)) {
                 learnedLeaderId = (int) link.peer().memberId();
                 relayFromMs = NEVER;
             }
             accept(request, response);
         }
+    }
+
+    /** A proxy that is cut off still responds about tokens. */
+    private static boolean showsLeader(Answer response) {
+        return !(response instanceof GatewayMessage.Busy || response instanceof GatewayMessage.TokenRights);
     }
 
     /** Answers the request, or lets it wait for another attempt if no server has taken it. */

@@ -19,6 +19,8 @@ final class OlderPeers {
     private static final int CATALOG_LEVEL = 2;
     private static final int ENVELOPE_LEVEL = 3;
     private static final int CANARY_LEVEL = 2;
+    private static final int PATHS_LEVEL = 2;
+    private static final int TASK_VARIABLE_LEVEL = 3;
 
     private OlderPeers() {}
 
@@ -40,6 +42,25 @@ final class OlderPeers {
             return new Servers(found.requestId(), found.proxy().memberId(), List.of(found.proxy()));
         }
         return response;
+    }
+
+    /** The request without the task of a variable, if the peer decides for whole groups. */
+    static Ask readable(Ask request, int peerLevel) {
+        if (peerLevel >= TASK_VARIABLE_LEVEL) {
+            return request;
+        } else if (request instanceof Relayed relayed) {
+            return new Relayed(
+                    relayed.requestId(),
+                    relayed.clientId(),
+                    relayed.ownsJobs(),
+                    readable(relayed.request(), peerLevel));
+        } else if (request instanceof GatewayMessage.ReadTaskVariable read) {
+            // Such a peer refuses all paths, and sends the variables of the job unasked.
+            return peerLevel < PATHS_LEVEL && read.path().startsWith("nomad/jobs")
+                    ? new GatewayMessage.ReadVariables(read.requestId(), read.allocation())
+                    : read.ofGroup();
+        }
+        return request;
     }
 
     /** Whether the request is about a token or workload identity, and the peer knows neither. */

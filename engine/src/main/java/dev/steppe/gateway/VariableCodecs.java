@@ -7,6 +7,7 @@ import dev.steppe.codec.ValueWriter;
 import dev.steppe.codec.WireReader;
 import dev.steppe.codec.WireWriter;
 import dev.steppe.gateway.GatewayMessage.ChangedVariables;
+import dev.steppe.gateway.GatewayMessage.ReadTaskVariable;
 import dev.steppe.gateway.GatewayMessage.ReadVariables;
 import dev.steppe.gateway.GatewayMessage.Variable;
 import dev.steppe.gateway.GatewayMessage.Variables;
@@ -20,6 +21,8 @@ import java.util.List;
  * which older builds read. Stateless.
  */
 final class VariableCodecs {
+    static final int READ_TASK_VARIABLE = 72;
+
     static final ValueCodec<List<Variable>> VARIABLES = ValueCodec.<Variable>of(
                     (variable, out) -> BasicCodecs.OPAQUE.put(variable.items(), out.text(variable.path())),
                     in -> new Variable(in.text(), BasicCodecs.OPAQUE.take(in)))
@@ -48,6 +51,10 @@ final class VariableCodecs {
                     read.allocation(),
                     out.u8(GatewayCodec.READ_VARIABLES_WITH_PATHS).i64(requestId));
             BasicCodecs.TEXTS.put(read.paths(), out);
+        } else if (message instanceof ReadTaskVariable read) {
+            put(read.allocation(), out.u8(READ_TASK_VARIABLE).i64(requestId))
+                    .text(read.task())
+                    .text(read.path());
         } else if (message instanceof WatchVariables watch) {
             boolean hasPaths =
                     watch.known().stream().anyMatch(mark -> !mark.paths().isEmpty());
@@ -66,6 +73,10 @@ final class VariableCodecs {
 
     static ReadVariables read(long requestId, boolean hasPaths, WireReader in) throws MalformedBytes {
         return new ReadVariables(requestId, allocation(in), hasPaths ? BasicCodecs.TEXTS.take(in) : List.of());
+    }
+
+    static ReadTaskVariable readOfTask(long requestId, WireReader in) throws MalformedBytes {
+        return new ReadTaskVariable(requestId, allocation(in), in.text(), in.text());
     }
 
     static WatchVariables watch(long requestId, boolean hasPaths, WireReader in) throws MalformedBytes {

@@ -2,6 +2,7 @@ package dev.steppe.gateway;
 
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Refused;
+import dev.steppe.model.acl.TemplateRights;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.keyvalue.KeyValue;
@@ -24,13 +25,28 @@ public interface VariableReader {
      * @param group of the allocation
      * @param table finds the value of a key in the newest state; any thread may call it
      * @param paths of further variables in the job's namespace that the client wants
+     * @param task that wants the variables at {@code paths}, and no others; empty if the client reads for the whole
+     *     group, as those of earlier releases do
+     * @param rights of the region's templates
      */
     record Asked(
             long requestId,
             JobKey job,
             TaskGroup group,
             Function<String, @Nullable KeyValue> table,
-            List<String> paths) {
+            List<String> paths,
+            String task,
+            TemplateRights rights) {
+        /** For the whole group, in a region without ACLs. */
+        public Asked(
+                long requestId,
+                JobKey job,
+                TaskGroup group,
+                Function<String, @Nullable KeyValue> table,
+                List<String> paths) {
+            this(requestId, job, group, table, paths, "", TemplateRights.OPEN);
+        }
+
         /** For the variables of the job, the group and its tasks. */
         public Asked(long requestId, JobKey job, TaskGroup group, Function<String, @Nullable KeyValue> table) {
             this(requestId, job, group, table, List.of());

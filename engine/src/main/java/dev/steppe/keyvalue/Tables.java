@@ -74,6 +74,13 @@ public final class Tables {
     public static final KeyValueTable<String, Opaque> SWEPT_SINCE =
             new KeyValueTable<>("operator/swept-since", KeyCodec.SINGLE, RowCodec.BYTES, KeyValueTable.Owner.none());
 
+    /**
+     * One row without a value, whose key is the empty text: under ACLs, templates read only what the identities of
+     * their tasks are granted. A new region begins with it.
+     */
+    public static final KeyValueTable<String, Opaque> STRICT_TEMPLATES = new KeyValueTable<>(
+            "operator/strict-templates", KeyCodec.SINGLE, RowCodec.BYTES, KeyValueTable.Owner.none());
+
     /** Every table: what the garbage collector scans, and what must have a golden file. */
     public static final List<KeyValueTable<?, ?>> ALL = List.of(
             Namespace.TABLE,
@@ -95,6 +102,7 @@ public final class Tables {
             AutopilotConfig.TABLE,
             SCHEDULER_CONFIGURED,
             SWEPT_SINCE,
+            STRICT_TEMPLATES,
             QueueSettings.OF_REGION,
             QueueSettings.OF_POOLS,
             QueueSettings.WEIGHTS,

@@ -3,6 +3,7 @@ package dev.steppe.leader;
 import dev.steppe.access.Authorizer;
 import dev.steppe.access.Principal;
 import dev.steppe.access.RightsTransfer;
+import dev.steppe.access.TemplateRightsCache;
 import dev.steppe.base.Entropy;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.gateway.CatalogReader;
@@ -13,8 +14,8 @@ import dev.steppe.gateway.IdentityIssuer;
 import dev.steppe.gateway.LeaderRequests;
 import dev.steppe.gateway.LinkEvent;
 import dev.steppe.gateway.VariableReader;
-import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.acl.Secrets;
+import dev.steppe.model.acl.TemplateRights;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
@@ -28,7 +29,6 @@ import dev.steppe.runtime.Published;
 import dev.steppe.runtime.WakeableAgent;
 import dev.steppe.runtime.WakeupSignal;
 import dev.steppe.state.StateView;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -71,6 +71,8 @@ public final class LeaderAgent implements WakeableAgent {
     private final ReplayLimiter replayLimiter;
     private final BiConsumer<Ask, Consumer<Answer>> ownRequests = this::sendToLeader;
     private Authorizer authorizer = new Authorizer();
+    private final TemplateRightsCache templateRights = new TemplateRightsCache();
+    private final ProxyRights proxyRights;
     private final ServiceRequests services;
     private VariableRequests variables;
     private final IdentityRequests identities;
@@ -134,8 +136,9 @@ public final class LeaderAgent implements WakeableAgent {
         registration = new NonVoterRegistration(
                 raft, null, (request, onResponse) -> toLeader.ask(request.apply(0), onResponse));
         autopilot = new Autopilot(group, proposals);
-        services = new ServiceRequests(inbox);
-        variables = new VariableRequests(VariableReader.NONE, inbox);
+        services = new ServiceRequests(inbox, templateRights, published::get);
+        proxyRights = new ProxyRights(this::serve);
+        variables = new VariableRequests(VariableReader.NONE, inbox, templateRights);
         identities = new IdentityRequests(inbox);
         relay = new ClientRelay(raft, members, new MemberRoute());
         seen = published.get();
@@ -157,12 +160,16 @@ public final class LeaderAgent implements WakeableAgent {
     /** Sets when other regions need tokens, and certificates of clients own no jobs. Call it before the agent runs. */
     public void enforce(FederationState.Acls acls) {
         authorizer = new Authorizer(acls.areEnforced());
+        templateRights.enforce(acls.areEnforced());
         federation.use(acls);
     }
 
     /** Sets who reads variables for tasks. Call it before the agent runs. */
     public void connect(VariableReader reader) {
-        variables = new VariableRequests(reader, inbox);
+        variables = new VariableRequests(reader, inbox, templateRights);
+        if (reader != VariableReader.NONE) {
+            newRegion.presetStrictTemplates();
+        }
     }
 
     /** Sets who signs and verifies workload identities. Any thread, at any time. */
@@ -211,7 +218,11 @@ public final class LeaderAgent implements WakeableAgent {
 
     @Override
     public boolean isDormant() {
-        return !leading && toLeader.unansweredCount() == 0 && deferredResponses.isEmpty() && !proposals.isWaiting();
+        return !leading
+                && toLeader.unansweredCount() == 0
+                && deferredResponses.isEmpty()
+                && !proposals.isWaiting()
+                && !proxyRights.isWaiting();
     }
 
     @Override
@@ -287,6 +298,7 @@ public final class LeaderAgent implements WakeableAgent {
             group.follow();
             nodeWatches.end(this::onRequest);
             variables.watches().end(this::onRequest);
+            services.end();
         }
         federation.follow(newLeaderId);
         replication.follow(newLeaderId);
@@ -302,6 +314,8 @@ public final class LeaderAgent implements WakeableAgent {
             serve(request);
         } else if (leading) {
             leadership.serve(request);
+        } else if (isProxy() && request.message() instanceof GatewayMessage.ReadRights && proxyRights.isUsable(seen)) {
+            proxyRights.handle(request, relay, members.clockMs());
         } else if (!(isDetour || isProxy()) || !relay.relay(request, isDetour)) {
             request.onResponse()
                     .accept(new GatewayMessage.NotLeader(request.message().requestId(), leaderId));
@@ -331,9 +345,9 @@ public final class LeaderAgent implements WakeableAgent {
         if (refusal != null) {
             onResponse.accept(new GatewayMessage.Refused(requestId, refusal));
         } else if (request.message() instanceof GatewayMessage.FindServers) {
-            onResponse.accept(servers(requestId));
+            onResponse.accept(listing().servers(requestId, seen, leaderId, relay));
         } else if (request.message() instanceof GatewayMessage.FindApiAddresses) {
-            onResponse.accept(apiAddresses(requestId, published.get()));
+            onResponse.accept(listing().apiAddresses(requestId, published.get()));
         } else if (request.message() instanceof GatewayMessage.Watch watch) {
             nodeWatches.add(watch, onResponse, seen, raft.entryTimeMs());
         } else if (request.message() instanceof GatewayMessage.WatchVariables watch) {
@@ -343,13 +357,15 @@ public final class LeaderAgent implements WakeableAgent {
         } else if (request.message() instanceof GatewayMessage.ReadRights read && Secrets.isJwt(read.secretHash())) {
             identities.verify(read, onResponse, published.get(), replication);
         } else if (request.message() instanceof GatewayMessage.WatchServices watch) {
-            services.handle(watch, onResponse, published.get());
+            services.handle(watch, onResponse);
         } else if (request.message() instanceof GatewayMessage.ReadRights read) {
             StateView view = published.get();
             onResponse.accept(
                     RightsTransfer.respond(read, view, replication.hasAclsIn(view), replication.isFollowing()));
         } else if (request.message() instanceof GatewayMessage.ReadVariables read) {
-            variables.handle(read, request, published.get());
+            variables.handle(read, "", onResponse, published.get());
+        } else if (request.message() instanceof GatewayMessage.ReadTaskVariable read) {
+            variables.handle(read.ofGroup(), read.task(), onResponse, published.get());
         } else if (!(request.message() instanceof GatewayMessage.OfServer message)) {
             handler.handle(request, published.get(), levelUpgrade.level());
         } else if (message instanceof GatewayMessage.Relayed relayed) {
@@ -385,27 +401,8 @@ public final class LeaderAgent implements WakeableAgent {
         return isNonVoting && !raft.status().group().isRemoved();
     }
 
-    /** Clients use a non-voting server only if their configuration names it: it may be far from them. */
-    private Answer servers(long requestId) {
-        int ownId = raft.status().memberId();
-        boolean isProxy = isProxy();
-        List<GatewayMessage.ServerPlace> voters = members.places().stream()
-                .filter(place -> Tables.NON_VOTERS.stored(seen, place.memberId()) == null)
-                .filter(place -> !isProxy || place.memberId() != ownId)
-                .toList();
-        return isProxy
-                ? new GatewayMessage.Proxy(requestId, members.placeOf(ownId), voters, relay.reachesLeader())
-                : new GatewayMessage.Servers(requestId, leaderId, voters);
-    }
-
-    /** The agents of a proxy's clients forward to the proxy, and all others to the remaining servers. */
-    private Answer apiAddresses(long requestId, StateView view) {
-        boolean isProxy = isProxy();
-        List<String> addresses = Tables.SERVER_ADDRESSES.keys(view).stream()
-                .filter(id -> isProxy ? id == raft.status().memberId() : Tables.NON_VOTERS.stored(view, id) == null)
-                .map(id -> Tables.SERVER_ADDRESSES.valueOr(view, id, ""))
-                .toList();
-        return new GatewayMessage.ApiAddresses(requestId, addresses);
+    private ServerListing listing() {
+        return new ServerListing(members, raft.status().memberId(), isProxy());
     }
 
     private void sendToLeader(Ask request, Consumer<Answer> onResponse) {
@@ -468,13 +465,14 @@ public final class LeaderAgent implements WakeableAgent {
         long clockMs = members.clockMs();
         federation.onTime(clockMs);
         workCount += registration.doWork(seen, clockMs) + relay.doWork();
+        workCount += isNonVoting ? proxyRights.doWork(relay, clockMs) : 0;
         workCount += budget.doWork(seen, clockMs, ownRequests);
         disk.onCycle(seen.sizeBytes(), seen.index(), clockMs);
         if (leading) {
             workCount += levelUpgrade.doWork(raft.entryTimeMs());
             workCount += epochs == null ? 0 : epochs.doWork(levelUpgrade.level(), raft.entryTimeMs());
             workCount += namespaces == null ? 0 : namespaces.doWork(seen, levelUpgrade.level(), raft.entryTimeMs());
-            workCount += newRegion.doWork(levelUpgrade.level());
+            workCount += newRegion.doWork(seen, levelUpgrade.level());
             workCount += autopilot.doWork(seen, raft.entryTimeMs());
             if (isStillElected()) {
                 workCount += leaderTasks.doWork(raft.entryTimeMs());
@@ -547,6 +545,9 @@ public final class LeaderAgent implements WakeableAgent {
                 variables.watches().onViewAfterGap();
             }
             nodeWatches.onAcls(replication.hasAclsIn(view));
+            TemplateRights rights = templateRights.in(view);
+            variables.onRights(rights);
+            services.onRights(rights);
             federation.onView(view);
         }
     }

@@ -60,6 +60,7 @@ final class LeadershipCheck {
                 || request instanceof GatewayMessage.ReadRights
                 || request instanceof GatewayMessage.SignIdentity
                 || request instanceof GatewayMessage.ReadVariables
+                || request instanceof GatewayMessage.ReadTaskVariable
                 || request instanceof GatewayMessage.WatchVariables
                 || request instanceof GatewayMessage.WatchServices;
     }

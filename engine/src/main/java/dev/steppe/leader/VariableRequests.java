@@ -1,76 +1,82 @@
 package dev.steppe.leader;
 
+import dev.steppe.access.TemplateRightsCache;
+import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.ReadVariables;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.VariablesMark;
 import dev.steppe.gateway.VariableReader;
-import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobKey;
-import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.acl.TemplateRights;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.runtime.Mailbox;
 import dev.steppe.state.StateView;
+import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
- * Lets clients read the variables of the tasks that they run, and no others, and learn when these change. Owned by the
- * leader agent.
+ * Lets clients read the variables that their tasks may read, and no others, and learn when these or the rights to them
+ * change. Owned by the leader agent.
  */
 final class VariableRequests {
     private final VariableReader reader;
     private final Mailbox<LeaderMessage.Internal> inbox;
+    private final TemplateRightsCache rights;
     private final VariableWatches watches = new VariableWatches(this::keys);
+    private TemplateRights watchedRights = TemplateRights.OPEN;
 
-    /** Whose variables an allocation may read. */
-    private record Reading(JobKey job, TaskGroup group) {}
-
-    VariableRequests(VariableReader reader, Mailbox<LeaderMessage.Internal> inbox) {
+    VariableRequests(VariableReader reader, Mailbox<LeaderMessage.Internal> inbox, TemplateRightsCache rights) {
         this.reader = reader;
         this.inbox = inbox;
+        this.rights = rights;
     }
 
     VariableWatches watches() {
         return watches;
     }
 
-    void handle(ReadVariables read, LeaderMessage.Request request, StateView view) {
-        Allocation row = view.allocation(read.allocation());
-        Reading reading = row == null ? null : reading(row, view);
-        if (reading == null) {
-            request.onResponse()
-                    .accept(new Refused(
-                            read.requestId(), Refusal.of(RefusalCode.ALLOCATION_OF_OTHER_CLIENT, read.allocation())));
+    /** Called for every view while this server leads. */
+    @SuppressWarnings("ReferenceEquality") // The cache keeps the instance while the rights are equal.
+    void onRights(TemplateRights current) {
+        if (current != watchedRights) {
+            watchedRights = current;
+            watches.onViewAfterGap();
+        }
+    }
+
+    /** {@code task} is empty for a client that reads for all tasks of the allocation at once. */
+    void handle(ReadVariables read, String task, Consumer<Answer> onResponse, StateView view) {
+        TemplateReader found = TemplateReader.of(view.allocation(read.allocation()), view);
+        if (found == null || !(task.isEmpty() || found.hasTask(task))) {
+            onResponse.accept(new Refused(
+                    read.requestId(), Refusal.of(RefusalCode.ALLOCATION_OF_OTHER_CLIENT, read.allocation())));
             return;
         }
         reader.read(
                 new VariableReader.Asked(
-                        read.requestId(), reading.job(), reading.group(), view::keyValue, read.paths()),
-                response -> inbox.offer(new LeaderMessage.GroupResponse(request.onResponse(), response)));
+                        read.requestId(),
+                        found.job(),
+                        found.group(),
+                        view::keyValue,
+                        read.paths(),
+                        task,
+                        rights.in(view)),
+                response -> inbox.offer(new LeaderMessage.GroupResponse(onResponse, response)));
     }
 
-    /** The keys of the variables that an allocation on this node may read; empty if it does not run there. */
+    /** The keys that decide what an allocation on this node reads; empty if it does not run there. */
     private List<String> keys(String nodeId, VariablesMark known, StateView view) {
         Allocation row = view.allocation(known.allocation());
-        Reading reading = row == null || !row.nodeId().equals(nodeId) ? null : reading(row, view);
-        return reading == null ? List.of() : reader.keys(reading.job(), reading.group(), known.paths());
-    }
-
-    /** Null if the allocation has ended. Children of a job read the variables of their parent. */
-    private static @Nullable Reading reading(Allocation row, StateView view) {
-        JobVersion version = view.jobVersion(
-                row.slot().job(), row.origin().jobCreateIndex(), row.origin().jobVersion());
-        if (version == null || row.status().client().isTerminal()) {
-            return null;
+        TemplateReader found = row == null || !row.nodeId().equals(nodeId) ? null : TemplateReader.of(row, view);
+        if (found == null) {
+            return List.of();
         }
-        Job job = version.spec();
-        String parent = job.lineage().parentId();
-        JobKey key = parent.isEmpty() ? job.key() : new JobKey(job.key().namespace(), parent);
-        return job.group(row.slot().group())
-                .map(group -> new Reading(key, group))
-                .orElse(null);
+        List<String> keys = new ArrayList<>(reader.keys(found.job(), found.group(), known.paths()));
+        if (!keys.isEmpty()) {
+            keys.addAll(found.keysOfRights(rights.in(view)));
+        }
+        return keys;
     }
 }

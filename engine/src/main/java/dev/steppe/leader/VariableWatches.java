@@ -88,7 +88,7 @@ final class VariableWatches {
         }
     }
 
-    /** Some views are missing: every variable may have changed. */
+    /** Some views are missing, or rights have changed: every client may have news. */
     void onViewAfterGap() {
         changed.addAll(byDeadline);
     }

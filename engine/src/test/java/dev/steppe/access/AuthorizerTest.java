@@ -87,7 +87,8 @@ final class AuthorizerTest {
         AnyRecords records = new AnyRecords(new Random(1));
         return Stream.concat(recordsOf(Ask.class), recordsOf(Command.class))
                 .filter(type -> type != GatewayMessage.Propose.class)
-                .filter(type -> type != GatewayMessage.SignIdentity.class)
+                .filter(type ->
+                        type != GatewayMessage.SignIdentity.class && type != GatewayMessage.ReadTaskVariable.class)
                 .filter(type -> type != GatewayMessage.ReadVariables.class && type != Command.WriteKeyValues.class)
                 .filter(type -> authorize(principal, records.next(type)) == null)
                 .map(Class::getSimpleName)

@@ -181,6 +181,21 @@ final class GatewayCodecTest {
     }
 
     @Example
+    void asksServersOfEarlierReleasesForTheVariablesOfTheGroup() throws MalformedBytes {
+        AllocationId id = new AllocationId(1, 2);
+        GatewayMessage.Ask read = new GatewayMessage.ReadTaskVariable(7, id, "t", "p");
+        assertEquals("01480700000000000000010000000000000002000000000000000274" + "0270", hex(read));
+        assertEquals(read, codec.decode(new UnsafeBuffer(bytes(read)), 0, bytes(read).length));
+        assertEquals(read, OlderPeers.readable(read, 3));
+        assertEquals(
+                new GatewayMessage.Relayed(8, 1, false, new GatewayMessage.ReadVariables(7, id, List.of("p"))),
+                OlderPeers.readable(new GatewayMessage.Relayed(8, 1, false, read), 2));
+        assertEquals(
+                new GatewayMessage.ReadVariables(7, id),
+                OlderPeers.readable(new GatewayMessage.ReadTaskVariable(7, id, "t", "nomad/jobs"), 1));
+    }
+
+    @Example
     void keepsTheFormOfMessagesAboutRights() throws MalformedBytes {
         GatewayMessage read = new GatewayMessage.ReadRights(7, "h");
         GatewayMessage rights = new GatewayMessage.TokenRights(7, true, false, Opaque.of("t"), List.of(Opaque.of("p")));

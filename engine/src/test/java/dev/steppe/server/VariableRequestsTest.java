@@ -2,6 +2,8 @@ package dev.steppe.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
@@ -10,6 +12,7 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.Variable;
+import dev.steppe.keyvalue.Tables;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
@@ -77,6 +80,20 @@ final class VariableRequestsTest {
     }
 
     @Test
+    void onlyANewRegionBeginsWithStrictTemplates() throws Exception {
+        request(7, register("n1", "7"));
+        assertNotNull(Tables.STRICT_TEMPLATES.stored(server.view(), ""));
+
+        // Leaves the state of a region that an earlier release has created.
+        Write removal = Tables.STRICT_TEMPLATES.delete("", Command.ANY_INDEX);
+        request(0, new GatewayMessage.Propose(2, new Command.WriteKeyValues(List.of(removal))));
+        close();
+        open();
+        request(7, register("n2", "7"));
+        assertNull(Tables.STRICT_TEMPLATES.stored(server.view(), ""));
+    }
+
+    @Test
     void aClientReadsTheVariablesOfItsOwnAllocationsOnly() {
         assertInstanceOf(GatewayMessage.Accepted.class, request(7, register("n1", "7")));
         Write secret = Write.put("secret", Opaque.of("{}"), 0);
@@ -90,6 +107,7 @@ final class VariableRequestsTest {
         assertEquals(new GatewayMessage.Variables(4, List.of(new Variable("hello/" + group, Opaque.of("{}")))), read);
 
         refuses(8, new GatewayMessage.ReadVariables(5, id), "does not run on the machine of this client");
+        refuses(8, new GatewayMessage.ReadTaskVariable(5, id, "t", "p"), "does not run on the machine of this client");
         refuses(7, new GatewayMessage.ReadVariables(6, AllocationId.of(9, 9, 9)), "does not run on the machine");
 
         refuses(

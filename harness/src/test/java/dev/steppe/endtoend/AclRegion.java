@@ -26,14 +26,25 @@ final class AclRegion implements AutoCloseable {
     private final Path directory;
     private final LocalAgents agents;
     private final int port = LocalAgents.firstOf(2);
-    private final AgentProcess server;
-    private final ApiClient api;
+    private AgentProcess server;
+    private ApiClient api;
     private AgentProcess client;
 
     AclRegion(Path directory) throws Exception {
         this.directory = directory;
         agents = new LocalAgents(directory);
-        server = agents.start("server", """
+        server = startServer();
+        api = LocalAgents.ready(server);
+        client = startClient();
+        LocalAgents.ready(client);
+        Eventually.passes(() -> send(200, "", "PUT", "/v1/acl/bootstrap", "{'BootstrapSecret': '" + ROOT + "'}"));
+        ApiClient ofClient = new ApiClient(client.address());
+        Eventually.equal(
+                403, () -> ofClient.send("GET", "/v1/client/metadata", "").status());
+    }
+
+    private AgentProcess startServer() throws OperatingFault, IOException {
+        return agents.start("server", """
         server {
           enabled = true
           members = { "1" = "127.0.0.1:%d" }
@@ -43,13 +54,6 @@ final class AclRegion implements AutoCloseable {
           token_min_expiration_ttl = "10ms"
         }
         """.formatted(port));
-        api = LocalAgents.ready(server);
-        client = startClient();
-        LocalAgents.ready(client);
-        Eventually.passes(() -> send(200, "", "PUT", "/v1/acl/bootstrap", "{'BootstrapSecret': '" + ROOT + "'}"));
-        ApiClient ofClient = new ApiClient(client.address());
-        Eventually.equal(
-                403, () -> ofClient.send("GET", "/v1/client/metadata", "").status());
     }
 
     private AgentProcess startClient() throws OperatingFault, IOException {
@@ -75,6 +79,14 @@ final class AclRegion implements AutoCloseable {
         agents.end(server);
         agents.end(client);
         client = startClient();
+    }
+
+    /** Ends both agents, and starts them again. */
+    void restart() throws OperatingFault, IOException {
+        restartClientAlone();
+        server = startServer();
+        api = LocalAgents.ready(server);
+        LocalAgents.ready(client);
     }
 
     static String job(String namespace, String id) {

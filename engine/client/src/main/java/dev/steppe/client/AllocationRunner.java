@@ -234,7 +234,7 @@ final class AllocationRunner {
     }
 
     /** Its tasks may read these variables now. */
-    void variablesChanged(Map<String, Map<String, String>> items) {
+    void variablesChanged(@Nullable Map<String, Map<String, String>> items) {
         tasks.values().forEach(task -> task.prerequisites().templates().variablesChanged(items));
     }
 

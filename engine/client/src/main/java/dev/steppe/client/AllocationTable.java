@@ -270,7 +270,7 @@ final class AllocationTable {
         }
     }
 
-    void variablesChanged(AllocationId id, Map<String, Map<String, String>> items) {
+    void variablesChanged(AllocationId id, @Nullable Map<String, Map<String, String>> items) {
         AllocationRunner runner = runners.get(id);
         if (runner != null) {
             runner.variablesChanged(items);

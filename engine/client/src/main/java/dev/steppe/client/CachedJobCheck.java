@@ -60,6 +60,12 @@ public final class CachedJobCheck {
         return findings;
     }
 
+    /** False if no template of the job names a variable. Allocates nothing if {@link #findings} has kept the job's. */
+    public boolean mayNameVariables(Job job) {
+        Checked known = checked.get(System.identityHashCode(job.groups()) & (TEMPLATES_MAX - 1));
+        return (known == null || !known.holdsFor(job)) && usesIdentity(job);
+    }
+
     private static boolean usesIdentity(Job job) {
         StringBuilder texts = new StringBuilder(job.opaque().text());
         for (TaskGroup group : job.groups()) {

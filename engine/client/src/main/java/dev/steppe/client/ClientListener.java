@@ -39,6 +39,18 @@ public interface ClientListener {
         return variables(id);
     }
 
+    /**
+     * Requests variables for a template of {@code task}, among them that at {@code path} if it exists. Empty if the
+     * task may not read that variable.
+     *
+     * @param isOwn whether the path is that of all jobs, the job, the group or the task
+     */
+    @Internal
+    default CompletionStage<Optional<Map<String, Map<String, String>>>> variables(
+            AllocationId id, String task, String path, boolean isOwn) {
+        return (isOwn ? variables(id) : variables(id, path)).thenApply(Optional::of);
+    }
+
     /** The providers that the servers stand behind: the region's catalog. Called once; the client closes them. */
     @Internal
     default List<Provider> providers() {

@@ -299,6 +299,12 @@ public final class ClientRuntime implements AutoCloseable {
         loop.execute(() -> allocations.variablesChanged(id, items));
     }
 
+    /** The same where the templates are to request their variables again, each as its own task. */
+    @Internal
+    public void variablesChanged(AllocationId id) {
+        loop.execute(() -> allocations.variablesChanged(id, null));
+    }
+
     /** A server has answered. Until the first call, the client counts from its start. */
     public void contacted() {
         loop.execute(allocations::contacted);

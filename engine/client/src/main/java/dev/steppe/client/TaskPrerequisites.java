@@ -124,6 +124,7 @@ final class TaskPrerequisites {
             close();
         }
         follow();
+        templates.retry();
     }
 
     /** Whether a worker mounts {@code secrets/}. The task must not end meanwhile, or the mount would remain. */

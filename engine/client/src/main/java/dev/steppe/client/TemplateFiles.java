@@ -78,6 +78,7 @@ final class TemplateFiles {
             } catch (IOException | DriverFault e) {
                 isComplete = false;
                 now = now.alsoWatching(reading.readsVariables(), reading.readsProviders());
+                now = reading.isRefused() ? now.lost() : now; // No start may use what the task once could read.
                 boolean isTransient = e instanceof DriverFault unread && !unread.isLasting();
                 if (isTransient && reading.lack() != null) {
                     lack = lack.isEmpty() ? reading.lack() : lack;
@@ -89,7 +90,8 @@ final class TemplateFiles {
             }
             inTask.add(now.variables());
             written.add(now);
-            if (now.missing() != null) { // Later templates may need its file or its variables.
+            boolean keepsFile = reading.isRefused() && !now.textHash().isEmpty() && !template.isEnvironment();
+            if (now.missing() != null && !keepsFile) { // Later templates may need its file or its variables.
                 written.addAll(before.subList(Math.min(written.size(), before.size()), before.size()));
                 break;
             }

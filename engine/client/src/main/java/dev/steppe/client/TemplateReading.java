@@ -28,6 +28,7 @@ final class TemplateReading implements Template.Variables {
     private boolean readsVariables;
     private boolean readsProviders;
     private boolean hasSecrets;
+    private boolean isRefused;
     private boolean lacksSupply;
     private @Nullable String lack;
 
@@ -55,6 +56,11 @@ final class TemplateReading implements Template.Variables {
         lack = null;
         readsVariables = true;
         try {
+            lack = inputs.variables().refusal(path);
+            if (lack != null) {
+                isRefused = true;
+                throw DriverFault.passing("the task lacks " + lack);
+            }
             Map<String, String> found = inputs.variables().of(path);
             lack = found == null ? "the variable " + path : null;
             hasSecrets |= found != null;
@@ -99,6 +105,11 @@ final class TemplateReading implements Template.Variables {
 
     boolean readsVariables() {
         return readsVariables;
+    }
+
+    /** Whether it has stopped at a variable that the task may not read. */
+    boolean isRefused() {
+        return isRefused;
     }
 
     boolean readsProviders() {

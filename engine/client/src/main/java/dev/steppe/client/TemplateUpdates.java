@@ -157,8 +157,8 @@ final class TemplateUpdates implements TemplateQueries.Listener {
         return knownVariables();
     }
 
-    /** The task may read these variables of the servers now. */
-    void variablesChanged(Map<String, Map<String, String>> items) {
+    /** The task may read these variables of the servers now; null if they are to be requested. */
+    void variablesChanged(@Nullable Map<String, Map<String, String>> items) {
         variables = new TemplateVariables(parts.servers(), task.allocation(), task.name(), items);
         if (areWatchingVariables() || isAnyMissing()) {
             settle();

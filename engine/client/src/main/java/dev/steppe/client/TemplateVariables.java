@@ -9,19 +9,20 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.TaskGroup;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The variables that the templates of one task read until the servers announce a change. Those of the job come in one
- * request, and every other path in a request of its own. Used by one worker at a time.
+ * The variables that the templates of one task read until the servers announce a change. The servers decide on each
+ * path whether the task may read it. Used by one worker at a time.
  */
 public final class TemplateVariables {
     /** Most paths outside of its job's that an allocation reads. */
@@ -32,8 +33,9 @@ public final class TemplateVariables {
     private final ClientListener servers;
     private final AssignedAllocation allocation;
     private final List<String> ownPaths;
-    private final Map<String, @Nullable Map<String, String>> others = new TreeMap<>();
-    private @Nullable Map<String, Map<String, String>> own;
+    private final String task;
+    /** By the requested path; empty if the task may not read it. */
+    private final Map<String, Optional<Map<String, Map<String, String>>>> responses = new TreeMap<>();
 
     /** @param own the variables of the job, the group and its tasks; null if they are yet to be read */
     TemplateVariables(
@@ -43,40 +45,69 @@ public final class TemplateVariables {
             @Nullable Map<String, Map<String, String>> own) {
         this.servers = servers;
         this.allocation = allocation;
-        this.own = own;
-        String parent = allocation.job().lineage().parentId();
-        String ofJob =
-                "nomad/jobs/" + (parent.isEmpty() ? allocation.job().key().id() : parent);
+        this.task = task;
+        String ofJob = "nomad/jobs/" + identityOf(allocation.job());
         String ofGroup = ofJob + "/" + allocation.group().name();
         ownPaths = List.of("nomad/jobs", ofJob, ofGroup, ofGroup + "/" + task);
+        if (own != null) {
+            ownPaths.forEach(path -> responses.put(path, Optional.of(own)));
+        }
     }
 
     /**
-     * The paths that the templates of {@code group} may read: those that they name, or all if a template computes a
-     * path or comes from a file. Any thread.
+     * What the texts of a task's templates show of the variables that they read.
+     *
+     * @param named the paths that they name
+     * @param computesPath whether one of them computes a path
+     * @param hasFile whether one of them comes from a file, so that its text is unknown
      */
-    public static Predicate<String> readableBy(TaskGroup group) {
-        Set<String> named = new HashSet<>();
-        for (GroupSettings.Task task : GroupSettingsReader.read(JobType.SERVICE, group, new ArrayList<>())
-                .tasks()
-                .values()) {
-            for (GroupSettings.Template template : task.templates()) {
-                TemplateUses uses;
-                try {
-                    uses = TemplateFiles.parsed(template, template.text()).uses();
-                } catch (DriverFault neverRendered) {
-                    continue;
-                }
-                if (!template.sourcePath().isEmpty()
-                        || List.of(FUNCTIONS).stream().anyMatch(uses::computesArgumentOf)) {
-                    return path -> true;
-                }
-                reads(uses)
-                        .forEach(call ->
-                                named.add(VariableName.parse(call.argument()).path()));
-            }
+    public record Reads(SortedSet<String> named, boolean computesPath, boolean hasFile) {
+        /** Whether a rendering may request the variable. */
+        public boolean mayInclude(String path) {
+            return computesPath || hasFile || named.contains(path);
         }
-        return named::contains;
+    }
+
+    /** The reads of each task of {@code group}, by its name. Parses the templates. Any thread. */
+    public static SortedMap<String, Reads> readsOf(TaskGroup group) {
+        SortedMap<String, Reads> reads = new TreeMap<>();
+        GroupSettingsReader.read(JobType.SERVICE, group, new ArrayList<>())
+                .tasks()
+                .forEach((name, task) -> reads.put(name, readsOf(task.templates())));
+        return reads;
+    }
+
+    private static Reads readsOf(List<GroupSettings.Template> templates) {
+        SortedSet<String> named = new TreeSet<>();
+        boolean computesPath = false;
+        boolean hasFile = false;
+        for (GroupSettings.Template template : templates) {
+            TemplateUses uses;
+            try {
+                uses = TemplateFiles.parsed(template, template.text()).uses();
+            } catch (DriverFault neverRendered) {
+                continue;
+            }
+            hasFile |= !template.sourcePath().isEmpty();
+            computesPath |= List.of(FUNCTIONS).stream().anyMatch(uses::computesArgumentOf);
+            reads(uses)
+                    .forEach(call ->
+                            named.add(VariableName.parse(call.argument()).path()));
+        }
+        return new Reads(named, computesPath, hasFile);
+    }
+
+    /** The id by which the tasks of {@code job} have their variables and policies: that of its parent, or its own. */
+    public static String identityOf(Job job) {
+        return job.lineage().parentId().isEmpty()
+                ? job.key().id()
+                : job.lineage().parentId();
+    }
+
+    /** How an operator lets the tasks of {@code job} read a variable. */
+    public static String remedy(Job job) {
+        return "attach a policy that grants it, with steppe acl policy apply --namespace "
+                + job.key().namespace() + " --job " + identityOf(job) + ", and none that denies it";
     }
 
     /** The calls that read a variable by a literal name. */
@@ -95,18 +126,29 @@ public final class TemplateVariables {
         return name.path();
     }
 
-    /** Null if there is no such variable. May wait for the servers. */
+    /** Why the task may not read the variable; null if it may. May wait for the servers. */
+    @Nullable
+    String refusal(String written) throws DriverFault {
+        String path = path(allocation.job(), written);
+        return response(path).isPresent()
+                ? null
+                : "the right to read the variable " + path + " (" + remedy(allocation.job()) + ")";
+    }
+
+    /** Null if there is no such variable, or the task may not read it. May wait for the servers. */
     @Nullable
     Map<String, String> of(String written) throws DriverFault {
         String path = path(allocation.job(), written);
-        if (ownPaths.contains(path)) {
-            own = own == null ? await(servers.variables(allocation.id())) : own;
-            return own.get(path);
+        return response(path).orElse(Map.of()).get(path);
+    }
+
+    private Optional<Map<String, Map<String, String>>> response(String path) throws DriverFault {
+        Optional<Map<String, Map<String, String>>> response = responses.get(path);
+        if (response == null) {
+            response = await(servers.variables(allocation.id(), task, path, ownPaths.contains(path)));
+            responses.put(path, response);
         }
-        if (!others.containsKey(path)) {
-            others.put(path, await(servers.variables(allocation.id(), path)).get(path));
-        }
-        return others.get(path);
+        return response;
     }
 
     private static <T> T await(CompletionStage<T> response) throws DriverFault {

@@ -24,6 +24,6 @@ final class TemplateVariablesTest {
         TaskGroup group = ClientFixture.job("batch", ClientFixture.script("main", "true", template))
                 .groups()
                 .get(0);
-        assertEquals(isReadable, TemplateVariables.readableBy(group).test("shared/db"));
+        assertEquals(isReadable, TemplateVariables.readsOf(group).get("main").mayInclude("shared/db"));
     }
 }

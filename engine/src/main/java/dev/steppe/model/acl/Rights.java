@@ -223,6 +223,15 @@ public final class Rights {
         return (isGranted || isImplied(capability, namespace, path)) && !isDenied(namespace);
     }
 
+    /** Whether a {@code deny} covers the variable or its namespace, even if a closer block overrides it. */
+    boolean hasDenyFor(String namespace, String path) {
+        return isDenied(namespace)
+                || grantsOf(Scope.VARIABLES).stream()
+                        .anyMatch(grant -> grant.denies()
+                                && Glob.matches(grant.label(), namespace)
+                                && Glob.matches(grant.path(), path));
+    }
+
     private boolean isImplied(Capability capability, String namespace, String path) {
         return workload != null
                 && (capability == Capability.VARIABLE_READ || capability == Capability.VARIABLE_LIST)

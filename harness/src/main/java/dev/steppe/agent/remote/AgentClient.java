@@ -54,8 +54,10 @@ public final class AgentClient {
     private final String region;
     private final String namespace;
     private final String secret;
+    private final boolean isStale;
 
-    private AgentClient(HttpClient http, URI address, String region, String namespace, String secret) {
+    private AgentClient(HttpClient http, URI address, String region, String namespace, String secret, boolean isStale) {
+        this.isStale = isStale;
         this.secret = secret;
         this.http = http;
         this.address = address;
@@ -94,7 +96,7 @@ public final class AgentClient {
         } else {
             http.sslContext(new NoTls()).sslParameters(new SSLParameters());
         }
-        return new AgentClient(http.build(), parsed, region, namespace, "");
+        return new AgentClient(http.build(), parsed, region, namespace, "", false);
     }
 
     /** Never used. The default context would read all authorities of the machine, which takes a tenth of a second. */
@@ -123,7 +125,12 @@ public final class AgentClient {
 
     /** The same agent, for requests about another region. */
     public AgentClient inRegion(String other) {
-        return new AgentClient(http, address, other, namespace, secret);
+        return new AgentClient(http, address, other, namespace, secret, isStale);
+    }
+
+    /** The same agent, which may respond from its own state while it has no leader. */
+    public AgentClient stale() {
+        return new AgentClient(http, address, region, namespace, secret, true);
     }
 
     /** The namespace of its requests. */
@@ -133,7 +140,7 @@ public final class AgentClient {
 
     /** The same agent, for requests about this namespace unless one was chosen. */
     public AgentClient withDefaultNamespace(String other) {
-        return namespace.isEmpty() ? new AgentClient(http, address, region, other, secret) : this;
+        return namespace.isEmpty() ? new AgentClient(http, address, region, other, secret, isStale) : this;
     }
 
     /** The same agent, with the secret of an ACL token in each request; empty = none. */
@@ -144,7 +151,7 @@ public final class AgentClient {
             throw new OperatingFault(
                     "the token has a character that no secret has: check --token, STEPPE_TOKEN and NOMAD_TOKEN");
         }
-        return new AgentClient(http, address, region, namespace, stripped);
+        return new AgentClient(http, address, region, namespace, stripped, isStale);
     }
 
     /** The region that was chosen; empty = the agent's. */
@@ -275,7 +282,8 @@ public final class AgentClient {
 
     /** The address of {@code path} at the agent, with the region and the namespace. */
     public URI uri(String path) {
-        String whole = region.isEmpty() ? path : with(path, "region=" + encoded(region));
+        String read = isStale ? with(path, "stale=true") : path;
+        String whole = region.isEmpty() ? read : with(read, "region=" + encoded(region));
         return URI.create(address + (namespace.isEmpty() ? whole : with(whole, "namespace=" + encoded(namespace))));
     }
 

@@ -24,6 +24,7 @@ import picocli.CommandLine.Command;
             AclPolicyCommands.class,
             AclReplicationCommands.class,
             AclRoleCommands.class,
+            AclTemplatesCommand.class,
             AclTokenCommands.class
         })
 public final class AclCommands extends CommandGroup {

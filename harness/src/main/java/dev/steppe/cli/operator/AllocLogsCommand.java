@@ -49,6 +49,11 @@ final class AllocLogsCommand extends RemoteCommand {
     @Range(from = 0, to = Integer.MAX_VALUE)
     private @Nullable Integer lineCount;
 
+    @Option(
+            names = {"--stale", "-stale"},
+            description = "Find the allocation in the server's own state, as at a site that is cut off.")
+    private boolean isStale;
+
     AllocLogsCommand() {}
 
     @Override
@@ -56,7 +61,7 @@ final class AllocLogsCommand extends RemoteCommand {
         if (isFollowed && output().isJson()) {
             throw misused("-f has no end, and --json prints one document: choose one of them");
         }
-        ApiAllocation row = task.allocation(agent, allocation);
+        ApiAllocation row = task.allocation(isStale ? agent.stale() : agent, allocation);
         String id = row.summary().id();
         String name = task.of(row);
         String path = "/v1/client/fs/logs/" + id + "?task=" + AgentClient.encoded(name) + "&type="

@@ -45,6 +45,11 @@ public abstract class DelegatingExchange implements Exchange {
     }
 
     @Override
+    public String certificateRegion() {
+        return exchange.certificateRegion();
+    }
+
+    @Override
     public boolean isFromServer() {
         return exchange.isFromServer();
     }

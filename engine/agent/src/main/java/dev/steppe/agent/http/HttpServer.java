@@ -107,7 +107,12 @@ public interface HttpServer extends AutoCloseable {
             return "";
         }
 
-        /** Whether the sender has shown the certificate of a server. It may be forwarding the request of a user. */
+        /** The region in the sender's certificate; empty if it has shown none, or an operator's. */
+        default String certificateRegion() {
+            return "";
+        }
+
+        /** Whether the sender has shown the certificate of a server of any region. It may be forwarding for a user. */
         default boolean isFromServer() {
             return false;
         }

@@ -177,6 +177,13 @@ public final class HttpTls {
         return name.role() == PeerRole.CLIENT ? Principal.node(name.memberId()) : Principal.SERVER;
     }
 
+    /** The region in the certificate of whoever has opened the connection; empty if it names none. */
+    static String region(HttpConnection connection) {
+        PeerCertificate peer = PeerCertificate.of(connection);
+        PeerName name = peer == null ? null : peer.verdict().name();
+        return name == null ? "" : name.region();
+    }
+
     /** Whether a server has opened the connection. */
     static boolean isOfServer(HttpConnection connection) {
         PeerCertificate peer = PeerCertificate.of(connection);

@@ -222,6 +222,11 @@ final class VertxExchange implements Exchange, Stream {
     }
 
     @Override
+    public String certificateRegion() {
+        return request.isSSL() && !lacksCertificate ? HttpTls.region(request.connection()) : "";
+    }
+
+    @Override
     public boolean isFromServer() {
         return request.isSSL() && !lacksCertificate && HttpTls.isOfServer(request.connection());
     }

@@ -124,6 +124,12 @@ public final class MachineClient implements ClientListener, NodeClient, AutoClos
     }
 
     @Override
+    public CompletionStage<Optional<Map<String, Map<String, String>>>> variables(
+            AllocationId id, String task, String path, boolean isOwn) {
+        return session.variables(id, task, path, isOwn);
+    }
+
+    @Override
     public void watchVariables(Set<AllocationId> allocations) {
         session.watchVariables(allocations);
     }

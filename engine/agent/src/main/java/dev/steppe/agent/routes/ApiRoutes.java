@@ -73,6 +73,7 @@ final class ApiRoutes {
         routes.addAll(NamespaceRoutes.routes());
         routes.addAll(QuotaRoutes.routes());
         routes.addAll(LimitRoutes.routes());
+        routes.addAll(TemplateReadRoutes.routes());
         routes.addAll(new RebalanceRoutes().routes());
         RevocationCheck revocations = new RevocationCheck(new StatePoller(executor));
         routes.addAll(new AclPolicyRoutes(wallClock, revocations).routes());

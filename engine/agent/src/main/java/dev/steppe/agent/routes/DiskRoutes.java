@@ -130,18 +130,26 @@ final class DiskRoutes {
         return id != null && call.region().access().clientOf(id) != null;
     }
 
-    /** Without TLS, which is possible on loopback only, the client of the replacement cannot be told from others. */
+    /**
+     * A certificate counts only in its own region, and only while a replacement awaits the data. An agent that is both
+     * server and client shows that of a server. Without TLS, which is possible on loopback only, the client of the
+     * replacement cannot be told from others.
+     */
     private static CompletionStage<Boolean> mayTake(
-            Call call, @Nullable Principal sender, ClientDisk disk, AllocationId id) {
+            Call call, HttpServer.Exchange exchange, ClientDisk disk, AllocationId id) {
+        Principal sender = exchange.client();
         if (sender != null) {
-            return disk.isAwaitedBy(id, sender.clientId());
+            return exchange.certificateRegion().equals(call.region().name())
+                    ? disk.isAwaitedBy(id, sender.clientId())
+                    : CompletableFuture.completedFuture(false);
         }
         if (call.rights().isManagement()
-                || call.caller().isServer()
                 || READER.allows(call, call.region().access().view())) {
             return CompletableFuture.completedFuture(true);
         }
-        return call.regions().isSecured() ? CompletableFuture.completedFuture(false) : disk.isAwaited(id);
+        return call.caller().isServer() || !call.regions().isSecured()
+                ? disk.isAwaited(id)
+                : CompletableFuture.completedFuture(false);
     }
 
     private void snapshot(Call call, HttpServer.Exchange exchange) {
@@ -151,7 +159,7 @@ final class DiskRoutes {
             throw refusal(Obstacle.UNKNOWN);
         }
         ClientDisk disk = client.runtime().disk();
-        CompletionStage<Boolean> isAllowed = mayTake(call, exchange.client(), disk, id);
+        CompletionStage<Boolean> isAllowed = mayTake(call, exchange, disk, id);
         if (!snapshots.tryAcquire()) {
             throw new RequestRefused(UNAVAILABLE, "the node sends " + SNAPSHOTS_MAX + " snapshots already: try again");
         }

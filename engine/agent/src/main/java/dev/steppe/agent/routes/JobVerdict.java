@@ -13,6 +13,7 @@ import dev.steppe.jobspec.JobFinding;
 import dev.steppe.jobspec.JobFinding.Severity;
 import dev.steppe.jobspec.JobReading;
 import dev.steppe.jobspec.JobRequest;
+import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
@@ -72,6 +73,19 @@ record JobVerdict(List<String> errors, List<String> warnings) {
         return new JobVerdict(
                 errors.stream().map(JobFinding::text).toList(),
                 Stream.concat(reading.warnings().stream(), warnings).toList());
+    }
+
+    /** With the warnings about variables that the tasks of {@code request} are not granted, if ACLs are on. */
+    JobVerdict withTemplateRights(JobRequest request, Region region, Rights rights) {
+        if (rights.status() == Rights.Status.DISABLED
+                || !(request.reading() instanceof JobReading.Accepted accepted)
+                || !CHECK.mayNameVariables(accepted.job())) {
+            return this;
+        }
+        List<String> more =
+                TemplateReadRoutes.warnings(accepted.job(), region.access().view());
+        return new JobVerdict(
+                errors, Stream.concat(warnings.stream(), more.stream()).toList());
     }
 
     JobVerdict withError(String error) {

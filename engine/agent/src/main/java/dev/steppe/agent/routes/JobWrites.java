@@ -237,7 +237,7 @@ final class JobWrites {
             }
             Call.require(TokenRules.maySubmit(rights, job));
         }
-        JobVerdict verdict = JobVerdict.of(request, region);
+        JobVerdict verdict = JobVerdict.of(request, region).withTemplateRights(request, region, rights);
         verdict.refuseErrors();
         job = strategyDefaults.complete(job);
         JobVersion stored = new JobWriter(region.feed().state().rows()).newest(job.key());
@@ -461,7 +461,7 @@ final class JobWrites {
         Call.require(!(request.reading() instanceof JobReading.Accepted read)
                 || call.rights().allows(Capability.READ_JOB, read.job().key().namespace()));
         Region region = call.region();
-        JobVerdict verdict = JobVerdict.of(request, region);
+        JobVerdict verdict = JobVerdict.of(request, region).withTemplateRights(request, region, call.rights());
         Refusal refusal = request.reading() instanceof JobReading.Accepted accepted
                 ? Admission.checkNamespace(region.feed().state().view(), accepted.job())
                 : null;

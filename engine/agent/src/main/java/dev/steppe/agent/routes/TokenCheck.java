@@ -73,7 +73,10 @@ final class TokenCheck implements Caller.Resolver {
     Caller caller(Route route, Region region, Request request, Exchange exchange) {
         boolean isOfServers =
                 route.path().startsWith(ApiPaths.CLIENT) || route.path().equals(KeyFiles.PATH);
-        boolean isServer = isOfServers && !request.isForwarded() && exchange.isFromServer();
+        boolean isServer = isOfServers
+                && !request.isForwarded()
+                && exchange.isFromServer()
+                && exchange.certificateRegion().equals(region.name());
         return new Caller(request.secret(), rights(region, request.secret()), route.rule(), this, isServer);
     }
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param rights as they were when the request was last checked
  * @param rule that of the route; null if the route has none
  * @param resolver finds the rights again: later, or in another region
- * @param isServer whether a server has made the request itself, and shown its certificate; known for the routes of
- *     clients and of the key file only
+ * @param isServer whether a server of the region has made the request itself, and shown its certificate; known for the
+ *     routes of clients and of the key file only
  */
 public record Caller(String secret, Rights rights, @Nullable Rule rule, Resolver resolver, boolean isServer) {
     /** Resolves secrets without waiting. Any thread. */

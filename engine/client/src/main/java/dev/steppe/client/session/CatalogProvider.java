@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The catalog of the region as a provider. One request waits at the leader for all templates of the node, and is
@@ -61,6 +62,33 @@ final class CatalogProvider implements Provider {
         }
     }
 
+    /** The tasks of a node share listings. Passes these on to one task while the servers admit that task. */
+    private static final class Gate {
+        private final Consumer<DataResult> listener;
+        private boolean isOpen;
+        private @Nullable DataResult latest;
+
+        Gate(Consumer<DataResult> listener) {
+            this.listener = listener;
+        }
+
+        synchronized void onVerdict(DataResult verdict) {
+            isOpen = !(verdict instanceof DataResult.Failed);
+            if (!isOpen) {
+                listener.accept(verdict);
+            } else if (latest != null) {
+                listener.accept(latest);
+            }
+        }
+
+        synchronized void onData(DataResult data) {
+            latest = data;
+            if (isOpen) {
+                listener.accept(data);
+            }
+        }
+    }
+
     CatalogProvider(ServerRequests servers, LongSupplier clockMs) {
         this.servers = servers;
         this.clockMs = clockMs;
@@ -74,6 +102,17 @@ final class CatalogProvider implements Provider {
     @Override
     public Watch watch(Workload reader, DataQuery query, Consumer<DataResult> listener) {
         String namespace = reader.job().key().namespace();
+        Gate gate = new Gate(listener);
+        Watch verdict = watches.watch(
+                new Key(namespace, ServiceListing.readerName(reader.id(), reader.task())), gate::onVerdict);
+        Watch data = watch(namespace, query, gate::onData);
+        return () -> {
+            verdict.close();
+            data.close();
+        };
+    }
+
+    private Watch watch(String namespace, DataQuery query, Consumer<DataResult> listener) {
         if (query.function().equals("nomadServices")) {
             return watches.watch(new Key(namespace, ""), listener);
         }

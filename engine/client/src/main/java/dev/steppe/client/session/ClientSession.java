@@ -5,7 +5,6 @@ import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.AssignedAllocation;
 import dev.steppe.client.ClientListener;
 import dev.steppe.client.ClientRuntime;
-import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.link.GatewayClient;
 import dev.steppe.client.link.ServerRequests;
 import dev.steppe.client.provider.Identities;
@@ -28,10 +27,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -190,22 +189,19 @@ public final class ClientSession implements Agent, ClientListener {
         return variables(id, List.of(path));
     }
 
+    @Override
+    public CompletionStage<Optional<Map<String, Map<String, String>>>> variables(
+            AllocationId id, String task, String path, boolean isOwn) {
+        return variableWatch.read(
+                id,
+                isOwn ? List.of() : List.of(path),
+                requestId -> new GatewayMessage.ReadTaskVariable(requestId, id, task, path));
+    }
+
     private CompletionStage<Map<String, Map<String, String>>> variables(AllocationId id, List<String> paths) {
-        CompletableFuture<Map<String, Map<String, String>>> answered = new CompletableFuture<>();
-        boolean isPosted = servers.post(() ->
-                servers.request(requestId -> new GatewayMessage.ReadVariables(requestId, id, paths), response -> {
-                    try {
-                        Map<String, Map<String, String>> items = VariableItems.itemsOf(response);
-                        variableWatch.add(id, paths);
-                        answered.complete(items);
-                    } catch (DriverFault fault) {
-                        answered.completeExceptionally(fault);
-                    }
-                }));
-        if (!isPosted) {
-            answered.completeExceptionally(DriverFault.passing("too many requests to the servers are waiting"));
-        }
-        return answered;
+        return variableWatch
+                .read(id, paths, requestId -> new GatewayMessage.ReadVariables(requestId, id, paths))
+                .thenApply(items -> items.orElse(Map.of()));
     }
 
     @Override

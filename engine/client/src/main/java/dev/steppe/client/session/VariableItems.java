@@ -18,6 +18,12 @@ final class VariableItems {
 
     private VariableItems() {}
 
+    /** Whether the task may not read the variable. */
+    static boolean isDenial(Answer response) {
+        return response instanceof GatewayMessage.Refused refused
+                && refused.refusal().code() == RefusalCode.PERMISSION_DENIED;
+    }
+
     /** The items of each variable in a response, by its path; throws if the servers have sent none. */
     static Map<String, Map<String, String>> itemsOf(Answer response) throws DriverFault {
         if (response instanceof GatewayMessage.Variables variables) {

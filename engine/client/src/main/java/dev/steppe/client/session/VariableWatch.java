@@ -10,24 +10,26 @@ import dev.steppe.model.placement.AllocationId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
- * Learns from the servers when tasks of this machine may read other variables, and hands these to the client. One
- * request waits at the leader, however many tasks there are. Owned by the thread of the session; {@link #want} and
- * {@link #forget} are called by another one.
+ * Learns from the servers when tasks of this machine may read other variables, and tells the client. One request waits
+ * at the leader, however many tasks there are. Owned by the thread of the session; {@link #want} and {@link #forget}
+ * are called by another one.
  */
 final class VariableWatch {
     private static final long RETRY_MS = 500;
     /** Servers of an older build refuse the request. */
     private static final long REFUSED_MS = 60_000;
-    /** For instance, the servers lack the key of a variable. */
-    private static final long UNREAD_MS = 5_000;
 
     private final ServerRequests servers;
     private final LongSupplier clockMs;
@@ -41,7 +43,7 @@ final class VariableWatch {
 
     private long requestCount;
     private boolean isWaiting;
-    private int openReadCount;
+
     private long dueMs = Long.MIN_VALUE;
 
     VariableWatch(ServerRequests servers, LongSupplier clockMs) {
@@ -54,8 +56,29 @@ final class VariableWatch {
         wanted = allocations;
     }
 
+    /** Sends a read, and watches its paths even if it is denied: a policy may grant them. Any thread. */
+    CompletionStage<Optional<Map<String, Map<String, String>>>> read(
+            AllocationId id, List<String> watchedPaths, LongFunction<GatewayMessage.Ask> request) {
+        CompletableFuture<Optional<Map<String, Map<String, String>>>> answered = new CompletableFuture<>();
+        boolean isPosted = servers.post(() -> servers.request(request, response -> {
+            try {
+                Optional<Map<String, Map<String, String>>> items = VariableItems.isDenial(response)
+                        ? Optional.empty()
+                        : Optional.of(VariableItems.itemsOf(response));
+                add(id, watchedPaths);
+                answered.complete(items);
+            } catch (DriverFault fault) {
+                answered.completeExceptionally(fault);
+            }
+        }));
+        if (!isPosted) {
+            answered.completeExceptionally(DriverFault.passing("too many requests to the servers are waiting"));
+        }
+        return answered;
+    }
+
     /** Also watches these paths for the allocation, whenever it is wanted. */
-    void add(AllocationId allocation, List<String> read) throws DriverFault {
+    private void add(AllocationId allocation, List<String> read) throws DriverFault {
         for (String path : read) {
             SortedSet<String> known = paths.computeIfAbsent(allocation, absent -> new TreeSet<>());
             if (known.size() == TemplateVariables.PATHS_MAX && !known.contains(path)) {
@@ -74,7 +97,7 @@ final class VariableWatch {
 
     int doWork(ClientRuntime client) {
         Set<AllocationId> now = wanted;
-        if (now.isEmpty() || (isWaiting && now.equals(watched)) || openReadCount > 0 || clockMs.getAsLong() < dueMs) {
+        if (now.isEmpty() || (isWaiting && now.equals(watched)) || clockMs.getAsLong() < dueMs) {
             return 0;
         }
         watched = now;
@@ -94,25 +117,14 @@ final class VariableWatch {
                 isWaiting = false;
             }
             if (response instanceof GatewayMessage.ChangedVariables changed) {
-                changed.changed().forEach(mark -> read(client, mark));
+                for (VariablesMark mark : changed.changed()) {
+                    marks.put(mark.allocation(), mark.mark());
+                    client.variablesChanged(mark.allocation());
+                }
             } else {
                 dueMs = clockMs.getAsLong() + (response instanceof GatewayMessage.Refused ? REFUSED_MS : RETRY_MS);
             }
         });
         return 1;
-    }
-
-    /** An allocation whose variables cannot be read now is named again by the next response. */
-    private void read(ClientRuntime client, VariablesMark mark) {
-        openReadCount++;
-        servers.request(requestId -> new GatewayMessage.ReadVariables(requestId, mark.allocation()), response -> {
-            openReadCount--;
-            try {
-                client.variablesChanged(mark.allocation(), VariableItems.itemsOf(response));
-                marks.put(mark.allocation(), mark.mark());
-            } catch (DriverFault fault) {
-                dueMs = clockMs.getAsLong() + UNREAD_MS;
-            }
-        });
     }
 }
