@@ -7,7 +7,6 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.TaskGroup;
-import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -201,7 +200,7 @@ final class PlanEffect {
                 && judgesAlike(before, current().spec().group(row.group()).orElseThrow());
     }
 
-    /** Checks are among the loose fields. Under a version without deployments, nobody may have judged by them. */
+    /** Services are among the loose fields. Under a version without deployments, nobody may have judged by them. */
     private static boolean judgesAlike(TaskGroup before, TaskGroup after) {
         Update then = before.update();
         Update now = after.update();
@@ -209,7 +208,7 @@ final class PlanEffect {
             return false;
         }
         SortedMap<String, Opaque> passed = then.isNone() ? Collections.emptySortedMap() : looseFields(before);
-        return now.health() == HealthSource.TASK_STATES || passed.equals(looseFields(after));
+        return passed.equals(looseFields(after));
     }
 
     /** By task; those of the group have the empty name. */
