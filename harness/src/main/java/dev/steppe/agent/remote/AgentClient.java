@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -26,9 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +36,6 @@ public final class AgentClient {
     /** The longest time for which {@link #poll} waits. */
     public static final long POLL_MAX_MS = 60_000;
 
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(10);
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(60);
     /** How an agent answers if it does not know the region. */
     private static final String NO_REGION = "No path to region";
@@ -49,17 +45,17 @@ public final class AgentClient {
     private static final String BULLET = "\t* ";
     private static final int ERROR_MAX_BYTES = 1 << 20;
 
-    private final HttpClient http;
+    private final AgentEndpoint endpoint;
     private final URI address;
     private final String region;
     private final String namespace;
     private final String secret;
     private final boolean isStale;
 
-    private AgentClient(HttpClient http, URI address, String region, String namespace, String secret, boolean isStale) {
+    private AgentClient(AgentEndpoint endpoint, URI address, String region, String namespace, String secret, boolean isStale) {
         this.isStale = isStale;
         this.secret = secret;
-        this.http = http;
+        this.endpoint = endpoint;
         this.address = address;
         this.region = region;
         this.namespace = namespace;
@@ -89,21 +85,7 @@ public final class AgentClient {
         if (!(scheme.equals("http") || scheme.equals("https")) || parsed.getHost() == null || !isPlain) {
             throw noAddress(address);
         }
-        HttpClient.Builder http =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_MAX);
-        if (scheme.equals("https")) {
-            tls.secure(http);
-        } else {
-            http.sslContext(new NoTls()).sslParameters(new SSLParameters());
-        }
-        return new AgentClient(http.build(), parsed, region, namespace, "", false);
-    }
-
-    /** Never used. The default context would read all authorities of the machine, which takes a tenth of a second. */
-    private static final class NoTls extends SSLContext {
-        NoTls() {
-            super(null, null, "none");
-        }
+        return new AgentClient(new AgentEndpoint(parsed, tls), parsed, region, namespace, "", false);
     }
 
     /**
@@ -125,12 +107,12 @@ public final class AgentClient {
 
     /** The same agent, for requests about another region. */
     public AgentClient inRegion(String other) {
-        return new AgentClient(http, address, other, namespace, secret, isStale);
+        return new AgentClient(endpoint, address, other, namespace, secret, isStale);
     }
 
     /** The same agent, which may respond from its own state while it has no leader. */
     public AgentClient stale() {
-        return new AgentClient(http, address, region, namespace, secret, true);
+        return new AgentClient(endpoint, address, region, namespace, secret, true);
     }
 
     /** The namespace of its requests. */
@@ -140,7 +122,7 @@ public final class AgentClient {
 
     /** The same agent, for requests about this namespace unless one was chosen. */
     public AgentClient withDefaultNamespace(String other) {
-        return namespace.isEmpty() ? new AgentClient(http, address, region, other, secret, isStale) : this;
+        return namespace.isEmpty() ? new AgentClient(endpoint, address, region, other, secret, isStale) : this;
     }
 
     /** The same agent, with the secret of an ACL token in each request; empty = none. */
@@ -151,7 +133,7 @@ public final class AgentClient {
             throw new OperatingFault(
                     "the token has a character that no secret has: check --token, STEPPE_TOKEN and NOMAD_TOKEN");
         }
-        return new AgentClient(http, address, region, namespace, stripped, isStale);
+        return new AgentClient(endpoint, address, region, namespace, stripped, isStale);
     }
 
     /** The region that was chosen; empty = the agent's. */
@@ -259,20 +241,28 @@ public final class AgentClient {
 
     /** Opens a WebSocket. */
     public WebSocket connect(String path, WebSocket.Listener listener) throws OperatingFault, InterruptedException {
-        String target = uri(path).toString().replaceFirst("^http", "ws");
         try {
-            WebSocket.Builder builder = http.newWebSocketBuilder();
-            return (secret.isEmpty() ? builder : builder.header(TOKEN_HEADER, secret))
-                    .connectTimeout(CONNECT_MAX)
-                    .buildAsync(URI.create(target), listener)
-                    .get();
-        } catch (ExecutionException failure) {
-            if (failure.getCause() instanceof WebSocketHandshakeException refused && refused.getResponse() != null) {
+            return endpoint.call(route -> openSocket(route, uri(path), listener));
+        } catch (IOException fault) {
+            if (fault instanceof WebSocketHandshakeException refused && refused.getResponse() != null) {
                 HttpResponse<?> response = refused.getResponse();
                 String message = response.body() instanceof String text ? text : "";
                 throw refusal(response.statusCode(), message, "GET " + path);
             }
-            throw unreachable(failure);
+            throw unreachable(fault);
+        }
+    }
+
+    private WebSocket openSocket(AgentEndpoint.Route route, URI uri, WebSocket.Listener listener)
+            throws IOException, InterruptedException {
+        WebSocket.Builder builder = route.http().newWebSocketBuilder().connectTimeout(AgentEndpoint.CONNECT_MAX);
+        route.addHost(builder::header);
+        try {
+            return (secret.isEmpty() ? builder : builder.header(TOKEN_HEADER, secret))
+                    .buildAsync(URI.create(route.of(uri).toString().replaceFirst("^http", "ws")), listener)
+                    .get();
+        } catch (ExecutionException failure) {
+            throw failure.getCause() instanceof IOException fault ? fault : new IOException(failure);
         }
     }
 
@@ -328,7 +318,7 @@ public final class AgentClient {
 
     private HttpResponse<InputStream> send(HttpRequest request) throws OperatingFault, InterruptedException {
         try {
-            return http.send(request, BodyHandlers.ofInputStream());
+            return endpoint.call(route -> route.http().send(route.of(request), BodyHandlers.ofInputStream()));
         } catch (IOException fault) {
             throw unreachable(fault);
         }

@@ -49,6 +49,12 @@ public record OperatorTls(
         this(authorities, certificate, key, "", "", false);
     }
 
+    OperatorTls withDefaultServerName(String name) {
+        return serverName.isEmpty()
+                ? new OperatorTls(authorities, certificate, key, authorityDirectory, name, skipsVerification)
+                : this;
+    }
+
     void secure(HttpClient.Builder http) throws OperatingFault {
         if (certificate.isEmpty() != key.isEmpty()) {
             throw new OperatingFault("a certificate needs its key: give both --client-cert and --client-key");

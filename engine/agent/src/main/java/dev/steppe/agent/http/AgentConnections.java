@@ -1,5 +1,6 @@
 package dev.steppe.agent.http;
 
+import dev.steppe.connect.Dialer;
 import dev.steppe.transport.PeerName;
 import dev.steppe.transport.tls.CallerVerdict;
 import io.vertx.core.Future;
@@ -82,7 +83,8 @@ final class AgentConnections {
         RequestOptions options =
                 new RequestOptions().setMethod(method).setURI(uri).setHeaders(headers);
         return locate(peer, options)
-                .compose(located -> (peer.isKeyless() ? keyless : certified).request(options))
+                .compose(located ->
+                        Dialer.request(loops, peer.isKeyless() ? keyless : certified, options.getHost(), options))
                 .onFailure(fault -> onFailure(peer, fault))
                 .compose(request -> {
                     if (tls == null) {
@@ -127,7 +129,11 @@ final class AgentConnections {
             options.setSslOptions(tls.expecting(peer.identity(), peer.isKeyless()));
         }
         return locate(peer, options)
-                .compose(located -> sockets.connect(options))
+                .compose(located -> Dialer.inTurn(
+                        loops,
+                        options.getHost(),
+                        options.getPort(),
+                        server -> sockets.connect(options.setServer(server))))
                 .onFailure(fault -> onFailure(peer, fault))
                 .onSuccess(socket -> {
                     PeerCertificate shown = tls == null ? null : tls.peerOf(socket.sslSession());
