@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.process.AgentProcess;
+import dev.steppe.jobspec.Jackson;
 import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.File;
@@ -16,7 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
@@ -147,14 +150,23 @@ final class TraefikTest {
             String report = Files.readString(directory.resolve("wrk.log"));
             System.out.println(report);
             assertTrue(report.contains(" requests in ") && !report.contains(" 0 requests in "), report);
-            assertFalse(
-                    report.contains("Non-2xx") || report.contains("Socket errors"),
-                    report + Files.readString(directory.resolve("traefik.log")));
+            assertFalse(report.contains("Non-2xx") || report.contains("Socket errors"), report + failuresBySecond());
             assertEquals(Set.of("v" + UPDATE_COUNT), versions(balancer));
         } finally {
             programs.forEach(process -> process.destroyForcibly().onExit().join());
             TaskProcesses.kill(directory);
         }
+    }
+
+    private Map<String, Integer> failuresBySecond() throws IOException {
+        Map<String, Integer> counts = new TreeMap<>();
+        for (String line : Files.readAllLines(directory.resolve("traefik.log"))) {
+            if (line.startsWith("{") && line.endsWith("}")) {
+                JsonNode request = Jackson.MAPPER.readTree(line);
+                counts.merge(request.path("time").asText() + " " + request.path("DownstreamStatus"), 1, Integer::sum);
+            }
+        }
+        return counts;
     }
 
     private static void update(ApiClient api, ApiClient balancer, int version) throws Exception {

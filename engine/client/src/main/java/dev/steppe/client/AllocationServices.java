@@ -103,11 +103,12 @@ final class AllocationServices {
         }
     }
 
-    /** A service with the values of its targets. */
+    /** A service with the values of its targets; {@code labels} are those of now, which a promotion replaces. */
     private record Resolved(
             String name,
             ServiceAddresses.Declared address,
             Labels labels,
+            Labels promotedLabels,
             ConsulOptions consul,
             List<Check> checks,
             SortedMap<String, String> variables) {}
@@ -326,6 +327,7 @@ final class AllocationServices {
                         values.apply(service.address()),
                         setup.ports()),
                 (allocation.isCanary() ? service.canaryLabels() : service.labels()).replaced(values),
+                service.labels().replaced(values),
                 service.consul().replaced(values),
                 checks,
                 variables);
@@ -393,6 +395,7 @@ final class AllocationServices {
         for (CheckState check : instance.checks()) {
             health = SEVERITIES.indexOf(check.health()) > SEVERITIES.indexOf(health) ? check.health() : health;
         }
+        Labels promoted = Objects.requireNonNull(entry.resolved).promotedLabels();
         return new Registration(
                 instance.id(),
                 instance.name(),
@@ -402,7 +405,10 @@ final class AllocationServices {
                 instance.meta(),
                 health.name().toLowerCase(Locale.ROOT),
                 !entry.isOfGroup()
-                        && (hasGroupDelay || tasks.scope(entry.task()).life().phase() != Phase.MAIN));
+                        && (hasGroupDelay || tasks.scope(entry.task()).life().phase() != Phase.MAIN),
+                promoted.equals(entry.resolved.labels())
+                        ? null
+                        : new Registration.Promoted(promoted.tags(), promoted.meta()));
     }
 
     private void recordProblem(Entry entry, String problem) {

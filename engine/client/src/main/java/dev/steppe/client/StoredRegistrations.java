@@ -20,6 +20,7 @@ public final class StoredRegistrations {
     /** Leaves a quarter of the row to the states of the tasks. */
     static final int MAX_BYTES = 24 << 10;
 
+    private static final String PROMOTED = "Promoted";
     private static final String FIELD = "Registrations";
     /** No other text of the row has it: quotes in strings are escaped, and no user names a field that is a list. */
     private static final String MARKER = "\"" + FIELD + "\":[";
@@ -67,27 +68,45 @@ public final class StoredRegistrations {
         json.put("ID", registration.id()).put("Name", registration.name());
         json.put("Address", registration.address()).put("Port", registration.port());
         json.put("Health", registration.health());
-        registration.tags().forEach(json.putArray("Tags")::add);
-        if (!registration.meta().isEmpty()) {
-            // Pairs, not an object: servers search the unparsed row for "State":"running".
-            ArrayNode meta = json.putArray("Meta");
-            registration.meta().forEach((key, value) -> meta.addArray().add(key).add(value));
+        putLabels(registration.tags(), registration.meta(), json);
+        Registration.Promoted promoted = registration.promoted();
+        if (promoted != null) {
+            putLabels(promoted.tags(), promoted.meta(), json.putObject(PROMOTED));
         }
         return registration.outlastsStop() ? json.put("OutlastsStop", true) : json;
     }
 
+    private static void putLabels(List<String> tags, SortedMap<String, String> meta, ObjectNode json) {
+        tags.forEach(json.putArray("Tags")::add);
+        if (!meta.isEmpty()) {
+            // Pairs, not an object: servers search the unparsed row for "State":"running".
+            ArrayNode pairs = json.putArray("Meta");
+            meta.forEach((key, value) -> pairs.addArray().add(key).add(value));
+        }
+    }
+
     private static Registration registration(JsonNode json) {
-        SortedMap<String, String> meta = new TreeMap<>();
-        json.path("Meta")
-                .forEach(pair -> meta.put(pair.path(0).asText(), pair.path(1).asText()));
+        JsonNode promoted = json.path(PROMOTED);
         return new Registration(
                 json.path("ID").asText(),
                 json.path("Name").asText(),
                 json.path("Address").asText(),
                 json.path("Port").asInt(),
-                json.path("Tags").valueStream().map(JsonNode::asText).toList(),
-                meta,
+                tags(json),
+                meta(json),
                 json.path("Health").asText(),
-                json.path("OutlastsStop").asBoolean());
+                json.path("OutlastsStop").asBoolean(),
+                promoted.isObject() ? new Registration.Promoted(tags(promoted), meta(promoted)) : null);
+    }
+
+    private static List<String> tags(JsonNode json) {
+        return json.path("Tags").valueStream().map(JsonNode::asText).toList();
+    }
+
+    private static SortedMap<String, String> meta(JsonNode json) {
+        SortedMap<String, String> meta = new TreeMap<>();
+        json.path("Meta")
+                .forEach(pair -> meta.put(pair.path(0).asText(), pair.path(1).asText()));
+        return meta;
     }
 }

@@ -262,6 +262,7 @@ final class AllocationServicesTest {
                 .get(0)
                 .id();
         await(Registration::tags, List.of(List.of("new")));
+        await(row -> row.afterPromotion().tags(), List.of(List.of("live")));
         for (Map.Entry<String, String> state : List.of(Map.entry("1", "warning"), Map.entry("0", "passing"))) {
             Files.writeString(fixture.directory(ID).resolve("alloc/data/state"), state.getKey());
             fixture.advanceMs(5_000);

@@ -52,7 +52,8 @@ public final class AgentClient {
     private final String secret;
     private final boolean isStale;
 
-    private AgentClient(AgentEndpoint endpoint, URI address, String region, String namespace, String secret, boolean isStale) {
+    private AgentClient(
+            AgentEndpoint endpoint, URI address, String region, String namespace, String secret, boolean isStale) {
         this.isStale = isStale;
         this.secret = secret;
         this.endpoint = endpoint;

@@ -38,7 +38,7 @@ public final class ServiceInstances {
     }
 
     /** All that can change the instances of an allocation. */
-    record Source(KeyValue row, Visibility visibility, String datacenter) {}
+    record Source(KeyValue row, Visibility visibility, boolean isCanary, String datacenter) {}
 
     /** {@code listsOnlyPassing}: whether a service lacks the instances with another health. */
     public ServiceInstances(String region, boolean listsOnlyPassing) {
@@ -82,7 +82,11 @@ public final class ServiceInstances {
         NodeRow node = view.node(allocation.nodeId());
         return row == null || node == null
                 ? null
-                : new Source(row, visibility(allocation, node), node.node().datacenter());
+                : new Source(
+                        row,
+                        visibility(allocation, node),
+                        allocation.origin().canary(),
+                        node.node().datacenter());
     }
 
     static List<Registration> registrations(Source source) {
@@ -97,7 +101,8 @@ public final class ServiceInstances {
                     || (source.visibility() == Visibility.OUTLASTING_STOP && registration.outlastsStop());
             // No client may replace the instance of another allocation.
             if (counts && registration.id().startsWith(Registration.ID_PREFIX + ids.text(id))) {
-                instances.add(instance(registration, Objects.requireNonNull(view.cursorAt(id)), source));
+                Registration shown = source.isCanary() ? registration : registration.afterPromotion();
+                instances.add(instance(shown, Objects.requireNonNull(view.cursorAt(id)), source));
             }
         }
         return List.copyOf(instances);

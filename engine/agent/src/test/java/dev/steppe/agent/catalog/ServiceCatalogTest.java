@@ -86,13 +86,17 @@ final class ServiceCatalogTest {
     }
 
     private AllocationId place() {
+        return place(new Allocation.Origin(1, 0, 0));
+    }
+
+    private AllocationId place(Allocation.Origin origin) {
         AllocationId id = AllocationId.of(1, index, 0);
         store.tx()
                 .putAllocation(new Allocation(
                         id,
                         new Allocation.Slot(JobKey.of("shop"), "group", (int) index),
                         NODE.id(),
-                        new Allocation.Origin(1, 0, 0),
+                        origin,
                         new Resources(1, 1, 1),
                         null,
                         0,
@@ -155,6 +159,24 @@ final class ServiceCatalogTest {
                         "1 of 1, wakes 2 +",
                         "0 of 1, wakes 2 -"),
                 seen);
+    }
+
+    @Test
+    void aCanaryHasItsLiveTagsFromThePromotionOnWithoutAWriteOfItsClient() {
+        AllocationId id = place(new Allocation.Origin(1, 0, 0, true));
+        Registration.Promoted live = new Registration.Promoted(List.of("live"), new TreeMap<>(Map.of("k", "v")));
+        String instanceId = service(id, "web", "", false).id();
+        register(
+                id,
+                new Registration(instanceId, "web", "", 80, List.of("new"), new TreeMap<>(), "passing", false, live));
+        assertEquals(List.of("new"), catalog.service(WEB).tags());
+
+        Allocation row = store.view().allocation(id);
+        store.tx().putAllocation(row.withOrigin(new Allocation.Origin(1, 0, 0), row.status(), index));
+        assertEquals(2, commit().services().size());
+        assertEquals(List.of("live"), catalog.service(WEB).tags());
+        assertEquals(Map.of("k", "v"), catalog.service(WEB).instances().get(0).meta());
+        assertEquals(List.of("+web"), events);
     }
 
     @Test
