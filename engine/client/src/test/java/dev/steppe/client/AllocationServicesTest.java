@@ -139,8 +139,8 @@ final class AllocationServicesTest {
                 List.of(
                         "-group-web-shop-web-http shop-web 127.0.0.2:20001 [i-2, dc1]",
                         "-group-web-shop-db-5432 shop-db db.example.test:5432 []",
-                        "-group-web-plain- plain :0 []",
-                        "-group-web-plain--2 plain :0 []",
+                        "-group-web-plain- plain 127.0.0.2:0 []",
+                        "-group-web-plain--2 plain 127.0.0.2:0 []",
                         "-main-shop-web-main-http shop-web-main 127.0.0.2:20001 [a.test]"),
                 update.registrations().stream()
                         .map(row -> row.id().replace(prefix, "") + " " + row.name() + " " + row.address() + ":"

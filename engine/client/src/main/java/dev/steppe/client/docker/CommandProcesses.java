@@ -31,8 +31,8 @@ record CommandProcesses(EngineClient engine, String container, String mark) {
 
     private static final int SESSION = 3;
     private static final List<List<String>> SHELLS = List.of(List.of("/bin/sh"), List.of("/bin/busybox", "sh"));
-    /** An exit code that tells the script from a shell that has not started. */
-    private static final int SCRIPT_RAN = 77;
+    /** Tells the output of the script from that of an engine that cannot start the shell. */
+    private static final String SCRIPT_RAN = "steppe:killed";
     /** Needs no program but the shell, whose {@code read} drops the null characters between variables. */
     private static final String SCRIPT = """
             for round in 1 2 3; do
@@ -46,7 +46,7 @@ record CommandProcesses(EngineClient engine, String container, String mark) {
               kill -STOP $found
               kill -KILL $found
             done 2> /dev/null
-            exit %d
+            echo %s
             """.formatted(SCRIPT_RAN);
 
     /** For a command that is about to start. */
@@ -57,7 +57,7 @@ record CommandProcesses(EngineClient engine, String container, String mark) {
     /** Kills the command {@code execId} and all that it has started. */
     void kill(String execId) throws IOException {
         // The engine starts a command even if its connection was closed first.
-        long pid = await(execId, true).path("Pid").asLong();
+        long pid = awaitStart(execId).path("Pid").asLong();
         // An engine in another pid namespace or a virtual machine has processes that the client does not see.
         if (Files.getAttribute(Path.of("/proc/self/task"), "unix:uid").equals(0)
                 && !members().isEmpty()) {
@@ -67,17 +67,15 @@ record CommandProcesses(EngineClient engine, String container, String mark) {
         }
     }
 
-    private JsonNode await(String execId, boolean isStartEnough) throws IOException {
+    private JsonNode awaitStart(String execId) throws IOException {
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RESPONSE_MAX_MS);
         while (true) {
             JsonNode state = engine.call(Request.get("/exec/" + execId + "/json"), RESPONSE_MAX_MS);
-            boolean hasPid = state.path("Pid").asLong() > 0;
-            // A command does not run before its start either. Docker keeps the pid after the end; Podman does not.
-            boolean hasEnded = !state.path("Running").asBoolean()
-                    && (hasPid
-                            || state.path("CanRemove").asBoolean()
-                            || state.path("ExitCode").asInt() != 0);
-            if (hasEnded || (hasPid && isStartEnough) || System.nanoTime() - endNs > 0) {
+            // Podman forgets the pid of a command that has ended.
+            if (state.path("Pid").asLong() > 0
+                    || state.path("CanRemove").asBoolean()
+                    || state.path("ExitCode").asInt() != 0
+                    || System.nanoTime() - endNs > 0) {
                 return state;
             }
             LockSupport.parkNanos(LOOK_NS);
@@ -142,13 +140,12 @@ record CommandProcesses(EngineClient engine, String container, String mark) {
         for (List<String> shell : SHELLS) {
             List<String> words = new ArrayList<>(shell);
             words.addAll(List.of("-c", SCRIPT, mark));
-            String execId = engine.call(
-                            Request.post("/containers/" + container + "/exec", Map.of("Cmd", words)), RESPONSE_MAX_MS)
-                    .path("Id")
-                    .asText();
+            Request create =
+                    Request.post("/containers/" + container + "/exec", Map.of("Cmd", words, "AttachStdout", true));
+            String execId = engine.call(create, RESPONSE_MAX_MS).path("Id").asText();
             try {
-                engine.call(Request.post("/exec/" + execId + "/start", Map.of("Detach", true)), RESPONSE_MAX_MS);
-                if (await(execId, false).path("ExitCode").asInt() == SCRIPT_RAN) {
+                Request start = Request.post("/exec/" + execId + "/start", Map.of("Detach", false));
+                if (new String(engine.download(start, RESPONSE_MAX_MS), StandardCharsets.UTF_8).contains(SCRIPT_RAN)) {
                     return;
                 }
             } catch (EngineClient.Refused e) {

@@ -62,7 +62,7 @@ final class RealContainerTest {
                 "command", "/bin/busybox",
                 "args", List.of("sh", "-c", script)));
         config.putAll(options);
-        return Launches.of(directory, name, user, config);
+        return Launches.of(directory.resolve("allocation"), name, user, config);
     }
 
     /** Runs the task to its end, and returns what it wrote. */
@@ -174,13 +174,15 @@ final class RealContainerTest {
             Path shared = launch.directories().shared();
             Files.writeString(Files.createDirectory(shared.resolve("data")).resolve("file"), "1");
             Files.writeString(
-                    Files.createDirectories(directory.resolve("other/local")).resolve("file"), "2");
+                    Files.createDirectories(shared.resolveSibling("other/local"))
+                            .resolve("file"),
+                    "2");
             Files.createSymbolicLink(shared.resolve("link"), Path.of("data"));
             assertEquals("121", run(driver, launch));
             assertEquals("3\n", text(shared.resolve("new/below/file")));
             assertFalse(Files.readString(Path.of("/proc/self/mounts")).contains(directory.toString()));
 
-            Files.createSymbolicLink(shared.resolve("out"), Path.of("../driver"));
+            Files.createSymbolicLink(shared.resolve("out"), Path.of("../../driver"));
             TaskLaunch escaping = launch("second", "", "true", Map.of("volumes", List.of("../alloc/out/new:/a")));
             String refusal = assertThrows(DriverFault.class, () -> driver.start(escaping))
                     .getMessage();
