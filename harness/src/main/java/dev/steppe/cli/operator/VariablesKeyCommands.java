@@ -47,7 +47,7 @@ final class VariablesKeyCommands extends CommandGroup {
                         .toList());
         text.line("");
         if (!status.pending().isEmpty()) {
-            text.line("Keep all keys: " + status.pending());
+            text.line((status.keys().isEmpty() ? "" : "Keep all keys: ") + status.pending());
             return;
         }
         text.line("Everything is encrypted with the key " + status.keys().get(0).keyId() + ".");

@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 
@@ -41,6 +42,7 @@ public record KeyFiles(Region region, Regions regions, LongSupplier wallClock) {
     /** The route of one server's file. */
     public static final String PATH = "/v1/agent/variables-key";
 
+    private static final long OPERATOR_WAIT_MS = 10_000;
     private static final String BY_HAND = "change the file of every server yourself: append a line from openssl rand"
             + " -base64 32; when steppe operator variables-key status shows that key for all servers, make it the"
             + " first line; the leader then encrypts everything again";
@@ -106,14 +108,14 @@ public record KeyFiles(Region region, Regions regions, LongSupplier wallClock) {
         }
     }
 
-    /** A server that does not respond soon has an error. */
-    CompletionStage<KeySurvey> survey() {
+    /** A server that does not respond within {@code waitMs} has an error. */
+    CompletionStage<KeySurvey> survey(long waitMs) {
         SortedMap<Integer, CompletableFuture<KeyFile>> files = new TreeMap<>();
         RaftStatus status = region.access().status();
         if (!isAlone()) {
             status.group().membership().servers().stream()
                     .filter(server -> server.memberId() != status.memberId())
-                    .forEach(server -> files.put(server.memberId(), fileOf(server.memberId())));
+                    .forEach(server -> files.put(server.memberId(), fileOf(server.memberId(), waitMs)));
         }
         files.put(status.memberId(), CompletableFuture.completedFuture(own()));
         return CompletableFuture.allOf(files.values().toArray(CompletableFuture<?>[]::new))
@@ -124,7 +126,7 @@ public record KeyFiles(Region region, Regions regions, LongSupplier wallClock) {
                 });
     }
 
-    private CompletableFuture<KeyFile> fileOf(int memberId) {
+    private CompletableFuture<KeyFile> fileOf(int memberId, long waitMs) {
         KeyFile unknown = new KeyFile(
                 nameOf(memberId),
                 "",
@@ -135,10 +137,12 @@ public record KeyFiles(Region region, Regions regions, LongSupplier wallClock) {
         if (server == null) {
             return CompletableFuture.completedFuture(unknown);
         }
-        return regions.read(server, PATH, "")
+        return regions.call(server, "GET", PATH, "")
                 .thenApply(json -> ApiJson.read(json, KeyFile.class))
                 .thenApply(file -> file.server().equals(unknown.server()) ? file : unknown)
-                .toCompletableFuture();
+                .exceptionally(fault -> unknown)
+                .toCompletableFuture()
+                .completeOnTimeout(unknown, waitMs, TimeUnit.MILLISECONDS);
     }
 
     private CompletionStage<EncryptedRows> newestRows() {
@@ -147,7 +151,7 @@ public record KeyFiles(Region region, Regions regions, LongSupplier wallClock) {
 
     /** The rows are read last, so they include what a server has encrypted before it reported another first key. */
     public CompletionStage<VariablesKeyStatus> status() {
-        return survey().thenCompose(survey -> newestRows().thenApply(survey::status));
+        return survey(OPERATOR_WAIT_MS).thenCompose(survey -> newestRows().thenApply(survey::status));
     }
 
     /**
@@ -169,7 +173,7 @@ public record KeyFiles(Region region, Regions regions, LongSupplier wallClock) {
         } catch (OperatingFault fault) {
             throw refusal(fault);
         }
-        return survey();
+        return survey(OPERATOR_WAIT_MS);
     }
 
     private CompletionStage<Void> rotate(KeySurvey survey, String secret) {
@@ -206,7 +210,8 @@ public record KeyFiles(Region region, Regions regions, LongSupplier wallClock) {
 
     /** Removes a key from every file. {@code isForced}: even if data needs it, or the keys of a server are unknown. */
     public CompletionStage<VariablesKeyStatus> remove(String keyId, boolean isForced, String secret) {
-        return survey().thenCompose(survey -> newestRows().thenCompose(rows -> {
+        return survey(OPERATOR_WAIT_MS)
+                .thenCompose(survey -> newestRows().thenCompose(rows -> {
                     SortedMap<Integer, KeyFile> holders = new TreeMap<>(survey.files());
                     holders.values().removeIf(file -> !file.keyIds().contains(keyId));
                     requireRemovable(keyId, survey, new KeySurvey(holders), isForced);

@@ -75,6 +75,10 @@ record KeySurvey(SortedMap<Integer, KeyFile> files) {
                         rows.variableCount(id),
                         rows.signingKeyCount(id)))
                 .toList();
+        if (keys.isEmpty()) {
+            return new VariablesKeyStatus(
+                    keys, List.copyOf(files.values()), "nothing is encrypted, and no server is known to have a key");
+        }
         boolean isOutdated = needed.stream().anyMatch(id -> !id.equals(first));
         String pending = obstacleTo(first)
                 .or(() -> lackOfAny(needed))

@@ -32,6 +32,10 @@ public final class KeyWatch {
 
     private static final System.Logger LOG = System.getLogger("dev.steppe");
     private static final int CHECKS_PER_SURVEY = 10;
+    private static final long SURVEY_WAIT_MS = 2_000;
+    /** The files differ for a moment in every rotation. */
+    private static final int DIFFERENCES_TOLERATED = 2;
+
     private static final int BATCH_MAX_ROWS = 64;
     private static final int BATCH_MAX_BYTES = 256 << 10;
     private static final long WAIT_SECONDS = 10;
@@ -45,6 +49,9 @@ public final class KeyWatch {
     private EncryptedRows rows;
     private List<String> surveyedIds = List.of();
     private int checksUntilSurvey;
+    /** How many surveys in a row have found a problem. */
+    private long differenceCount;
+
     private @Nullable Damage damage;
 
     /** Rows of which none can be decrypted with {@code keyIds}; they are not tried again until something changes. */
@@ -131,12 +138,12 @@ public final class KeyWatch {
             damage = null;
         }
         List<EncryptedRows.Rewrite> due = leads && damage == null ? rows.rewrites(earlierIds) : List.of();
-        if (due.isEmpty() && ofServers.isEmpty() && own.keyIds().equals(surveyedIds) && --checksUntilSurvey > 0) {
+        if (due.isEmpty() && differenceCount == 0 && own.keyIds().equals(surveyedIds) && --checksUntilSurvey > 0) {
             return;
         }
         checksUntilSurvey = CHECKS_PER_SURVEY;
         surveyedIds = own.keyIds();
-        KeySurvey survey = await(files.survey());
+        KeySurvey survey = await(files.survey(SURVEY_WAIT_MS));
         Optional<String> obstacle = survey.obstacleTo(own.first());
         if (!due.isEmpty() && obstacle.isEmpty()) {
             ofServers = List.of();
@@ -151,7 +158,8 @@ public final class KeyWatch {
         if (damage != null) {
             found.add(Problem.warning("damaged values keep an earlier key in use: the log of this agent names them"));
         }
-        ofServers = found;
+        differenceCount = found.isEmpty() ? 0 : differenceCount + 1;
+        ofServers = differenceCount > DIFFERENCES_TOLERATED ? found : List.of();
     }
 
     /** A server that does not respond is no concern of this part. */
