@@ -56,7 +56,6 @@ record CommandProcesses(EngineClient engine, String container, String mark) {
 
     /** Kills the command {@code execId} and all that it has started. */
     void kill(String execId) throws IOException {
-        // The engine starts a command even if its connection was closed first.
         long pid = awaitStart(execId).path("Pid").asLong();
         // An engine in another pid namespace or a virtual machine has processes that the client does not see.
         if (Files.getAttribute(Path.of("/proc/self/task"), "unix:uid").equals(0)

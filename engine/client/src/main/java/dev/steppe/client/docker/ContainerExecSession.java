@@ -11,6 +11,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /** A command inside a running container. A thread delivers its output while it runs. */
@@ -25,6 +26,7 @@ final class ContainerExecSession implements ExecSession {
     private final CommandProcesses processes;
     private final String id;
     private final SocketChannel channel;
+    private final AtomicBoolean isKilled = new AtomicBoolean();
     private final CompletableFuture<Integer> exit = new CompletableFuture<>();
 
     /** @param channel on which the engine was asked to start the command {@code id} */
@@ -55,7 +57,9 @@ final class ContainerExecSession implements ExecSession {
             }
             exit.complete(exitCode());
         } catch (IOException | RuntimeException e) {
-            killProcesses();
+            if (!isKilled.getAndSet(true)) {
+                killProcesses();
+            }
             exit.completeExceptionally(e);
         }
     }
@@ -127,11 +131,20 @@ final class ContainerExecSession implements ExecSession {
         }
     }
 
-    /** Ends the connection, upon which the delivering thread kills the command. */
+    /** The connection ends last: Podman starts a command whose connection is closed, but reports it as failed. */
     @Override
     public void kill() {
-        try {
-            channel.close();
+        if (exit.isDone() || isKilled.getAndSet(true)) {
+            return;
+        }
+        Thread thread = new Thread(this::killAndClose, "steppe-exec-kill");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void killAndClose() {
+        try (channel) {
+            killProcesses();
         } catch (IOException e) {
             LOG.log(Level.DEBUG, "a connection to the container engine could not be closed", e);
         }
