@@ -48,6 +48,9 @@ public final class FrameLayout {
      */
     public static final byte UNSUPPORTED = 7;
 
+    /** Kind: the sender's renewed certificate. Only on links whose TLS handshake has agreed on it. */
+    public static final byte RENEWAL = 8;
+
     /** Longest body of an UNSUPPORTED frame. */
     public static final int UNSUPPORTED_MAX_BYTES = 64;
 
@@ -57,7 +60,7 @@ public final class FrameLayout {
     private FrameLayout() {}
 
     static boolean isKind(int kindWord) {
-        return kindWord >= HELLO && kindWord <= UNSUPPORTED;
+        return kindWord >= HELLO && kindWord <= RENEWAL;
     }
 
     /** Builds one whole frame. For the few frames of a handshake; frames of the user are built in place. */

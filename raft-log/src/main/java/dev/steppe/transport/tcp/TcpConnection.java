@@ -14,6 +14,7 @@ import dev.steppe.transport.OfferVerdict;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.PeerName;
 import dev.steppe.transport.PeerPolicy;
+import dev.steppe.transport.tls.LinkRenewal;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.DecoderException;
@@ -24,7 +25,9 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +45,7 @@ final class TcpConnection implements Link, FrameSink {
     private final Channel channel;
     private final Role role;
     private final Runnable drainTask = this::drain;
+    private final Predicate<byte[]> proofSender = this::sendProof;
     private final @Nullable TlsHandler handler;
     private State state = State.TLS_HANDSHAKE;
     private @Nullable Handshake handshake;
@@ -346,6 +350,9 @@ final class TcpConnection implements Link, FrameSink {
             role.listener().onUnsupported(this, buffer, offset, length);
             return Verdict.TAKEN;
         }
+        if (kind == FrameLayout.RENEWAL && handler != null && handler.onProof(buffer, offset, length)) {
+            return Verdict.TAKEN;
+        }
         if (kind != FrameLayout.HEARTBEAT || length > 0) {
             onBadFrame("a frame of kind " + kind + " with " + length + " bytes has no place on a link.");
             return Verdict.CLOSED;
@@ -477,6 +484,17 @@ final class TcpConnection implements Link, FrameSink {
             transport.counters().countUntrusted();
             refuse(LinkAudit.Cause.CERTIFICATE, LinkDown.Cause.UNTRUSTED, refusal.get());
         }
+    }
+
+    /** Carries renewed certificates over the link; returns whether that cost a signature. */
+    boolean renew() {
+        return handler != null && state == State.UP && handler.renew(proofSender);
+    }
+
+    /** A proof that is too long for the link is left out: the link then ends with the former certificate. */
+    private boolean sendProof(byte[] proof) {
+        return proof.length > Math.min(frameMaxBytes(), LinkRenewal.PROOF_MAX_BYTES)
+                || enqueue(FrameLayout.RENEWAL, new UnsafeBuffer(proof), 0, proof.length, false) == OfferVerdict.SENT;
     }
 
     /** This process did not run for a while: the silence during that time is not the peer's fault. */

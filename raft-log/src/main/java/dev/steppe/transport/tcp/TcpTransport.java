@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * the loop, and read elsewhere only to refuse early.
  */
 public final class TcpTransport implements Transport {
+    /** Each costs a signature on the event loop, which also carries the frames of all links. */
+    private static final int RENEWALS_PER_TICK = 2;
+
     static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(128 << 10, 256 << 10);
 
     private static final int BACKLOG_COUNT = 128;
@@ -328,7 +331,11 @@ public final class TcpTransport implements Transport {
     private void onTrustTick(TlsMaterial current) {
         boolean renewed = current != judgedBy;
         judgedBy = current;
+        int renewalCount = 0;
         for (TcpConnection connection : new ArrayList<>(connections)) {
+            if (renewalCount < RENEWALS_PER_TICK && connection.renew()) {
+                renewalCount++;
+            }
             connection.onTrustTick(renewed);
         }
     }

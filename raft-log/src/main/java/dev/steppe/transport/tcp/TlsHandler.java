@@ -4,8 +4,10 @@ import dev.steppe.transport.LinkAudit;
 import dev.steppe.transport.PeerIdentity;
 import dev.steppe.transport.PeerName;
 import dev.steppe.transport.PeerPolicy;
+import dev.steppe.transport.tls.CertificateCheck;
 import dev.steppe.transport.tls.CertificateVerdict;
 import dev.steppe.transport.tls.ChainRefused;
+import dev.steppe.transport.tls.LinkRenewal;
 import dev.steppe.transport.tls.TlsCredentials;
 import dev.steppe.transport.tls.TlsMaterial;
 import io.netty.buffer.ByteBuf;
@@ -23,12 +25,15 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The TLS layer of one connection, and the verdict on its peer's certificate. The chain is checked within the
- * handshake, again after every handshake, and again when the material was renewed or the certificate expired.
+ * handshake, again after every handshake, and again when the material was renewed or the certificate expired. A chain
+ * that the peer has {@linkplain LinkRenewal renewed} replaces that of the handshake, unless the latter is revoked.
  *
  * <p>The check after the handshake is necessary: a resumed session transmits no certificates, and the platform then
  * calls no trust manager. Our diallers never resume. An acceptor cannot prevent the platform from issuing tickets, so a
@@ -46,6 +51,16 @@ final class TlsHandler {
     private final SslHandler handler;
     private volatile boolean abandoned;
     private X509Certificate[] chain = {};
+    private X509Certificate[] handshakeChain = {};
+    private @Nullable PeerName name;
+    /** Null unless both sides support renewals. */
+    private @Nullable LinkRenewal renewal;
+    /** The material whose certificate the peer has seen last. */
+    private TlsMaterial shown;
+    /** The peer's newest proof until its chain is adopted, and whether it has been tried. */
+    private byte @Nullable [] proof;
+
+    private boolean isProofTried;
     private long notAfterMs;
     private String fingerprint = "";
 
@@ -72,7 +87,8 @@ final class TlsHandler {
                 task.run();
             }
         });
-        handler = new SslHandler(credentials.current().engine(dials), false, unlessOver);
+        shown = credentials.current();
+        handler = new SslHandler(shown.engine(dials), false, unlessOver);
         handler.setHandshakeTimeout(0, TimeUnit.MILLISECONDS); // The connection has a deadline of its own.
         handler.setWrapDataSize(LoopBuffers.BATCH_BYTES);
         handler.setCloseNotifyFlushTimeout(FAREWELL_MAX_MS, TimeUnit.MILLISECONDS);
@@ -111,6 +127,12 @@ final class TlsHandler {
         }
         CertificateVerdict.Proved proved = (CertificateVerdict.Proved) verdict;
         notAfterMs = proved.notAfterMs();
+        handshakeChain = chain;
+        name = proved.name();
+        if (LinkRenewal.PROTOCOL.equals(handler.engine().getApplicationProtocol())) {
+            renewal = new LinkRenewal(
+                    shown.ownKey().certificate(), chain[0], handler.engine().getUseClientMode());
+        }
         Optional<String> refusal = nameRefusal(material.ownName(), proved.name(), self, policy);
         return refusal.isPresent()
                 ? new Verdict.Refused(LinkAudit.Cause.NAME, refusal.get())
@@ -126,12 +148,69 @@ final class TlsHandler {
         if (!renewed && nowMs <= notAfterMs) {
             return Optional.empty();
         }
-        CertificateVerdict verdict = credentials.current().check().judge(chain, nowMs);
+        CertificateCheck check = credentials.current().check();
+        if (check.isRevoked(handshakeChain)) { // Its key may have leaked, and have opened this link.
+            return Optional.of("the peer's certificate has been revoked.");
+        }
+        CertificateVerdict verdict = check.judge(chain, nowMs);
+        if (verdict instanceof CertificateVerdict.Refused && adoptProof()) {
+            return Optional.empty();
+        }
         if (verdict instanceof CertificateVerdict.Proved proved) {
             notAfterMs = proved.notAfterMs();
             return Optional.empty();
         }
         return Optional.of(((CertificateVerdict.Refused) verdict).sentence());
+    }
+
+    /** Keeps a proof of the peer for later, so that a flood of them costs no signatures; false if none may come. */
+    boolean onProof(DirectBuffer buffer, int offset, int length) {
+        if (renewal == null || length > LinkRenewal.PROOF_MAX_BYTES) {
+            return false;
+        }
+        proof = new byte[length];
+        buffer.getBytes(offset, proof);
+        isProofTried = false;
+        return true;
+    }
+
+    /**
+     * Proves a renewed certificate of this side, or tries a new proof of the peer; returns whether it did either.
+     *
+     * @param send returns false if the proof must be sent again later
+     */
+    boolean renew(Predicate<byte[]> send) {
+        TlsMaterial material = credentials.current();
+        if (renewal != null && material != shown) {
+            boolean isNew = !material.ownKey().chain().equals(shown.ownKey().chain());
+            if (!isNew || send.test(renewal.prove(material.ownKey()))) {
+                shown = material;
+            }
+            return isNew;
+        } else if (proof != null && !isProofTried) {
+            boolean unused = adoptProof();
+            return true;
+        }
+        return false;
+    }
+
+    /** A proof that fails is kept: this side may get the new authority later. */
+    private boolean adoptProof() {
+        isProofTried = true;
+        if (renewal == null || proof == null) {
+            return false;
+        }
+        X509Certificate[] renewed = renewal.verify(proof);
+        if (credentials.current().check().judge(renewed, credentials.nowMs())
+                        instanceof CertificateVerdict.Proved proved
+                && proved.name().equals(name)) {
+            chain = renewed;
+            notAfterMs = proved.notAfterMs();
+            fingerprint = proved.fingerprint();
+            proof = null;
+            return true;
+        }
+        return false;
     }
 
     private static Optional<String> nameRefusal(PeerName own, PeerName peer, PeerIdentity self, PeerPolicy policy) {

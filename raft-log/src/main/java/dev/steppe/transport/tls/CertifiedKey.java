@@ -5,6 +5,7 @@ import dev.steppe.base.OperatingFault;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.Key;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
@@ -84,7 +85,7 @@ public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {
         }
     }
 
-    private static String signatureAlgorithm(PrivateKey key) {
+    static String signatureAlgorithm(Key key) {
         return switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
             case "EC" -> "SHA256withECDSA";

@@ -72,6 +72,7 @@ public final class TlsMaterial {
         parameters.setProtocols(PROTOCOLS);
         parameters.setCipherSuites(CIPHER_SUITES);
         parameters.setNeedClientAuth(!dials);
+        parameters.setApplicationProtocols(new String[] {LinkRenewal.PROTOCOL});
         engine.setSSLParameters(parameters);
         return engine;
     }

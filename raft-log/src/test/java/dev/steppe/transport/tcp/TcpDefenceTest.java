@@ -73,7 +73,7 @@ class TcpDefenceTest {
                 Arguments.of(header(16_373, FrameLayout.HELLO), "a frame claims 16373 bytes"),
                 Arguments.of(header(Integer.MAX_VALUE, FrameLayout.HELLO), "a frame claims 2147483647 bytes"),
                 Arguments.of(header(10, (byte) 0), "a frame is of no known kind: 0."),
-                Arguments.of(header(10, (byte) 8), "a frame is of no known kind: 8."),
+                Arguments.of(header(10, (byte) 9), "a frame is of no known kind: 9."),
                 Arguments.of(flipped(RawPeer.frame(FrameLayout.HELLO, hello), 30), "a frame's checksum is wrong."),
                 Arguments.of(RawPeer.frame(FrameLayout.HELLO, new byte[0]), "the peer does not speak this protocol."),
                 Arguments.of(
@@ -114,6 +114,7 @@ class TcpDefenceTest {
                 Arguments.of(flipped(data, 9), "a frame is of no known kind"),
                 Arguments.of(RawPeer.frame(FrameLayout.DATA, new byte[0]), "a frame of kind 5 with 0 bytes"),
                 Arguments.of(RawPeer.frame(FrameLayout.HEARTBEAT, new byte[1]), "a frame of kind 6 with 1 bytes"),
+                Arguments.of(RawPeer.frame(FrameLayout.RENEWAL, new byte[8]), "a frame of kind 8 with 8 bytes"),
                 Arguments.of(RawPeer.frame(FrameLayout.UNSUPPORTED, new byte[8]), "a frame of kind 7 with 8 bytes"),
                 Arguments.of(RawPeer.frame(FrameLayout.HELLO, new byte[60]), "a frame of kind 1 with 60 bytes"));
     }

@@ -20,15 +20,19 @@ import dev.steppe.transport.PeerRole;
 import dev.steppe.transport.Transport;
 import dev.steppe.transport.tls.CertificateMint;
 import dev.steppe.transport.tls.CertificateMint.Minted;
+import dev.steppe.transport.tls.CertifiedKey;
+import dev.steppe.transport.tls.LinkRenewal;
 import dev.steppe.transport.tls.PermissiveTls;
 import dev.steppe.transport.tls.TlsConfig;
 import dev.steppe.transport.tls.TlsCredentials;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -168,6 +172,78 @@ class TlsLinkTest {
         LinkDown down = there.down();
         assertEquals(LinkDown.Cause.UNTRUSTED, down.cause());
         assertEquals("the peer's certificate has expired, or one that it is signed with.", down.sentence());
+    }
+
+    /** Returns once the loop has run a tick after this call, and the peers have read what that tick sent. */
+    private void awaitTick(Link out, Link back) throws Exception {
+        RecordingListener listener = new RecordingListener();
+        TcpTransport witness = transport(9, open(9, ROOT));
+        witness.dial("127.0.0.1:" + PortReservations.reserve(1), RAFT, listener);
+        for (int attempt = 0; attempt < 3; attempt++) {
+            listener.refused();
+        }
+        TcpTransportTest.send(out, new byte[] {1});
+        TcpTransportTest.send(back, new byte[] {2});
+        assertArrayEquals(new byte[] {1}, there.frame());
+        assertArrayEquals(new byte[] {2}, here.frame());
+    }
+
+    @Test
+    void keepsALinkPastTheCertificatesAndTheAuthorityOfItsHandshake() throws Exception {
+        Instant now = Instant.ofEpochMilli(wallMs.get());
+        Instant before = now.minus(1, ChronoUnit.HOURS);
+        Instant soon = now.plus(5, ChronoUnit.MINUTES);
+        Minted next = CertificateMint.authority("next");
+        TlsCredentials first = openFrom(1, CertificateMint.issue(ROOT, named(1).valid(before, soon)), ROOT, next);
+        TlsCredentials second = openFrom(2, CertificateMint.issue(ROOT, named(2).valid(before, soon)), ROOT, next);
+        dial(2, second, listen(first));
+        Link out = here.up();
+        Link back = there.up();
+        List<Minted> renewed = List.of(CertificateMint.issue(next, named(1)), CertificateMint.issue(next, named(2)));
+        for (Minted[] trusted : List.of(new Minted[] {ROOT, next}, new Minted[] {next})) {
+            CertificateMint.write(folder(1), renewed.get(0), trusted);
+            CertificateMint.write(folder(2), renewed.get(1), trusted);
+            first.reload();
+            second.reload();
+            awaitTick(out, back);
+        }
+        wallMs.addAndGet(ChronoUnit.MINUTES.getDuration().toMillis() * 6);
+        awaitTick(out, back);
+    }
+
+    @Test
+    void endsARenewedLinkWhenTheCertificateOfItsHandshakeIsRevoked() throws Exception {
+        Minted leaked = mint(2);
+        Path lists = CertificateMint.write(directory.resolve("lists"), CertificateMint.revocationsPem(ROOT));
+        TlsCredentials first = TlsCredentials.open(
+                CertificateMint.write(folder(1), mint(1), ROOT).withRevocations(lists), wallMs::get);
+        TlsCredentials second = openFrom(2, leaked, ROOT);
+        dial(2, second, listen(first));
+        Link out = here.up();
+        Link back = there.up();
+        CertificateMint.write(folder(2), mint(2), ROOT);
+        second.reload();
+        awaitTick(out, back);
+        CertificateMint.write(lists, CertificateMint.revocationsPem(ROOT, leaked.certificate()));
+        first.reload();
+        assertEquals("the peer's certificate has been revoked.", there.down().sentence());
+        assertEquals(server(2), there.up().peer());
+    }
+
+    @Test
+    void acceptsARenewalOnlyOnTheLinkForWhichItWasSigned() throws Exception {
+        X509Certificate sender = mint(1).certificate();
+        X509Certificate receiver = mint(2).certificate();
+        CertifiedKey renewed = open(1, ROOT).current().ownKey();
+        byte[] proof = new LinkRenewal(sender, receiver, true).prove(renewed);
+        LinkRenewal link = new LinkRenewal(receiver, sender, false);
+        assertEquals(renewed.chain(), List.of(link.verify(proof)));
+        assertEquals(0, new LinkRenewal(mint(3).certificate(), sender, false).verify(proof).length);
+        assertEquals(0, new LinkRenewal(receiver, mint(1).certificate(), false).verify(proof).length);
+        assertEquals(0, new LinkRenewal(receiver, sender, true).verify(proof).length);
+        for (int length : new int[] {0, 1, 2, 60, proof.length - 1}) {
+            assertEquals(0, link.verify(Arrays.copyOf(proof, length)).length);
+        }
     }
 
     @Test
