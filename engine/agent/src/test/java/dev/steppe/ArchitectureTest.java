@@ -11,7 +11,7 @@ final class ArchitectureTest extends ArchitectureContract {
             client.network client.session client.vault command connect download feasible fsm gateway hcl ip jobfile jobspec keyvalue metrics model.config
             model.acl model.job model.job.need model.job.policy model.keyvalue model.node model.placement model.quota
             model.refusal model.retention model.rollout model.time model.timetable model.volume pattern planner queue raft.api
-            raft.log raft.node raft.quorum raft.recovery raft.storage raft.storage.file rebalance reconcile
+            raft.log raft.node raft.quorum raft.recovery raft.storage raft.storage.file rebalance reconcile region
             replication runtime server state state.page text transport transport.tcp transport.tls
             """).packages("""
             agent.object   | IO |

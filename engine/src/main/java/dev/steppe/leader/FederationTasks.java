@@ -22,6 +22,7 @@ import dev.steppe.region.FederationOutput;
 import dev.steppe.region.FederationOutput.Effect;
 import dev.steppe.region.FederationState;
 import dev.steppe.region.RegionMessage;
+import dev.steppe.region.RolloutRecord;
 import dev.steppe.region.spi.RolloutEvent;
 import dev.steppe.region.spi.RolloutIntent;
 import dev.steppe.runtime.Mailbox;
@@ -98,6 +99,7 @@ public final class FederationTasks {
     private volatile Map<String, SortedMap<String, Integer>> registrations = Map.of();
 
     private volatile String absence;
+    private volatile Consumer<RolloutRecord> audit = record -> {};
 
     private long term;
     private boolean isLeading;
@@ -317,6 +319,11 @@ public final class FederationTasks {
         state.watcherFailed(message + "; it is started again within " + (backOffMs + 999) / 1_000 + " s", output);
     }
 
+    /** Sets who receives the records of rollouts, on the leader agent. Any thread. */
+    public void audit(Consumer<RolloutRecord> listener) {
+        audit = listener;
+    }
+
     /** Why no rollout watcher runs here; empty if one does. Any thread. */
     public String watcherAbsence() {
         return absence;
@@ -333,7 +340,7 @@ public final class FederationTasks {
 
     private int execute() {
         int count = 0;
-        while (!output.isEmpty()) {
+        for (passRecords(); !output.isEmpty(); passRecords()) {
             output.drain(this::execute);
             for (RolloutEvent event = output.pollEvent(); event != null; event = output.pollEvent()) {
                 if (watcher != null && state.watcherAbsence().isEmpty()) {
@@ -343,6 +350,12 @@ public final class FederationTasks {
             count++;
         }
         return count;
+    }
+
+    private void passRecords() {
+        for (RolloutRecord record = output.pollRecord(); record != null; record = output.pollRecord()) {
+            audit.accept(record);
+        }
     }
 
     private void requireAccepted(boolean isAccepted) {

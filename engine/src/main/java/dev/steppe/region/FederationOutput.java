@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class FederationOutput {
     private final List<Effect> effects = new ArrayList<>();
     private final ArrayDeque<RolloutEvent> events = new ArrayDeque<>();
+    private final ArrayDeque<RolloutRecord> records = new ArrayDeque<>();
 
     /** One effect; the owner executes them in order. */
     public sealed interface Effect {
@@ -71,6 +72,15 @@ public final class FederationOutput {
     /** Removes and returns the next event for the watcher; null if there is none. */
     public @Nullable RolloutEvent pollEvent() {
         return events.poll();
+    }
+
+    void addRecord(RolloutRecord record) {
+        records.add(record);
+    }
+
+    /** Removes and returns the next record for the audit log; null if there is none. */
+    public @Nullable RolloutRecord pollRecord() {
+        return records.poll();
     }
 
     /** Whether there is neither an effect nor an event. */

@@ -415,7 +415,7 @@ public final class FederationState {
             FederationOutput output) {
         Pending request = requests.open(region, intentId, isRegistration, message, nowMs, output);
         if (directory.isOwn(region)) {
-            deliver(inbound.accept(region, directory.ownMemberId(), request.request, output), nowMs, output);
+            deliver(inbound.accept(region, directory.ownMemberId(), request.request, newest(), output), nowMs, output);
         }
     }
 
@@ -441,7 +441,7 @@ public final class FederationState {
     /** A region below level 2 has no place for a grant, and no ACLs that would ask for one. */
     private void accept(String region, int memberId, JobRequest request, long nowMs, FederationOutput output) {
         Request known = (Request) request.readableAt(newest().level());
-        deliver(inbound.accept(region, memberId, known, output), nowMs, output);
+        deliver(inbound.accept(region, memberId, known, newest(), output), nowMs, output);
     }
 
     private void releaseHeld(long nowMs, FederationOutput output) {
@@ -459,7 +459,7 @@ public final class FederationState {
     /** The proposal of {@code token} was applied; {@code view} contains its entry. */
     public void decided(long token, CommandOutcome outcome, StateView view, long nowMs, FederationOutput output) {
         see(view);
-        deliver(inbound.decided(token, outcome, view), nowMs, output);
+        deliver(inbound.decided(token, outcome, view, output), nowMs, output);
     }
 
     /** The read or proposal of {@code token} failed, or its outcome is unknown. */

@@ -18,6 +18,7 @@ import dev.steppe.region.RegionMessage.ViewResponse;
 import dev.steppe.region.spi.RegionView;
 import dev.steppe.state.StateView;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,11 @@ final class InboundRequests {
     /** A response and its receiver. */
     record Reply(String region, int memberId, Response response) {}
 
-    private record Open(String region, int memberId, Request request) {
+    private record Open(
+            String region,
+            int memberId,
+            Request request,
+            @Nullable RolloutRecord record) {
         boolean isSame(String otherRegion, RequestId id) {
             return region.equals(otherRegion) && request.id().equals(id);
         }
@@ -59,7 +64,7 @@ final class InboundRequests {
 
     /** Accepts a request; returns a response only if it is refused at once. */
     @Nullable
-    Reply accept(String region, int memberId, Request request, FederationOutput output) {
+    Reply accept(String region, int memberId, Request request, StateView view, FederationOutput output) {
         if (open.size() >= OPEN_MAX_COUNT
                 || open.values().stream().anyMatch(inbound -> inbound.isSame(region, request.id()))) {
             return null;
@@ -71,7 +76,11 @@ final class InboundRequests {
                         region, memberId, new CommandResponse(commandRequest.id(), VerbOutcome.REFUSED, null, refusal));
             }
         }
-        open.put(++lastToken, new Open(region, memberId, request));
+        RolloutRecord record = request instanceof CommandRequest change ? RolloutRecord.of(region, change, view) : null;
+        if (record != null) {
+            output.addRecord(record);
+        }
+        open.put(++lastToken, new Open(region, memberId, request, record));
         output.addEffect(
                 request instanceof CommandRequest commandRequest
                         ? new Effect.Propose(lastToken, withGrant(commandRequest, region))
@@ -109,12 +118,14 @@ final class InboundRequests {
 
     /** The command of a request was applied, with {@code outcome}; {@code view} contains its entry. */
     @Nullable
-    Reply decided(long token, CommandOutcome outcome, StateView view) {
+    Reply decided(long token, CommandOutcome outcome, StateView view, FederationOutput output) {
         Open request = open.remove(token);
         if (request == null || !(request.request instanceof CommandRequest commandRequest)) {
             return null;
         }
-        return new Reply(request.region, request.memberId, response(commandRequest, outcome, view));
+        CommandResponse response = response(commandRequest, outcome, view);
+        output.addRecord(Objects.requireNonNull(request.record).with(response.outcome()));
+        return new Reply(request.region, request.memberId, response);
     }
 
     /** The read or proposal failed or is unknown: the sender repeats its request, or times out. */

@@ -31,6 +31,7 @@ import dev.steppe.raft.api.RaftServer;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.raft.node.MemberBuild;
 import dev.steppe.rebalance.Rebalancer;
+import dev.steppe.region.RolloutRecord;
 import dev.steppe.replication.Authority;
 import dev.steppe.runtime.AgentHost;
 import dev.steppe.runtime.CallbackFault;
@@ -490,6 +491,11 @@ public final class RegionServer implements AutoCloseable {
      */
     public int registrationRoundTrips(String rolloutId, String region) {
         return parts.federation().registrationPairs(rolloutId, region);
+    }
+
+    /** Passes on what rollouts change while this server leads. {@code listener} must neither wait nor throw. */
+    public void auditRollouts(Consumer<RolloutRecord> listener) {
+        parts.federation().audit(listener);
     }
 
     /** Why no rollout watcher runs here; null if one does. */

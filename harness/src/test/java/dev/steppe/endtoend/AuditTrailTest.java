@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.model.acl.Secrets;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -124,6 +125,43 @@ final class AuditTrailTest {
         assertTrue(text.contains("\"result\":{\"AccessorID\":\"" + accessor), text);
         assertTrue(text.contains("{\"status\":\"valid\",\"accessor\":\"" + accessor), text);
         List.of(ROOT, secret, PASSWORD).forEach(hidden -> assertFalse(text.contains(hidden), text));
+    }
+
+    @Test
+    void recordsWhatWasGrantedOrChanged() throws Exception {
+        String rules = "node { policy = \"read\" }";
+        try (LocalAgents agents = new LocalAgents(directory)) {
+            start(agents, "enforced");
+            String policy = "{'Name': 'p', 'JobACL': {'Namespace': 'default', 'JobID': 'web'}, 'Rules': '%s'}";
+            send(200, ROOT, "PUT", "/v1/acl/policy/p", policy.formatted(rules.replace("\"", "\\'")));
+            send(200, ROOT, "PUT", "/v1/acl/role", "{'Name': 'r', 'Policies': [{'Name': 'p'}]}");
+            send(200, ROOT, "PUT", "/v1/acl/token", "{'type': 'management', 'Global': true, 'ExpirationTTL': '1h'}");
+            send(200, ROOT, "PUT", "/v1/acl/token", "{'Type': 'client', 'Policies': ['p'], 'Roles': [{'Name': 'r'}]}");
+            send(400, ROOT, "PUT", "/v1/acl/token", "{'Type': 'client', 'TYPE': 'management'}");
+            send(200, ROOT, "PUT", "/v1/jobs", JOB);
+            send(200, ROOT, "PUT", "/v1/job/web/stable", "{'JobVersion': 0, 'Stable': true}");
+            send(200, ROOT, "PUT", "/v1/var/db", "{'Items': {'Type': 'hunter2'}}");
+        }
+        List<JsonNode> changes = lines().stream()
+                .filter(line -> line.has("outcome") && line.has("change"))
+                .toList();
+        assertEquals(
+                List.of(
+                        "{'JobACL':{'Namespace':'default','JobID':'web'},'Rules':'node { policy = \\'read\\' }',"
+                                + "'RulesSHA256':'" + Secrets.hash(rules) + "'}",
+                        "{'Policies':[{'Name':'p'}]}",
+                        "{'Type':'management','Global':true,'ExpirationTTL':'1h'}",
+                        "{'Type':'client','Policies':['p'],'Roles':[{'Name':'r'}]}",
+                        "{'Type':'client'}",
+                        "{'Job':{'TaskGroups':[{'Name':'app','Tasks':[{'Name':'main','Driver':'exec'}]}]}}",
+                        "{'JobVersion':0,'Stable':true}",
+                        "{'Items':['Type']}"),
+                changes.stream()
+                        .map(line -> line.path("change").toString().replace('"', '\''))
+                        .toList());
+        assertTrue(
+                changes.get(2).at("/result/ExpirationTime").isTextual(),
+                changes.get(2).toString());
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -356,6 +357,56 @@ final class AuthoritativeRegionTest {
         }
         send(200, west, local.secret(), "GET", "/v1/acl/tokens", "");
         send(404, east, global.secret(), "GET", local.path(), "");
+    }
+
+    @Test
+    void eachRegionRecordsWhatARolloutChangesAndWhoCausedIt() throws Exception {
+        start("east", AUTHORITY, ACLS + "\naudit { enabled = true }");
+        start("west", AUTHORITY, ACLS + "\naudit { enabled = true }");
+        bootstrap(east);
+        String ci = token(east, ROOT, "/v1/acl/token", "{'Name':'ci','Type':'management','Global':true}")
+                .secret();
+        awaitStatus(200, west, ci, "/v1/jobs");
+        String job = JOB.replace(
+                "'Namespace': 'shop', 'NodePool': 'gpu'",
+                "'Multiregion': {'Regions': [{'Name': 'east'}, {'Name': 'west'}]}");
+        Eventually.passes(() -> send(200, east, ci, "PUT", "/v1/jobs", job));
+        awaitStatus(200, west, ROOT, "/v1/job/shop");
+        send(200, east, ROOT, "PUT", "/v1/rollout/shop/hold", "");
+        send(200, east, ROOT, "DELETE", "/v1/job/shop?global=true&purge=true", "");
+
+        Eventually.equal(
+                List.of(
+                        "rollout stage by ci, request",
+                        "rollout run by ci, rollout",
+                        "rollout hold by Bootstrap Token, request",
+                        "rollout purge by Bootstrap Token, request"),
+                () -> changesOfRegions("west").stream()
+                        .map(line -> "%s by %s, %s"
+                                .formatted(
+                                        line.path("route").asText(),
+                                        line.at("/token/name").asText(),
+                                        line.path("cause").asText()))
+                        .toList());
+        Eventually.equal(
+                List.of("PUT /v1/jobs", "PUT /v1/rollout/{job}/hold", "DELETE /v1/job/{job}"),
+                () -> changesOfRegions("east").stream()
+                        .filter(line -> !line.has("from"))
+                        .map(line -> line.path("route").asText())
+                        .toList());
+    }
+
+    /** The accepted changes in the audit log of {@code region} that name both regions. */
+    private List<JsonNode> changesOfRegions(String region) throws IOException {
+        List<JsonNode> changes = new ArrayList<>();
+        for (String text : Files.readAllLines(directory.resolve(region + "/audit/audit.log"))) {
+            JsonNode line = new ObjectMapper().readTree(text);
+            if (line.path("outcome").asText().equals("accepted")
+                    && line.path("regions").toString().equals("[\"east\",\"west\"]")) {
+                changes.add(line);
+            }
+        }
+        return changes;
     }
 
     private Token reset(ApiClient api, String region) throws Exception {

@@ -23,6 +23,13 @@ import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.acl.Secrets;
 import dev.steppe.model.acl.WorkloadIdentity;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Multiregion;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.state.StateView;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -93,7 +100,18 @@ public final class AuditTrail {
         // Each part of a bulk request gets lines of its own.
         Content named = route.endpoint() instanceof Route.Bulk ? Content.NONE : request.body();
         Map<String, String> names = ObjectNames.of(match.parameters(), request.query(), named);
+        ChangeDetails details = new ChangeDetails(named, value -> shown(own, request.secret(), value));
+        if (details.repeated() != null) {
+            names.putIfAbsent(ObjectNames.REPEATED, details.repeated());
+        }
         ObjectNode received = describe(own, request, exchange, route, names);
+        if (!details.fields().isEmpty()) {
+            received.set("change", details.fields());
+        }
+        List<String> regions = regionsOf(own, route, names, details.fields());
+        if (!regions.isEmpty()) {
+            regions.forEach(received.putArray("regions")::add);
+        }
         boolean hasBothLines = isIdentified(received) || log.hasBudgetFor(received);
         Exchange audited = new AuditedExchange(exchange, (body, status) -> {
             ObjectNode completed = completed(own, request.secret(), received, body, status);
@@ -112,6 +130,28 @@ public final class AuditTrail {
         } else {
             next.accept(audited);
         }
+    }
+
+    /** The regions of a job of several regions: those that the request lists, else those that it has here. */
+    private static List<String> regionsOf(Region own, Route route, Map<String, String> names, ObjectNode change) {
+        if (change.has("Job")) {
+            return change.at("/Job/Multiregion/Regions").findValuesAsText("Name");
+        }
+        if (!own.access().isServer()
+                || !names.getOrDefault("region", own.name()).equals(own.name())) {
+            return List.of();
+        }
+        StateView view = own.access().view();
+        if (route.path().startsWith("/v1/deployment/")) {
+            Deployment deployment = view.deployment(own.ids().deployment(names.getOrDefault("id", "")));
+            RolloutMembership rollout = deployment == null ? null : deployment.membership();
+            return rollout == null ? List.of() : rollout.regions();
+        }
+        String id = names.getOrDefault("job", "");
+        String namespace = names.getOrDefault("namespace", names.getOrDefault("Namespace", ""));
+        JobVersion job = id.isEmpty() ? null : view.job(new JobKey(namespace.isEmpty() ? "default" : namespace, id));
+        Multiregion multiregion = job == null ? null : job.spec().multiregion();
+        return multiregion == null ? List.of() : multiregion.regionNames();
     }
 
     /** Otherwise the line could name one object, and the route change another. */
@@ -213,6 +253,9 @@ public final class AuditTrail {
         if (status == OK && body.bytes().length <= RESPONSE_MAX_BYTES) {
             ObjectNode result = line.putObject("result");
             ObjectNames.of(body).forEach((name, value) -> result.put(name, shown(own, secret, value)));
+            if (received.path("route").asText().startsWith("PUT /v1/acl/")) { // The server decides some of the grant.
+                result.setAll(new ChangeDetails(body, value -> shown(own, secret, value)).fields());
+            }
         }
         return line;
     }

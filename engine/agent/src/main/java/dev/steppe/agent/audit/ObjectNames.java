@@ -38,6 +38,8 @@ final class ObjectNames {
             "id",
             "address",
             "purge",
+            "force",
+            "full",
             "global");
 
     /** The fields that name an object. */

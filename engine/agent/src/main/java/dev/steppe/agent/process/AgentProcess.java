@@ -55,6 +55,9 @@ public final class AgentProcess implements AutoCloseable {
         ServerRole ownServer =
                 started.server() == null ? null : ServerRole.open(started, started.server(), shared, world.with(acls));
         server = ownServer;
+        if (ownServer != null && audit != null) {
+            ownServer.audit(audit);
+        }
         AgentConfig.Client clientConfig = started.client();
         ClientRole ownClient = clientConfig == null ? null : ClientRole.open(started, clientConfig, shared, world);
         client = ownClient;
@@ -138,14 +141,14 @@ public final class AgentProcess implements AutoCloseable {
         if (api != null) {
             api.close();
         }
-        if (audit != null) {
-            audit.close();
-        }
         if (client != null) {
             client.close();
         }
         if (server != null) {
             server.close();
+        }
+        if (audit != null) {
+            audit.close();
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.steppe.agent.process;
 
+import dev.steppe.agent.audit.AuditLog;
+import dev.steppe.agent.audit.RolloutTrail;
 import dev.steppe.agent.config.AgentConfig;
 import dev.steppe.agent.config.HostAddress;
 import dev.steppe.agent.config.ServerDefaults;
@@ -84,6 +86,11 @@ final class ServerRole implements AutoCloseable {
             AgentConfig config, AgentConfig.Server own, AgentCertificates certificates, ServerWorld world)
             throws OperatingFault {
         return new ServerRole(config, own, certificates, world);
+    }
+
+    /** Records what rollouts change in the region. */
+    void audit(AuditLog log) {
+        server.auditRollouts(new RolloutTrail(log));
     }
 
     private static ServerConfig serverOf(
