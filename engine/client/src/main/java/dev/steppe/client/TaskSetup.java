@@ -193,7 +193,7 @@ final class TaskSetup {
     TemplateFiles.Outcome writeTemplates(TemplateInputs inputs, List<WrittenTemplate> before)
             throws IOException, DriverFault {
         if (lacksSecrets()) {
-            return new TemplateFiles.Outcome(before, false, "", null);
+            return new TemplateFiles.Outcome(before, false, "", null, List.of());
         }
         if (!driver.hasOwnFiles() && before.stream().anyMatch(file -> file.missing() == null)) {
             // Earlier releases kept the task's directory for the client; new files would then be the client's too.

@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.provider.ByteText;
 import dev.steppe.client.template.Template;
 import dev.steppe.client.template.TemplateFault;
 import dev.steppe.client.template.TemplateUses;
@@ -31,6 +32,11 @@ final class TaskTemplate {
         } catch (TemplateFault e) {
             throw refused(file, e);
         }
+    }
+
+    /** The same with {@code error_on_missing_key}. */
+    TaskTemplate refusingMissingKeys() {
+        return new TaskTemplate(file, template.refusingMissingKeys());
     }
 
     private static DriverFault refused(String file, TemplateFault fault) {
@@ -71,9 +77,13 @@ final class TaskTemplate {
                         "the template of " + file + " is to set variables, but has a line without \"=\"");
             }
             String name = line.substring(0, equals).strip();
+            String value = value(line.substring(equals + 1));
+            if (!ByteText.isUnicode(name + value) || (name + value).indexOf(0) >= 0) {
+                throw DriverFault.lasting("the template of " + file + " is to set variables, but one has a zero byte"
+                        + " or is not UTF-8; pass it in base64, or in a file without env");
+            }
             variables.put(
-                    name.startsWith(EXPORT) ? name.substring(EXPORT.length()).strip() : name,
-                    value(line.substring(equals + 1)));
+                    name.startsWith(EXPORT) ? name.substring(EXPORT.length()).strip() : name, value);
         }
         return variables;
     }

@@ -1,15 +1,16 @@
 package dev.steppe.client;
 
+import static dev.steppe.client.template.Template.NO_VALUE;
+
 import dev.steppe.client.AllocationProgress.WrittenTemplate;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.files.EscapingPathException;
 import dev.steppe.client.files.Owner;
 import dev.steppe.client.files.TaskFiles;
+import dev.steppe.client.provider.ByteText;
 import dev.steppe.jobspec.GroupSettings.Template;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -26,6 +27,9 @@ final class TemplateFiles {
     /** Of the longest text that a template writes. */
     private static final int TEXT_MAX_BYTES = 3 << 20;
 
+    /** Renderings that fetch their variables together. After that many, each variable is awaited where it is read. */
+    private static final int ROUNDS_MAX = 8;
+
     private final TaskFiles files;
     private final boolean isInPlace;
     private final TaskEnvironment onMachine;
@@ -38,12 +42,18 @@ final class TemplateFiles {
      * @param isComplete whether every template was rendered to its end
      * @param lack the first data that a template lacks; empty if there are none, or a response is on its way
      * @param fault the first one of another kind
+     * @param warnings about the files that have a new text
      */
     record Outcome(
             List<WrittenTemplate> files,
             boolean isComplete,
             String lack,
-            @Nullable Exception fault) {}
+            @Nullable Exception fault,
+            List<String> warnings) {}
+
+    /** What a template has read, and its text or its fault. */
+    private record Rendered(
+            TemplateReading reading, String text, @Nullable Exception fault) {}
 
     /**
      * The templates of one task.
@@ -70,33 +80,76 @@ final class TemplateFiles {
         boolean isComplete = true;
         String lack = "";
         Exception fault = null;
+        List<String> warnings = new ArrayList<>();
         for (Template template : templates) {
             WrittenTemplate now = written.size() < before.size() ? before.get(written.size()) : WrittenTemplate.NONE;
-            TemplateReading reading = new TemplateReading(inTask, inputs);
-            try {
-                now = now.missing() == null && template.isOnce() ? now : write(template, now, reading);
-            } catch (IOException | DriverFault e) {
-                isComplete = false;
-                now = now.alsoWatching(reading.readsVariables(), reading.readsProviders());
-                now = reading.isRefused() ? now.lost() : now; // No start may use what the task once could read.
-                boolean isTransient = e instanceof DriverFault unread && !unread.isLasting();
-                if (isTransient && reading.lack() != null) {
-                    lack = lack.isEmpty() ? reading.lack() : lack;
-                } else if (fault == null && !reading.lacksSupply()) {
-                    fault = e instanceof EscapingPathException
-                            ? DriverFault.lasting(String.valueOf(e.getMessage()))
-                            : e;
+            boolean keepsFile = false;
+            if (now.missing() != null || !template.isOnce()) {
+                Rendered rendered = render(template, inputs);
+                TemplateReading reading = rendered.reading();
+                Exception failure = rendered.fault();
+                try {
+                    now = failure == null ? write(template, now, rendered, warnings) : now;
+                } catch (IOException | DriverFault e) {
+                    failure = e;
+                }
+                if (failure != null) {
+                    isComplete = false;
+                    now = now.alsoWatching(reading.readsVariables(), reading.readsProviders());
+                    if (reading.isRefused()) {
+                        now = now.lost(); // No start may use what the task once could read.
+                        keepsFile = !now.textHash().isEmpty() && !template.isEnvironment();
+                    }
+                    if (reading.lack() != null) {
+                        lack = lack.isEmpty() ? reading.lack() : lack;
+                    } else if (fault == null && !reading.lacksSupply()) {
+                        fault = failure instanceof EscapingPathException
+                                ? DriverFault.lasting(String.valueOf(failure.getMessage()))
+                                : failure;
+                    }
                 }
             }
             inTask.add(now.variables());
             written.add(now);
-            boolean keepsFile = reading.isRefused() && !now.textHash().isEmpty() && !template.isEnvironment();
             if (now.missing() != null && !keepsFile) { // Later templates may need its file or its variables.
+                query(templates, written.size() - 1, before, inputs);
                 written.addAll(before.subList(Math.min(written.size(), before.size()), before.size()));
                 break;
             }
         }
-        return new Outcome(written, isComplete, lack, fault);
+        return new Outcome(written, isComplete, lack, fault, warnings);
+    }
+
+    /** Makes the queries of the templates after a missing one, as far as they cannot depend on unwritten files. */
+    private void query(List<Template> templates, int missing, List<WrittenTemplate> before, TemplateInputs inputs) {
+        boolean isEnvironmentKnown = !templates.get(missing).isEnvironment();
+        for (int i = missing + 1; i < templates.size() && isEnvironmentKnown; i++) {
+            Template template = templates.get(i);
+            boolean isDone =
+                    template.isOnce() && i < before.size() && before.get(i).missing() == null;
+            if (!isDone && template.sourcePath().isEmpty()) {
+                Rendered unused = render(template, inputs);
+            }
+            isEnvironmentKnown = !template.isEnvironment();
+        }
+    }
+
+    /** Renders again as long as the template reaches further variables, which are fetched together. */
+    private Rendered render(Template template, TemplateInputs inputs) {
+        for (int round = 1; ; round++) {
+            TemplateReading reading = new TemplateReading(inTask, inputs, round > ROUNDS_MAX);
+            try {
+                String source = template.sourcePath().isEmpty()
+                        ? template.text()
+                        : text(onMachine.replaced(template.sourcePath()), SOURCE_MAX_BYTES);
+                return new Rendered(reading, parsed(template, source).render(reading), null);
+            } catch (IOException | DriverFault fault) {
+                if (reading.unfetched().isEmpty()) {
+                    return new Rendered(reading, "", fault);
+                }
+                inputs.variables().fetch(reading.unfetched());
+            }
+        }
     }
 
     /**
@@ -132,10 +185,7 @@ final class TemplateFiles {
             if (bytes.length > maxBytes) {
                 throw new IOException(path + " has more than " + maxBytes + " bytes: split the template");
             }
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
+            return ByteText.of(bytes);
         }
     }
 
@@ -146,7 +196,7 @@ final class TemplateFiles {
 
     private void store(String name, int mode, Owner owner, String text) throws IOException {
         Path path = files.resolve(onMachine.replaced(name));
-        byte[] content = text.getBytes(StandardCharsets.UTF_8);
+        byte[] content = ByteText.bytes(text);
         if (isInPlace) {
             files.overwrite(path, mode, owner, content);
         } else {
@@ -154,12 +204,10 @@ final class TemplateFiles {
         }
     }
 
-    private WrittenTemplate write(Template template, WrittenTemplate before, TemplateReading reading)
+    private WrittenTemplate write(Template template, WrittenTemplate before, Rendered rendered, List<String> warnings)
             throws IOException, DriverFault {
-        String source = template.sourcePath().isEmpty()
-                ? template.text()
-                : text(onMachine.replaced(template.sourcePath()), SOURCE_MAX_BYTES);
-        String text = parsed(template, source).render(reading);
+        TemplateReading reading = rendered.reading();
+        String text = rendered.text();
         if (reading.lacksSupply()) {
             throw DriverFault.passing("the task's environment is incomplete");
         }
@@ -173,6 +221,10 @@ final class TemplateFiles {
         String textHash = hash(text);
         if (!isThere || before.readHash().isEmpty() || !before.textHash().equals(textHash)) {
             store(template.destination(), mode(template), new Owner(template.uid(), template.gid()), text);
+            if (reading.hasSecrets() && text.contains(NO_VALUE)) {
+                warnings.add(template.destination() + " contains " + NO_VALUE + ", since its template reads a key that"
+                        + " is absent or null; correct the key, and set error_on_missing_key");
+            }
         }
         return new WrittenTemplate(
                 readHash,
@@ -185,7 +237,7 @@ final class TemplateFiles {
 
     private static String hash(String text) {
         try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(ByteText.bytes(text));
             return HexFormat.of().formatHex(hash);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e); // Every Java has it.
@@ -194,7 +246,9 @@ final class TemplateFiles {
 
     /** Reads a template, whose text may come from a file. */
     static TaskTemplate parsed(Template template, String text) throws DriverFault {
-        return TaskTemplate.parse(template.destination(), text, template.leftDelimiter(), template.rightDelimiter());
+        TaskTemplate parsed =
+                TaskTemplate.parse(template.destination(), text, template.leftDelimiter(), template.rightDelimiter());
+        return template.refusesMissingKeys() ? parsed.refusingMissingKeys() : parsed;
     }
 
     private static int mode(Template template) throws DriverFault {

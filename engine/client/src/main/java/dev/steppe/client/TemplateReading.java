@@ -11,7 +11,9 @@ import dev.steppe.client.provider.Providers;
 import dev.steppe.client.template.Template;
 import dev.steppe.client.template.TemplateFault;
 import dev.steppe.jobspec.Jackson;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,14 +27,21 @@ final class TemplateReading implements Template.Variables {
     private final TaskEnvironment environment;
     private final TemplateInputs inputs;
     private final StringBuilder values = new StringBuilder();
+    private final boolean waitsForVariables;
+    private final Set<String> unfetched = new LinkedHashSet<>();
     private boolean readsVariables;
     private boolean readsProviders;
     private boolean hasSecrets;
     private boolean isRefused;
     private boolean lacksSupply;
+    /** What is lacking if the latest query has nothing for the template. */
+    private String latest = "";
+
     private @Nullable String lack;
 
-    TemplateReading(TaskEnvironment environment, TemplateInputs inputs) {
+    /** @param waitsForVariables false collects the variables that are yet to be fetched, and lacks them */
+    TemplateReading(TaskEnvironment environment, TemplateInputs inputs, boolean waitsForVariables) {
+        this.waitsForVariables = waitsForVariables;
         this.environment = environment;
         this.inputs = inputs;
     }
@@ -53,16 +62,21 @@ final class TemplateReading implements Template.Variables {
 
     @Override
     public @Nullable Map<String, String> items(String path) throws TemplateFault {
-        lack = null;
         readsVariables = true;
         try {
-            lack = inputs.variables().refusal(path);
-            if (lack != null) {
+            if (!waitsForVariables && !inputs.variables().isFetched(path)) {
+                unfetched.add(path);
+                latest = "";
+                throw TemplateFault.lacking("needs the variable " + path + ", which is on its way");
+            }
+            String refusal = inputs.variables().refusal(path);
+            if (refusal != null) {
+                lack = isRefused ? lack : refusal; // It precedes other lacks, since waiting does not end it.
                 isRefused = true;
-                throw DriverFault.passing("the task lacks " + lack);
+                throw TemplateFault.lacking("lacks " + refusal);
             }
             Map<String, String> found = inputs.variables().of(path);
-            lack = found == null ? "the variable " + path : null;
+            latest = "the variable " + path;
             hasSecrets |= found != null;
             values.append(path).append(found).append('\0');
             return found;
@@ -73,17 +87,16 @@ final class TemplateReading implements Template.Variables {
 
     @Override
     public @Nullable Object data(String provider, DataQuery data) throws TemplateFault {
-        lack = null;
         readsProviders = true;
         Query query = new Query(provider, data);
         try {
             DataResult result = inputs.resultOf(query);
             Object value = result instanceof DataResult.Present present ? present.value() : null;
             if (result == null || result instanceof DataResult.Failed) {
-                lack = result instanceof DataResult.Failed failed ? query + " (" + failed.message() + ")" : "";
-                throw DriverFault.passing("the result of " + query + " is not known");
+                latest = result instanceof DataResult.Failed failed ? query + " (" + failed.message() + ")" : "";
+                throw TemplateFault.lacking("needs " + query + ", whose result is not known");
             }
-            lack = query.toString(); // Even with a result, the function may find nothing in it.
+            latest = query.toString(); // Even with a result, the function may find nothing in it.
             hasSecrets |= provider.equals(Providers.VAULT);
             values.append(data).append(ORDERED.writeValueAsString(value)).append('\0');
             return value;
@@ -92,6 +105,16 @@ final class TemplateReading implements Template.Variables {
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(provider + " has returned a value that templates do not know", e);
         }
+    }
+
+    @Override
+    public void onFirstLack() {
+        lack = isRefused ? lack : latest;
+    }
+
+    /** The variables that the template has reached without waiting for them. */
+    Set<String> unfetched() {
+        return unfetched;
     }
 
     @Override
@@ -107,7 +130,7 @@ final class TemplateReading implements Template.Variables {
         return readsVariables;
     }
 
-    /** Whether it has stopped at a variable that the task may not read. */
+    /** Whether it has reached a variable that the task may not read. */
     boolean isRefused() {
         return isRefused;
     }

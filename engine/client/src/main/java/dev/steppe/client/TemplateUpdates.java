@@ -285,6 +285,7 @@ final class TemplateUpdates implements TemplateQueries.Listener {
         queries.follow(inputs.read(), outcome.isComplete());
         isUntold |= !outcome.files().equals(written);
         written = outcome.files();
+        outcome.warnings().forEach(warning -> task.record("Template", warning));
         if (outcome.fault() != null) {
             failed(outcome.fault());
         } else if (outcome.isComplete()) {

@@ -8,7 +8,10 @@ import dev.steppe.jobspec.GroupSettingsReader;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.TaskGroup;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +19,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +32,9 @@ public final class TemplateVariables {
     /** Most paths outside of its job's that an allocation reads. */
     public static final int PATHS_MAX = 1_000;
 
+    /** Most requests that {@link #fetch} has on their way. */
+    static final int IN_FLIGHT_MAX = 16;
+
     private static final String[] FUNCTIONS = {"nomadVar", "nomadVarExists"};
 
     private final ClientListener servers;
@@ -35,7 +42,8 @@ public final class TemplateVariables {
     private final List<String> ownPaths;
     private final String task;
     /** By the requested path; empty if the task may not read it. */
-    private final Map<String, Optional<Map<String, Map<String, String>>>> responses = new TreeMap<>();
+    private final Map<String, CompletableFuture<Optional<Map<String, Map<String, String>>>>> responses =
+            new TreeMap<>();
 
     /** @param own the variables of the job, the group and its tasks; null if they are yet to be read */
     TemplateVariables(
@@ -50,7 +58,7 @@ public final class TemplateVariables {
         String ofGroup = ofJob + "/" + allocation.group().name();
         ownPaths = List.of("nomad/jobs", ofJob, ofGroup, ofGroup + "/" + task);
         if (own != null) {
-            ownPaths.forEach(path -> responses.put(path, Optional.of(own)));
+            ownPaths.forEach(path -> responses.put(path, CompletableFuture.completedFuture(Optional.of(own))));
         }
     }
 
@@ -143,12 +151,47 @@ public final class TemplateVariables {
     }
 
     private Optional<Map<String, Map<String, String>>> response(String path) throws DriverFault {
-        Optional<Map<String, Map<String, String>>> response = responses.get(path);
-        if (response == null) {
-            response = await(servers.variables(allocation.id(), task, path, ownPaths.contains(path)));
-            responses.put(path, response);
+        try {
+            return await(request(path));
+        } catch (DriverFault fault) {
+            responses
+                    .values()
+                    .removeIf(CompletableFuture::isCompletedExceptionally); // The next rendering repeats them.
+            throw fault;
         }
-        return response;
+    }
+
+    private CompletableFuture<Optional<Map<String, Map<String, String>>>> request(String path) {
+        return responses.computeIfAbsent(
+                path,
+                absent -> servers.variables(allocation.id(), task, path, ownPaths.contains(path))
+                        .toCompletableFuture());
+    }
+
+    /** Whether {@link #refusal} and {@link #of} would not wait. */
+    boolean isFetched(String written) throws DriverFault {
+        return responses.containsKey(path(allocation.job(), written));
+    }
+
+    /** Requests variables side by side, and waits. Stops at a failure, which the reading of that variable reports. */
+    void fetch(Collection<String> names) {
+        Deque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
+        for (String written : names) {
+            if (inFlight.size() == IN_FLIGHT_MAX && !succeeds(inFlight.remove())) {
+                break;
+            }
+            inFlight.add(request(VariableName.parse(written).path()));
+        }
+        inFlight.forEach(TemplateVariables::succeeds);
+    }
+
+    private static boolean succeeds(CompletableFuture<?> request) {
+        try {
+            await(request);
+            return true;
+        } catch (DriverFault reportedLater) {
+            return false;
+        }
     }
 
     private static <T> T await(CompletionStage<T> response) throws DriverFault {

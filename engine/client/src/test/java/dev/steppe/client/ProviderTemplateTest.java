@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.client.provider.ByteText;
 import dev.steppe.client.provider.DataQuery;
 import dev.steppe.client.provider.DataResult;
 import dev.steppe.client.provider.Provider;
@@ -20,9 +21,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -167,6 +170,62 @@ final class ProviderTemplateTest {
         consul.set("name", "b");
         awaitText(id, 1, "2true");
         Eventually.equal(List.of("b", "name"), consul::watched);
+    }
+
+    @Test
+    void allTemplatesMakeTheirQueriesBeforeAnyIsAnswered() {
+        run(PRINTS_W, "", "{{ key `a` }}{{ service `b` }}{{ secret `c` }}", "{{ key `d` }}");
+        Eventually.equal(List.of("a", "b", "d"), consul::watched);
+        Eventually.equal(List.of("c"), vault::watched);
+    }
+
+    @Test
+    void variablesAreRequestedSideBySideAndOnce() {
+        Map<String, Map<String, String>> variables = new HashMap<>();
+        for (int i = 0; i < 40; i++) {
+            variables.put("v" + i, Map.of("next", "v" + (i + 1)));
+        }
+        fixture.reports.variables(variables);
+        awaitText(
+                run(PRINTS_W, "", "{{ range loop 40 }}{{ len (nomadVar (print `v` .)) }}{{ end }}"), 1, "1".repeat(40));
+        assertEquals(
+                IntStream.rangeClosed(1, 40)
+                        .mapToObj(count -> Math.min(count, TemplateVariables.IN_FLIGHT_MAX))
+                        .toList(),
+                fixture.reports.inFlightCounts());
+
+        String chain = "{{ $p := `v0` }}{{ range loop 40 }}{{ $p = (nomadVar $p).next }}{{ end }}{{ $p }}";
+        awaitText(run(PRINTS_W, "", chain), 1, "v40");
+        assertEquals(80, fixture.reports.inFlightCounts().size());
+    }
+
+    @Test
+    void aFileGetsAnyBytesAndTheEnvironmentRefusesThem() throws Exception {
+        consul.set("k", ByteText.of(new byte[] {-128}));
+        AllocationId id = run(PRINTS_W, "", "{{ key `k` }}{{ base64Decode `/u0A` }}");
+        fixture.await(id, ClientStatus.RUNNING);
+        assertEquals("80feed00", HexFormat.of().formatHex(Files.readAllBytes(file(id, 1))));
+        consul.set("k", ByteText.of(new byte[] {-127}));
+        Eventually.equal("81feed00", () -> HexFormat.of().formatHex(Files.readAllBytes(file(id, 1))));
+
+        AllocationId refused = run(PRINTS_W, "W={{ key `k` }}");
+        awaitEvent(refused, "is not UTF-8; pass it in base64");
+        fixture.await(refused, ClientStatus.FAILED);
+    }
+
+    @Test
+    void anAbsentKeyOfASecretIsReportedOrKeepsTheTaskFromStarting() throws Exception {
+        vault.set("db", Map.of("Data", Map.of("pass", "hunter2")));
+        String text = "W={{ (secret `db`).Data.password }}";
+        awaitEvent(run(PRINTS_W, text), "local/0 contains <no value>");
+
+        String strict =
+                ", 'Templates': [{'DestPath': 'local/0', 'ErrMissingKey': true, 'EmbeddedTmpl': '" + text + "'}]";
+        AllocationId id = fixture.run(
+                ClientFixture.job("service", ClientFixture.script("main", PRINTS_W, strict)), "web", Held.NONE);
+        awaitEvent(id, "reads the key \"password\", which does not exist");
+        fixture.await(id, ClientStatus.FAILED);
+        assertFalse(Files.exists(file(id, 0)));
     }
 
     @Test

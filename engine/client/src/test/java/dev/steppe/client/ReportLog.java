@@ -2,17 +2,23 @@ package dev.steppe.client;
 
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.waiting.Eventually;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /** Keeps the latest report of each allocation, and lets a test wait for the one that it expects. */
 final class ReportLog implements ClientListener {
 
     private final Map<AllocationId, AllocationUpdate> latest = new HashMap<>();
+
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final List<Integer> inFlightCounts = new ArrayList<>();
 
     private Map<String, Map<String, String>> variables = Map.of();
 
@@ -24,6 +30,28 @@ final class ReportLog implements ClientListener {
     @Override
     public synchronized CompletionStage<Map<String, Map<String, String>>> variables(AllocationId id) {
         return CompletableFuture.completedFuture(variables);
+    }
+
+    /** The response arrives only when the client waits for it. */
+    @Override
+    public synchronized CompletionStage<Optional<Map<String, Map<String, String>>>> variables(
+            AllocationId id, String task, String path, boolean isOwn) {
+        inFlightCounts.add(inFlight.incrementAndGet());
+        Optional<Map<String, Map<String, String>>> response = Optional.of(variables);
+        return new CompletableFuture<>() {
+            @Override
+            public Optional<Map<String, Map<String, String>>> get() {
+                if (complete(response)) {
+                    inFlight.decrementAndGet();
+                }
+                return response;
+            }
+        };
+    }
+
+    /** For each request of a path, how many were on their way with it. */
+    synchronized List<Integer> inFlightCounts() {
+        return List.copyOf(inFlightCounts);
     }
 
     @Override

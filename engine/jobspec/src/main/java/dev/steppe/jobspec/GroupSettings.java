@@ -145,6 +145,7 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
      * @param gid likewise
      * @param isEnvironment whether its lines also become environment variables
      * @param isOnce whether it is not written again when variables change
+     * @param refusesMissingKeys whether reading an absent key of a map is a fault
      * @param change what follows when it is
      * @param settling how long changes of variables may settle before that
      */
@@ -159,6 +160,7 @@ public record GroupSettings(long shutdownDelayMs, List<Service> services, Sorted
             String rightDelimiter,
             boolean isEnvironment,
             boolean isOnce,
+            boolean refusesMissingKeys,
             Change change,
             Settling settling) {}
 

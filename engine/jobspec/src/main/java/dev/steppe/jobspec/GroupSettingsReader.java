@@ -277,6 +277,7 @@ public final class GroupSettingsReader {
                 template.text("RightDelim", "}}"),
                 template.flag("Envvars", false),
                 template.flag("Once", false),
+                template.flag("ErrMissingKey", false),
                 change(template),
                 settling(template.part("Wait")));
     }

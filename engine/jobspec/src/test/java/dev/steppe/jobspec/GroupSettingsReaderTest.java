@@ -92,7 +92,19 @@ final class GroupSettingsReaderTest {
         var change = new GroupSettings.Change("restart", "", List.of(""), 5_000, false, 5_000);
         assertEquals(
                 new GroupSettings.Template(
-                        "", "", "x", "0644", -1, -1, "{{", "}}", false, false, change, GroupSettings.Settling.NONE),
+                        "",
+                        "",
+                        "x",
+                        "0644",
+                        -1,
+                        -1,
+                        "{{",
+                        "}}",
+                        false,
+                        false,
+                        false,
+                        change,
+                        GroupSettings.Settling.NONE),
                 own.templates().get(0));
         assertEquals(
                 "any local/",

@@ -5,7 +5,8 @@ public sealed interface DataResult {
     /**
      * The data exist.
      *
-     * @param value as a template sees it: immutable maps, lists, strings, longs, doubles and booleans
+     * @param value as a template sees it: maps, {@link TypedMap}s, {@link RecordValue}s, lists, {@link ByteText}s,
+     *     longs, {@link JsonNumber}s and booleans; never changed
      */
     record Present(Object value) implements DataResult {}
 

@@ -14,12 +14,9 @@ import dev.steppe.gateway.ServiceListing;
 import dev.steppe.jobspec.Jackson;
 import dev.steppe.model.job.Opaque;
 import java.io.IOException;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -204,20 +201,11 @@ final class CatalogProvider implements Provider {
     private static DataResult result(Opaque content) {
         try {
             JsonNode json = Jackson.MAPPER.readTree(content.bytes());
-            return json.isArray() ? new DataResult.Present(value(json)) : new DataResult.Failed(json.asText());
+            return json.isArray()
+                    ? new DataResult.Present(CatalogValues.of(json))
+                    : new DataResult.Failed(json.asText());
         } catch (IOException malformed) {
             return new DataResult.Failed("the servers have sent services that are no JSON");
         }
-    }
-
-    private static Object value(JsonNode json) {
-        if (json.isArray()) {
-            return json.valueStream().map(CatalogProvider::value).toList();
-        } else if (json.isObject()) {
-            SortedMap<String, Object> fields = new TreeMap<>();
-            json.forEachEntry((name, field) -> fields.put(name, value(field)));
-            return Collections.unmodifiableSortedMap(fields);
-        }
-        return json.isNumber() ? (Object) json.asLong() : json.asText();
     }
 }

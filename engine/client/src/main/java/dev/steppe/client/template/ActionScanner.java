@@ -1,5 +1,6 @@
 package dev.steppe.client.template;
 
+import dev.steppe.client.provider.ByteText;
 import dev.steppe.client.template.Token.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,7 +106,8 @@ final class ActionScanner {
             if (character.codePointCount(0, character.length()) != 1) {
                 throw new TemplateFault("has a text in single quotation marks; use double ones");
             }
-            return new Token(Kind.NUMBER, Integer.toString(character.codePointAt(0)), isAttached);
+            int code = character.codePointAt(0);
+            return new Token(Kind.NUMBER, Integer.toString(ByteText.isRaw(code) ? code & 0xFF : code), isAttached);
         } else if (c == '.' && !isDigit(start + 1)) {
             at++;
             String name = word();
@@ -171,10 +173,10 @@ final class ActionScanner {
             throw new TemplateFault("has a text without its closing quotation mark");
         }
         at++;
-        return value.toString();
+        return ByteText.normalized(value.toString());
     }
 
-    /** The character that the escape after a backslash stands for. Stops at the escape's last character. */
+    /** The character or raw byte that the escape after a backslash stands for. Stops at the escape's last character. */
     private int escaped() throws TemplateFault {
         char letter = text.charAt(at);
         int known = Escapes.LETTERS.indexOf(letter);
@@ -188,11 +190,11 @@ final class ActionScanner {
         boolean isNumber = end < text.length()
                 && text.substring(start, end).chars().allMatch(digit -> Character.digit(digit, radix) >= 0);
         int code = isNumber ? Integer.parseUnsignedInt(text, start, end, radix) : -1;
-        // A byte beyond ASCII would be a part of a character.
-        if (!Character.isValidCodePoint(code) || (kind <= 0 && code > Byte.MAX_VALUE)) {
+        boolean isByte = kind <= 0;
+        if (!Character.isValidCodePoint(code) || (isByte ? code > 0xFF : code != ByteText.character(code))) {
             throw new TemplateFault("has the unknown escape \"\\" + letter + "\"");
         }
         at = end - 1;
-        return code;
+        return isByte ? ByteText.ofByte((byte) code) : code;
     }
 }

@@ -2,7 +2,8 @@ package dev.steppe.client.template;
 
 import dev.steppe.budget.MeteredText;
 import dev.steppe.budget.WorkBudget;
-import java.nio.charset.StandardCharsets;
+import dev.steppe.client.provider.ByteText;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleBinaryOperator;
@@ -37,7 +38,15 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
     }
 
     byte[] bytes(int position) throws TemplateFault {
-        return text(position).getBytes(StandardCharsets.UTF_8);
+        return ByteText.bytes(text(position));
+    }
+
+    /** A text that is sent to another system, which takes no raw bytes. */
+    String unicode(int position) throws TemplateFault {
+        if (!ByteText.isUnicode(text(position))) {
+            throw new TemplateFault("gives " + function + " a text that is not UTF-8; encode it, as with base64Encode");
+        }
+        return text(position);
     }
 
     List<?> list(int position) throws TemplateFault {
@@ -51,11 +60,12 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
         if (get(position) instanceof Map<?, ?> map) {
             return map;
         }
-        throw wrong(position, "an object");
+        throw wrong(position, "a map");
     }
 
     long whole(int position) throws TemplateFault {
-        if (get(position) instanceof Number number && number.doubleValue() == Math.rint(number.doubleValue())) {
+        if (Values.numeric(get(position)) instanceof Number number
+                && number.doubleValue() == Math.rint(number.doubleValue())) {
             return number.longValue();
         }
         throw wrong(position, "a whole number");
@@ -78,18 +88,31 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
         return false;
     }
 
-    /** With a blank between two that are no texts, as Go does. */
-    String printed() {
+    /**
+     * With a blank between two that are no texts, as Go does.
+     *
+     * @param isEscaped whether it is for a function that escapes, which prints as an action does
+     */
+    String printed(boolean isEscaped) {
         MeteredText text = budget.newText();
         for (int i = 0; i < values.size(); i++) {
-            boolean isBetweenOthers = i > 0 && !(get(i) instanceof String) && !(get(i - 1) instanceof String);
-            text.append(isBetweenOthers ? " " : "").append(get(i) == null ? "<nil>" : Values.text(get(i), budget));
+            boolean isBetweenOthers = i > 0 && !isText(i) && !isText(i - 1);
+            text.append(isBetweenOthers ? " " : "")
+                    .append(isEscaped ? Values.written(get(i), budget) : printed(get(i)));
         }
         return text.toString();
     }
 
+    private boolean isText(int position) {
+        return Values.textual(get(position)) instanceof String;
+    }
+
+    String printed(@Nullable Object value) {
+        return value == null ? "<nil>" : Values.text(value, budget);
+    }
+
     String lined() {
-        return joined(" ", values) + "\n";
+        return budget.join(" ", values.stream().map(this::printed).toList()) + "\n";
     }
 
     String joined(String separator, List<?> elements) {
@@ -100,8 +123,8 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
 
     long length(int position) throws TemplateFault {
         Object value = get(position);
-        if (value instanceof String) {
-            return bytes(position).length;
+        if (Values.textual(value) instanceof String text) {
+            return ByteText.bytes(text).length;
         } else if (value instanceof Map<?, ?> map) {
             return map.size();
         }
@@ -113,23 +136,16 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
     Object element() throws TemplateFault {
         Object value = get(0);
         for (Object key : values.subList(1, values.size())) {
-            if (key instanceof Map<?, ?> || key instanceof List<?>) {
+            if (key == null || key instanceof Boolean || key instanceof Map<?, ?> || key instanceof List<?>) {
                 throw new TemplateFault("gives index " + Values.kind(key) + " instead of a key or a position");
-            } else if (value instanceof Items items) {
-                value = items.item(Values.text(key, budget));
             } else if (value instanceof Map<?, ?> map) {
-                value = map.get(Values.text(key, budget));
-            } else if (value instanceof String text
-                    && key instanceof Long place
-                    && place >= 0
-                    && place < text.length()) {
+                value = Values.element(map, Values.text(key, budget));
+            } else if (Values.textual(value) instanceof String text && Values.numeric(key) instanceof Long place) {
                 budget.spend(text.length());
-                value = (long) Byte.toUnsignedInt(text.getBytes(StandardCharsets.UTF_8)[place.intValue()]);
-            } else if (value instanceof List<?> list && key instanceof Long place) {
-                if (place < 0 || place >= list.size()) {
-                    throw new TemplateFault("asks for element " + place + " of a list with " + list.size());
-                }
-                value = list.get(place.intValue());
+                byte[] bytes = ByteText.bytes(text);
+                value = (long) Byte.toUnsignedInt(bytes[within(place, bytes.length, text)]);
+            } else if (value instanceof List<?> list && Values.numeric(key) instanceof Long place) {
+                value = list.get(within(place, list.size(), list));
             } else {
                 throw new TemplateFault("asks for an element of " + Values.kind(value));
             }
@@ -137,9 +153,58 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
         return value;
     }
 
+    private static int within(long place, int elementCount, Object whole) throws TemplateFault {
+        if (place < 0 || place >= elementCount) {
+            throw TemplateFault.quoting(
+                    "asks for element " + place + " of " + Values.kind(whole) + " with " + elementCount);
+        }
+        return (int) place;
+    }
+
+    /**
+     * The same call for a function that searches for the text at {@code position}. If that has raw bytes, which may be
+     * parts of characters, all texts are taken apart into their bytes.
+     */
+    Arguments searchingFor(int position) throws TemplateFault {
+        if (ByteText.isUnicode(text(position))) {
+            return this;
+        }
+        Stream<?> bytewise =
+                values.stream().map(value -> value instanceof String text ? ByteText.bytewise(text) : value);
+        return new Arguments(function, listOf(bytewise), budget, scratch);
+    }
+
+    /** Whether the second argument begins with the first. */
+    boolean hasPrefix() throws TemplateFault {
+        Arguments search = searchingFor(0);
+        return search.text(1).startsWith(search.text(0));
+    }
+
+    boolean hasSuffix() throws TemplateFault {
+        Arguments search = searchingFor(0);
+        return search.text(1).endsWith(search.text(0));
+    }
+
+    /** The second argument without the first at its beginning. */
+    String withoutPrefix() throws TemplateFault {
+        return hasPrefix() ? part(bytes(1), bytes(0).length, bytes(1).length) : text(1);
+    }
+
+    String withoutSuffix() throws TemplateFault {
+        return hasSuffix() ? part(bytes(1), 0, bytes(1).length - bytes(0).length) : text(1);
+    }
+
+    static String part(byte[] bytes, long start, long end) {
+        return ByteText.of(Arrays.copyOfRange(bytes, (int) start, (int) end));
+    }
+
     /** The parts of {@code text} between the first argument, also the empty ones. */
     List<String> parts(String text) throws TemplateFault {
-        if (!text(0).isEmpty()) {
+        if (!ByteText.isUnicode(text(0))) {
+            return budget.split(ByteText.bytewise(text), ByteText.bytewise(text(0))).stream()
+                    .map(ByteText::normalized)
+                    .toList();
+        } else if (!text(0).isEmpty()) {
             return budget.split(text, text(0));
         }
         List<String> characters = budget.newList();
@@ -160,11 +225,16 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
     }
 
     boolean isIn(int element, int whole) throws TemplateFault {
-        if (get(whole) instanceof String text) {
-            budget.spendOnSearch(text, text(element));
-            return text.contains(text(element));
+        if (get(whole) instanceof String && get(element) instanceof String) {
+            return isPartOf(element, whole);
         }
         return get(whole) instanceof List<?> list && list.contains(get(element));
+    }
+
+    boolean isPartOf(int part, int whole) throws TemplateFault {
+        Arguments search = searchingFor(part);
+        budget.spendOnSearch(search.text(whole), search.text(part));
+        return search.text(whole).contains(search.text(part));
     }
 
     /** How many elements of the first list are in the second. */
@@ -182,7 +252,8 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
 
     /** The third text, with the second one for each occurrence of the first. */
     String replaced() throws TemplateFault {
-        return budget.replace(text(2), text(0), text(1));
+        Arguments search = searchingFor(0);
+        return budget.replace(search.text(2), search.text(0), search.text(1));
     }
 
     /** The matches of the first argument, a pattern, in the text at {@code position}. */
@@ -198,8 +269,8 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
         if (start < 0 || start > end || end > length) {
             throw new TemplateFault("asks for the part from " + start + " to " + end + " of " + length + " elements");
         }
-        return get(0) instanceof String
-                ? new String(bytes(0), (int) start, (int) (end - start), StandardCharsets.UTF_8)
+        return Values.textual(get(0)) instanceof String text
+                ? part(ByteText.bytes(text), start, end)
                 : listOf(list(0).subList((int) start, (int) end).stream());
     }
 
@@ -242,14 +313,24 @@ record Arguments(String function, List<@Nullable Object> values, WorkBudget budg
 
     Object computed(LongBinaryOperator whole, DoubleBinaryOperator other) throws TemplateFault {
         try {
-            if (get(0) instanceof Long left && get(1) instanceof Long right) {
+            if (Values.numeric(get(0)) instanceof Long left && Values.numeric(get(1)) instanceof Long right) {
                 return whole.applyAsLong(left, right);
-            } else if (get(0) instanceof Number left && get(1) instanceof Number right) {
+            } else if (Values.numeric(get(0)) instanceof Number left
+                    && Values.numeric(get(1)) instanceof Number right) {
                 return other.applyAsDouble(left.doubleValue(), right.doubleValue());
             }
         } catch (ArithmeticException e) {
             throw new TemplateFault("has no result for " + function + ": " + e.getMessage());
         }
-        throw wrong(get(0) instanceof Number ? 1 : 0, "a number");
+        throw wrong(Values.numeric(get(0)) instanceof Number ? 1 : 0, "a number");
+    }
+
+    /** The larger or the smaller of two numbers, with its own type. */
+    Number extreme(boolean isLarger) throws TemplateFault {
+        if (Values.numeric(get(0)) instanceof Number left && Values.numeric(get(1)) instanceof Number right) {
+            int order = Values.compare(left, right);
+            return (isLarger ? order < 0 : order > 0) ? right : left;
+        }
+        throw wrong(Values.numeric(get(0)) instanceof Number ? 1 : 0, "a number");
     }
 }

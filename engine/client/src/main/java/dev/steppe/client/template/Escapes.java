@@ -2,6 +2,7 @@ package dev.steppe.client.template;
 
 import dev.steppe.budget.MeteredText;
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.client.provider.ByteText;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -25,14 +26,14 @@ final class Escapes {
     private Escapes() {}
 
     /** A literal of Go, in {@code quote}. */
-    static String go(String text, char quote, WorkBudget budget) {
+    static String go(String text, char quote, boolean isAscii, WorkBudget budget) {
         String escaped = escaped(text, budget, code -> {
             int known = code == '"' ? -1 : CHARACTERS.indexOf(code);
             if (code == quote || known >= 0) {
                 return "\\" + (code == quote ? quote : LETTERS.charAt(known));
-            } else if (isPrintable(code)) {
+            } else if (isPrintable(code) && (code < DELETE || !isAscii)) {
                 return Character.toString(code);
-            } else if (code <= DELETE) {
+            } else if (code <= DELETE || ByteText.isRaw(code)) {
                 return "\\x" + HEX.toHexDigits((byte) code);
             }
             return Character.isBmpCodePoint(code) ? unicode(code) : "\\U" + HEX.toHexDigits(code);
@@ -42,16 +43,28 @@ final class Escapes {
 
     /** @param isForHtml whether the characters that have a meaning in HTML are escaped as well */
     static String json(String text, boolean isForHtml, WorkBudget budget) {
+        return quoted(text, budget, code -> {
+            if (code != ByteText.character(code)) {
+                return unicode(ByteText.REPLACEMENT);
+            }
+            boolean isSpecial =
+                    code == LINE_SEPARATOR || code == PARAGRAPH_SEPARATOR || (isForHtml && "<>&".indexOf(code) >= 0);
+            return isSpecial ? unicode(code) : Character.toString(code);
+        });
+    }
+
+    static String toml(String text, WorkBudget budget) {
+        return quoted(text, budget, code -> code == DELETE ? unicode(code) : Character.toString(code));
+    }
+
+    /** @param form of the characters that JSON and TOML need not escape */
+    private static String quoted(String text, WorkBudget budget, IntFunction<String> form) {
         String escaped = escaped(text, budget, code -> {
             int known = CHARACTERS.indexOf(code);
             if (known >= 0 && known < COMMON_COUNT) {
                 return "\\" + LETTERS.charAt(known);
             }
-            boolean isSpecial = code < ' '
-                    || code == LINE_SEPARATOR
-                    || code == PARAGRAPH_SEPARATOR
-                    || (isForHtml && "<>&".indexOf(code) >= 0);
-            return isSpecial ? unicode(code) : Character.toString(code);
+            return code < ' ' ? unicode(code) : form.apply(code);
         });
         return '"' + escaped + '"';
     }
@@ -71,13 +84,14 @@ final class Escapes {
             if ("\\'\"".indexOf(code) >= 0) {
                 return "\\" + (char) code;
             }
-            boolean isPlain = (isPrintable(code) || code == DELETE) && "<>&=".indexOf(code) < 0;
+            boolean isPlain = (isPrintable(code) || code == DELETE || ByteText.isRaw(code)) && "<>&=".indexOf(code) < 0;
             return isPlain ? Character.toString(code) : "\\u" + String.format(Locale.ROOT, "%04X", code);
         });
     }
 
     static String query(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8)
+        return URLEncoder.encode(
+                        new String(ByteText.bytes(text), StandardCharsets.ISO_8859_1), StandardCharsets.ISO_8859_1)
                 .replace("*", "%2A")
                 .replace("%7E", "~");
     }

@@ -3,11 +3,12 @@ package dev.steppe.client.template;
 import static java.util.Map.entry;
 
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.client.provider.ByteText;
+import dev.steppe.client.provider.JsonNumber;
 import dev.steppe.ip.AddressFault;
 import dev.steppe.ip.AddressTemplate;
 import dev.steppe.ip.InterfaceAddress;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -28,6 +29,18 @@ final class Functions {
     static final int ANY = Integer.MAX_VALUE;
     /** Needs the definitions of the template, so the {@link Rendering} evaluates it. */
     static final String EXECUTE = "executeTemplate";
+    /** The functions that change a map or the scratch in place. */
+    static final Set<String> CHANGING_MAPS = Set.of(
+            "scratch.Set",
+            "scratch.SetX",
+            "scratch.MapSet",
+            "scratch.MapSetX",
+            "mergeMap",
+            "mergeMapWithOverride",
+            "sprig_set",
+            "sprig_unset",
+            "sprig_merge",
+            "sprig_mergeOverwrite");
     /** Reading a variable may take a request to the servers. */
     private static final int VARIABLE_STEPS = 2_048;
 
@@ -129,7 +142,7 @@ final class Functions {
                         new Known(1, 1, (given, names) -> {
                             Map<String, String> items = items(given, names);
                             if (items == null) {
-                                throw TemplateFault.transientFault(
+                                throw TemplateFault.lacking(
                                         "needs the variable " + given.text(0) + ", which does not exist");
                             }
                             return new Items(given.text(0), names.valueOf("NOMAD_NAMESPACE"), items);
@@ -163,7 +176,7 @@ final class Functions {
     private static @Nullable Map<String, String> items(Arguments given, Template.Variables variables)
             throws TemplateFault {
         given.budget().spend(VARIABLE_STEPS);
-        return variables.items(given.text(0));
+        return variables.items(given.unicode(0));
     }
 
     private static Map<String, Known> logic() {
@@ -181,7 +194,7 @@ final class Functions {
 
     private static Map<String, Known> texts() {
         return Map.ofEntries(
-                entry("print", new Known(0, ANY, (given, names) -> given.printed())),
+                entry("print", new Known(0, ANY, (given, names) -> given.printed(false))),
                 entry("println", new Known(0, ANY, (given, names) -> given.lined())),
                 entry("printf", new Known(1, ANY, (given, names) -> TextFormat.format(given))),
                 entry(
@@ -192,9 +205,11 @@ final class Functions {
                         new Known(1, 1, (given, names) -> Texts.mapped(given.text(0), Character::toUpperCase))),
                 entry("toTitle", new Known(1, 1, (given, names) -> Texts.titledByUnicode(given.text(0)))),
                 entry("trim", new Known(2, 2, (given, names) -> Texts.trimmed(given.text(1), given.text(0)))),
-                entry("html", new Known(0, ANY, (given, names) -> Escapes.html(given.printed(), given.budget()))),
-                entry("js", new Known(0, ANY, (given, names) -> Escapes.javaScript(given.printed(), given.budget()))),
-                entry("urlquery", new Known(0, ANY, (given, names) -> Escapes.query(given.printed()))),
+                entry("html", new Known(0, ANY, (given, names) -> Escapes.html(given.printed(true), given.budget()))),
+                entry(
+                        "js",
+                        new Known(0, ANY, (given, names) -> Escapes.javaScript(given.printed(true), given.budget()))),
+                entry("urlquery", new Known(0, ANY, (given, names) -> Escapes.query(given.printed(true)))),
                 entry(
                         "regexMatch",
                         new Known(2, 2, (given, names) -> given.matching(1).find())),
@@ -202,17 +217,8 @@ final class Functions {
                         "regexReplaceAll",
                         new Known(3, 3, (given, names) -> given.matching(2).replaced(given.text(1), false))),
                 entry("trimSpace", new Known(1, 1, (given, names) -> Texts.trimmed(given.text(0), Texts::isSpace))),
-                entry("trimPrefix", new Known(2, 2, (given, names) -> {
-                    String text = given.text(1);
-                    return text.startsWith(given.text(0))
-                            ? text.substring(given.text(0).length())
-                            : text;
-                })),
-                entry("trimSuffix", new Known(2, 2, (given, names) -> {
-                    String text = given.text(1);
-                    int end = text.length() - given.text(0).length();
-                    return text.endsWith(given.text(0)) ? text.substring(0, end) : text;
-                })),
+                entry("trimPrefix", new Known(2, 2, (given, names) -> given.withoutPrefix())),
+                entry("trimSuffix", new Known(2, 2, (given, names) -> given.withoutSuffix())),
                 entry("replaceAll", new Known(3, 3, (given, names) -> given.replaced())),
                 entry("indent", new Known(2, 2, (given, names) -> given.indented())));
     }
@@ -266,16 +272,14 @@ final class Functions {
     /** The bounds of a loop may be texts, as the environment has them. */
     private static long bound(Arguments given, int position) throws TemplateFault {
         return given.get(position) instanceof String
-                ? (Long) given.parsed(position, Long::parseLong)
+                ? (Long) given.parsed(position, Values::parseInt)
                 : given.whole(position);
     }
 
     private static Map<String, Known> numbers() {
         return Map.ofEntries(
-                entry("parseInt", new Known(1, 1, (given, names) -> given.parsed(0, Long::parseLong))),
-                entry(
-                        "parseUint",
-                        new Known(1, 1, (given, names) -> given.parsed(0, digits -> Long.parseLong("+" + digits)))),
+                entry("parseInt", new Known(1, 1, (given, names) -> given.parsed(0, Values::parseInt))),
+                entry("parseUint", new Known(1, 1, (given, names) -> given.parsed(0, Functions::unsigned))),
                 entry("parseFloat", new Known(1, 1, (given, names) -> given.parsed(0, Values::parseFloat))),
                 entry("parseBool", new Known(1, 1, (given, names) -> given.flag())),
                 entry("add", new Known(2, 2, (given, names) -> given.computed(Math::addExact, Double::sum))),
@@ -307,8 +311,17 @@ final class Functions {
                                 2,
                                 (given, names) ->
                                         given.computed((by, number) -> number % by, (by, number) -> number % by))),
-                entry("minimum", new Known(2, 2, (given, names) -> given.computed(Math::min, Math::min))),
-                entry("maximum", new Known(2, 2, (given, names) -> given.computed(Math::max, Math::max))));
+                entry("minimum", new Known(2, 2, (given, names) -> given.extreme(false))),
+                entry("maximum", new Known(2, 2, (given, names) -> given.extreme(true))));
+    }
+
+    /** A number beyond the range of the others keeps its digits. */
+    private static Object unsigned(String digits) {
+        if (!digits.chars().allMatch(code -> code >= '0' && code <= '9')) {
+            throw new NumberFormatException();
+        }
+        long number = Long.parseUnsignedLong(digits);
+        return number >= 0 ? (Object) number : new JsonNumber(Long.toUnsignedString(number));
     }
 
     private static Map<String, Known> codes() {
@@ -365,9 +378,12 @@ final class Functions {
     }
 
     private static String decoded(Base64.Decoder decoder, Arguments given) throws TemplateFault {
+        String text = given.text(0).replace("\n", "").replace("\r", "");
+        if (text.length() % 4 != 0) { // Java would decode a text that is cut off.
+            throw new TemplateFault("decodes a text that is not in base64, or lacks its end or its padding");
+        }
         try {
-            return new String(
-                    decoder.decode(given.text(0).replace("\n", "").replace("\r", "")), StandardCharsets.UTF_8);
+            return ByteText.of(decoder.decode(text));
         } catch (IllegalArgumentException e) {
             throw new TemplateFault("decodes a text that is not in base64");
         }

@@ -1,6 +1,7 @@
 package dev.steppe.client.template;
 
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.client.provider.RecordValue;
 import java.util.AbstractMap;
 import java.util.List;
 import java.util.Map;
@@ -49,14 +50,6 @@ final class Items extends AbstractMap<String, String> {
         }
     }
 
-    /** An element of {@code .Tuples}. */
-    record Tuple(String key, String value) {
-        @Override
-        public String toString() {
-            return "{" + key + " " + value + "}";
-        }
-    }
-
     @Override
     public Set<Entry<String, String>> entrySet() {
         return values.entrySet();
@@ -74,7 +67,7 @@ final class Items extends AbstractMap<String, String> {
     }
 
     /** What {@code .name} stands for: an item, or else a field that every variable has. */
-    Object field(String name, WorkBudget budget) {
+    Object field(String name, boolean refusesMissingKeys, WorkBudget budget) throws TemplateFault {
         if (values.containsKey(name)) {
             return item(name);
         }
@@ -82,7 +75,11 @@ final class Items extends AbstractMap<String, String> {
         switch (name) {
             case "Keys" -> list.addAll(values.keySet());
             case "Values" -> list.addAll(values.values());
-            case "Tuples" -> values.forEach((key, value) -> list.add(new Tuple(key, value)));
+            case "Tuples" ->
+                values.forEach((key, value) -> list.add(RecordValue.plain("an element of Tuples")
+                        .add("K", key)
+                        .add("V", value)
+                        .build()));
             case "Metadata", "Parent" -> {
                 return new Metadata(this);
             }
@@ -90,6 +87,9 @@ final class Items extends AbstractMap<String, String> {
                 return this;
             }
             default -> {
+                if (refusesMissingKeys) {
+                    throw Values.missingKey(name);
+                }
                 return item(name);
             }
         }

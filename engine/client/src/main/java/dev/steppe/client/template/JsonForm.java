@@ -1,14 +1,22 @@
 package dev.steppe.client.template;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectReader;
 import dev.steppe.budget.MeteredText;
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.client.provider.ByteText;
+import dev.steppe.client.provider.JsonNumber;
+import dev.steppe.client.provider.RecordValue;
 import dev.steppe.jobspec.Jackson;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.AbstractMap.SimpleEntry;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Reads JSON for templates, and writes it with the numbers, escapes and layout of Go. */
@@ -35,14 +43,29 @@ final class JsonForm {
                 * text.chars()
                         .filter(code -> code == ',' || code == '[' || code == '{')
                         .count());
-        try {
-            return Values.ordered(JSON.readValue(text), Number::doubleValue);
+        try (JsonParser parser = new JsonParserDelegate(JSON.createParser(ByteText.readable(text))) {
+            @Override
+            public Number getNumberValue() throws IOException {
+                return Double.valueOf(getText()); // A whole number has no negative zero.
+            }
+        }) {
+            return Values.ordered(JSON.readValue(parser), JsonForm::scalar);
         } catch (JsonProcessingException e) { // Its message could quote a secret.
             throw new TemplateFault("reads a text that is no JSON"
                     + (e.getLocation() == null
                             ? ""
                             : ", at character " + e.getLocation().getCharOffset()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // The text is in memory.
         }
+    }
+
+    /** An escape of half a character must not become a raw byte. */
+    private static Object scalar(Object value) {
+        if (value instanceof Number number) {
+            return number.doubleValue();
+        }
+        return value instanceof String text ? ByteText.readable(text) : value;
     }
 
     /** @param isForHtml whether the characters that have a meaning in HTML are escaped */
@@ -55,8 +78,12 @@ final class JsonForm {
 
     private void write(@Nullable Object value, int depth) throws TemplateFault {
         budget.spend(WorkBudget.VALUE_STEPS);
-        if (value instanceof Items.Tuple tuple) {
-            write(new TreeMap<>(Map.of("K", tuple.key(), "V", tuple.value())), depth);
+        if (Values.isNil(value)) {
+            text.append("null");
+        } else if (value instanceof RecordValue record) {
+            List<Map.Entry<Object, Object>> fields = new ArrayList<>();
+            record.jsonFields().forEach(field -> fields.add(new SimpleEntry<>(field.name(), field.value())));
+            container(fields, true, depth);
         } else if (value instanceof Map<?, ?> || value instanceof List<?>) {
             container(Values.entries(value), value instanceof Map<?, ?>, depth);
         } else if (value instanceof Double number) {
@@ -64,10 +91,10 @@ final class JsonForm {
                 throw new TemplateFault("has a value that cannot be written as JSON");
             }
             text.append(Floats.json(number, budget));
-        } else if (value == null || value instanceof Long || value instanceof Boolean) {
+        } else if (value instanceof JsonNumber || value instanceof Long || value instanceof Boolean) {
             text.append(String.valueOf(value));
         } else {
-            text.append(Escapes.json(value.toString(), isForHtml, budget));
+            text.append(Escapes.json(String.valueOf(value), isForHtml, budget));
         }
     }
 

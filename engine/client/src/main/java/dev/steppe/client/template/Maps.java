@@ -1,6 +1,8 @@
 package dev.steppe.client.template;
 
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.client.provider.RecordValue;
+import dev.steppe.client.provider.TypedMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,13 +12,23 @@ import org.jspecify.annotations.Nullable;
 final class Maps {
     private Maps() {}
 
-    /** Every map of a template but the items of a variable may be changed in place. */
+    /** Every map of a template but a record and the items of a variable may be changed in place. */
     @SuppressWarnings("unchecked") // Functions make only maps with texts as keys.
     static Map<String, @Nullable Object> changeable(Map<?, ?> map) throws TemplateFault {
         if (map instanceof TreeMap<?, ?>) {
             return (Map<String, @Nullable Object>) map;
         }
-        throw new TemplateFault("changes the items of a variable; change a copy made by sprig_deepCopy");
+        throw new TemplateFault("changes "
+                + (map instanceof RecordValue record
+                        ? record.noun() + ", whose fields are fixed"
+                        : "the items of a variable; change a copy made by sprig_deepCopy"));
+    }
+
+    /** Whether it is or contains a map that can be changed in place. */
+    static boolean mayChange(@Nullable Object value, WorkBudget budget) {
+        budget.spend(1);
+        return value instanceof TreeMap<?, ?>
+                || (value instanceof List<?> list && list.stream().anyMatch(element -> mayChange(element, budget)));
     }
 
     /**
@@ -64,7 +76,7 @@ final class Maps {
         if (between.isEmpty() || within.isEmpty()) {
             throw new TemplateFault("gives splitToMap an empty separator");
         }
-        Map<String, String> map = new TreeMap<>();
+        TypedMap map = TypedMap.ofTexts();
         for (String pair : budget.split(text, between)) {
             budget.spendOnSearch(pair, within);
             int end = pair.indexOf(within);

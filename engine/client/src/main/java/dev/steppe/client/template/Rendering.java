@@ -1,6 +1,8 @@
 package dev.steppe.client.template;
 
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.client.provider.ByteText;
+import dev.steppe.client.provider.JsonNumber;
 import dev.steppe.client.template.TemplateNode.Expression;
 import dev.steppe.client.template.TemplateNode.Pipeline;
 import java.util.ArrayDeque;
@@ -9,15 +11,20 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the text of a template once. Every node and expression is charged to one budget, and so are the arguments and
  * the result of every function. Owned by one thread.
+ *
+ * <p>A rendering that lacks data yields no text, but goes on, so that all its queries are fetched together. The result
+ * of such a query is unknown, as is all that depends on it. No query is made with an unknown argument or under an
+ * unknown condition, since a query may write to Vault.
  */
 final class Rendering {
-    /** Longest text that a template writes or keeps in a variable, in characters. */
+    /** Longest text that a template writes or keeps in a variable, in characters and raw bytes. */
     static final int TEXT_MAX = 1 << 20;
 
     /** The steps that one rendering may take. */
@@ -31,10 +38,21 @@ final class Rendering {
     /** Functions that do not visit the whole list or object. */
     private static final Set<String> LOOK_UPS = Set.of("and", "or", "not", "len", "index");
 
+    /** Functions that treat the item of a variable otherwise than its value. */
+    private static final Set<String> TAKING_ITEMS = Set.of("print", "toYAML");
+    /** Functions whose result is never empty, so that the body of their {@code with} is certain to be written. */
+    private static final Set<String> NEVER_EMPTY = Set.of("secret", "pkiCert", "nomadVar");
+
+    /** The value of what depends on lacking data. */
+    private static final Object UNKNOWN = new Object();
+    /** The fields of nothing. */
+    private static final Object NO_OWNER = new Object();
+
+    private final Template template;
+    private final Template.Variables variables;
     private final WorkBudget budget;
     private final Functions functions;
     private final StringBuilder output = new StringBuilder();
-    private final Map<String, List<TemplateNode>> definitions;
     private Deque<Map<String, Value>> scopes = new ArrayDeque<>();
     /** What {@code $} stands for. */
     private @Nullable Object firstDot;
@@ -42,6 +60,15 @@ final class Rendering {
     private @Nullable Object dot;
     private int depth;
     private int levels;
+
+    /** Null until they matter. */
+    private @Nullable TemplateUses uses;
+    /** The first data that are lacking. */
+    private @Nullable TemplateFault lack;
+    /** How often a part of the output was unknown. */
+    private int gapCount;
+    /** Whether a change of a map or of the scratch may have been skipped. */
+    private boolean areMapsUnknown;
 
     /** The content of a variable. */
     private static final class Value {
@@ -55,8 +82,9 @@ final class Rendering {
         CONTINUE
     }
 
-    Rendering(Map<String, List<TemplateNode>> definitions, Template.Variables variables, WorkBudget budget) {
-        this.definitions = definitions;
+    Rendering(Template template, Template.Variables variables, WorkBudget budget) {
+        this.template = template;
+        this.variables = variables;
         this.budget = budget;
         functions = new Functions(variables, budget);
     }
@@ -66,7 +94,12 @@ final class Rendering {
         try {
             write(nodes);
         } catch (WorkBudget.Exhausted exhausted) {
-            throw new TemplateFault("takes too much work; write less of it by loops");
+            throw lack != null ? lack : new TemplateFault("takes too much work; write less of it by loops");
+        } catch (TemplateFault fault) {
+            throw lack != null ? lack : fault;
+        }
+        if (lack != null) {
+            throw lack;
         }
         return output.toString();
     }
@@ -96,9 +129,11 @@ final class Rendering {
                 append(text.text());
             } else if (node instanceof TemplateNode.Output output) {
                 Object value = value(output.pipeline());
-                if (output.pipeline().names().isEmpty()) {
+                if (UNKNOWN.equals(value)) {
+                    gapCount++;
+                } else if (output.pipeline().names().isEmpty()) {
                     charge(value, true, 0); // A map may have become deeper since a function returned it.
-                    append(Values.text(value, budget));
+                    append(Values.written(value, budget));
                 }
             } else if (node instanceof TemplateNode.Choice choice) {
                 then = choose(choice);
@@ -119,7 +154,7 @@ final class Rendering {
     /** A definition sees none of the variables around its inclusion. */
     private void include(String name, @Nullable Object value) throws TemplateFault {
         budget.spend((long) WorkBudget.VALUE_STEPS + name.length());
-        List<TemplateNode> definition = definitions.get(name);
+        List<TemplateNode> definition = template.definition(name);
         if (definition == null) {
             throw new TemplateFault("includes \"" + name + "\", which it does not define");
         }
@@ -137,15 +172,16 @@ final class Rendering {
     }
 
     /** The text that a definition writes, as a value. */
-    private String execute(List<@Nullable Object> arguments) throws TemplateFault {
+    private Object execute(List<@Nullable Object> arguments) throws TemplateFault {
         if (!(arguments.get(0) instanceof String name)) {
             throw new TemplateFault("gives " + Functions.EXECUTE + " no name of a definition");
         }
         int start = output.length();
+        int gapsBefore = gapCount;
         include(name, arguments.size() > 1 ? arguments.get(1) : null);
         String text = output.substring(start);
         output.setLength(start);
-        return text;
+        return gapCount == gapsBefore ? text : UNKNOWN;
     }
 
     private Then choose(TemplateNode.Choice choice) throws TemplateFault {
@@ -154,16 +190,41 @@ final class Rendering {
         Object value = value(choice.condition());
         boolean isChosen = Values.isTrue(value);
         dot = isChosen && choice.isWith() ? value : dot;
-        Then then = write(isChosen ? choice.then() : choice.otherwise());
+        boolean isCertain = !UNKNOWN.equals(value)
+                || (choice.condition().value() instanceof Expression.Call call
+                        && NEVER_EMPTY.contains(call.function()));
+        Then then = isCertain ? write(isChosen ? choice.then() : choice.otherwise()) : skip(List.of(choice));
         dot = outerDot;
         scopes.pop();
         return then;
     }
 
+    /** Forgets what {@code nodes} may change, and leaves the loop around them if they may. */
+    private Then skip(List<TemplateNode> nodes) {
+        SkippedNodes skipped = new SkippedNodes(nodes);
+        budget.spend(skipped.count());
+        gapCount++;
+        areMapsUnknown |= changesMaps();
+        for (String name : skipped.assigned()) {
+            Value value = find(name);
+            if (value != null) {
+                value.content = UNKNOWN;
+            }
+        }
+        return skipped.mayBreak() ? Then.BREAK : skipped.mayContinue() ? Then.CONTINUE : Then.GO_ON;
+    }
+
+    private boolean changesMaps() {
+        uses = uses == null ? template.uses() : uses;
+        return Functions.CHANGING_MAPS.stream().anyMatch(uses::calls);
+    }
+
     private Then loop(TemplateNode.Loop loop) throws TemplateFault {
         Object outerDot = dot;
         Object elements = eval(loop.elements().value());
-        if (elements instanceof Long count) {
+        if (UNKNOWN.equals(elements)) {
+            return skip(List.of(loop));
+        } else if (elements instanceof Long count) {
             elements = functions.call("loop", List.of(count));
         }
         List<Map.Entry<Object, Object>> entries = Values.entries(elements);
@@ -184,8 +245,12 @@ final class Rendering {
             if (names.size() > 1) {
                 set(names.get(0), loop.elements().isDeclared(), entry.getKey());
             }
+            int gapsBefore = gapCount;
             Then then = write(loop.body());
             scopes.pop();
+            if (then != Then.GO_ON && gapCount != gapsBefore) { // The jump may be a guess.
+                then = skip(loop.body());
+            }
             if (then == Then.BREAK) {
                 break;
             }
@@ -212,6 +277,14 @@ final class Rendering {
     }
 
     private Value variable(String name) throws TemplateFault {
+        Value value = find(name);
+        if (value == null) {
+            throw new TemplateFault("uses the variable " + name + ", which is not declared before");
+        }
+        return value;
+    }
+
+    private @Nullable Value find(String name) {
         for (Map<String, Value> scope : scopes) {
             budget.spend(name.length());
             Value value = scope.get(name);
@@ -219,7 +292,7 @@ final class Rendering {
                 return value;
             }
         }
-        throw new TemplateFault("uses the variable " + name + ", which is not declared before");
+        return null;
     }
 
     private @Nullable Object eval(Expression expression) throws TemplateFault {
@@ -229,7 +302,7 @@ final class Rendering {
         }
         Object value = computed(expression);
         depth--;
-        return value;
+        return areMapsUnknown && Maps.mayChange(value, budget) ? UNKNOWN : value;
     }
 
     private @Nullable Object computed(Expression expression) throws TemplateFault {
@@ -240,18 +313,24 @@ final class Rendering {
         } else if (expression instanceof Expression.Variable variable) {
             return variable.name().equals("$") ? firstDot : variable(variable.name()).content;
         } else if (expression instanceof Expression.Member field) {
-            budget.spend(field.name().length());
-            Object owner = eval(field.of());
-            // The dot of a template has no value, and that is no fault.
-            return owner == null && dot == null && isOfDot(field) ? null : Values.field(owner, field.name(), budget);
+            Object value = member(field);
+            return NO_OWNER.equals(value) ? null : value;
         }
         return call((Expression.Call) expression);
     }
 
-    private static boolean isOfDot(Expression expression) {
-        return expression instanceof Expression.Member field
-                ? isOfDot(field.of())
-                : expression instanceof Expression.Dot;
+    /** A chain of fields may begin at nothing, but not lead through it. */
+    private @Nullable Object member(Expression.Member field) throws TemplateFault {
+        budget.spend(WorkBudget.VALUE_STEPS / 2L + field.name().length());
+        Object owner = field.isChained()
+                ? member((Expression.Member) field.of())
+                : Objects.requireNonNullElse(eval(field.of()), NO_OWNER);
+        if (NO_OWNER.equals(owner) && template.refusesMissingKeys()) {
+            throw Values.missingKey(field.name());
+        }
+        return NO_OWNER.equals(owner) || UNKNOWN.equals(owner)
+                ? owner
+                : Values.field(owner, field.name(), template.refusesMissingKeys(), budget);
     }
 
     private @Nullable Object call(Expression.Call call) throws TemplateFault {
@@ -260,24 +339,46 @@ final class Rendering {
         List<@Nullable Object> arguments = new ArrayList<>();
         for (Expression expression : call.arguments()) {
             Object argument = eval(expression);
-            if (isLogical && Values.isTrue(argument) != isAnd) {
+            if (isLogical && UNKNOWN.equals(argument)) {
+                areMapsUnknown |= changesMaps();
+                return UNKNOWN;
+            } else if (isLogical && Values.isTrue(argument) != isAnd) {
                 return argument; // The others are not evaluated.
             }
-            boolean keepsItems = isLogical || call.function().equals("print"); // It puts blanks between items.
+            boolean keepsItems = isLogical || TAKING_ITEMS.contains(call.function());
             arguments.add(!keepsItems && argument instanceof Items.Item item ? item.value() : argument);
             charge(argument, !LOOK_UPS.contains(call.function()), 0);
         }
         if (isLogical) {
             return arguments.get(arguments.size() - 1);
         }
-        Object result = call.function().equals(Functions.EXECUTE)
-                ? execute(arguments)
-                : functions.call(call.function(), arguments);
+        Object result = result(call.function(), arguments);
         if (result instanceof String text && text.length() > TEXT_MAX) {
             throw new TemplateFault("makes a text that is too long");
         }
         charge(result, !LOOK_UPS.contains(call.function()), 0);
-        return result;
+        return result instanceof String text ? ByteText.normalized(text) : result;
+    }
+
+    private @Nullable Object result(String function, List<@Nullable Object> arguments) throws TemplateFault {
+        boolean isExecution = function.equals(Functions.EXECUTE);
+        if (arguments.stream().anyMatch(UNKNOWN::equals) || (areMapsUnknown && function.startsWith("scratch."))) {
+            areMapsUnknown |= isExecution ? changesMaps() : Functions.CHANGING_MAPS.contains(function);
+            return UNKNOWN;
+        } else if (isExecution) {
+            return execute(arguments);
+        }
+        try {
+            return functions.call(function, arguments);
+        } catch (TemplateFault fault) {
+            if (!fault.isLack()) {
+                throw fault;
+            } else if (lack == null) {
+                lack = fault;
+                variables.onFirstLack();
+            }
+            return UNKNOWN;
+        }
     }
 
     /** Charges the characters of {@code value}, and if {@code isWhole} also what its lists and objects contain. */
@@ -287,8 +388,8 @@ final class Rendering {
             throw new TemplateFault("makes a value that is more than " + VALUE_DEPTH_MAX + " levels deep");
         } else if (value instanceof Items.Item item) {
             budget.spend(item.value().length());
-        } else if (value instanceof Items.Tuple tuple) {
-            budget.spend((long) tuple.key().length() + tuple.value().length());
+        } else if (value instanceof JsonNumber number) {
+            budget.spend(number.digits().length());
         } else if (isWhole && value instanceof List<?> list) {
             for (Object element : list) {
                 charge(element, true, valueDepth + 1);

@@ -1,6 +1,8 @@
 package dev.steppe.client.template;
 
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.client.provider.NilList;
+import dev.steppe.client.provider.TypedMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +34,7 @@ final class Scratch {
         if (replaces || !has(key)) {
             values.remove(key);
             maps.remove(key);
-            if (value instanceof Map<?, ?> map) {
+            if (value instanceof TreeMap<?, ?> map) {
                 maps.put(key, copy(map));
             } else {
                 values.put(key, value);
@@ -55,15 +57,15 @@ final class Scratch {
     }
 
     /** In the order of their keys. */
-    List<@Nullable Object> valuesOfMap(String key) {
+    List<?> valuesOfMap(String key) {
         List<@Nullable Object> list = budget.newList();
         list.addAll(maps.getOrDefault(key, Map.of()).values());
-        return list;
+        return maps.containsKey(key) ? list : NilList.INSTANCE;
     }
 
     private Map<String, @Nullable Object> copy(Map<?, ?> map) {
         budget.spend((long) WorkBudget.VALUE_STEPS * map.size());
-        Map<String, @Nullable Object> copy = new TreeMap<>();
+        Map<String, @Nullable Object> copy = map instanceof TypedMap typed ? typed.emptyCopy() : new TreeMap<>();
         map.forEach((field, value) -> copy.put(String.valueOf(field), value));
         return copy;
     }

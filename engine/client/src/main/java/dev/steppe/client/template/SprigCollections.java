@@ -3,6 +3,8 @@ package dev.steppe.client.template;
 import static dev.steppe.client.template.Functions.ANY;
 
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.client.provider.ByteText;
+import dev.steppe.client.provider.NilList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -39,9 +41,20 @@ final class SprigCollections {
                 1,
                 1,
                 given -> given.list(0).isEmpty() ? null : given.list(0).get(allButOne(given)));
-        sprig.define("rest", 1, 1, given -> given.listOf(given.list(0).stream().skip(1)));
         sprig.define(
-                "initial", 1, 1, given -> given.listOf(given.list(0).stream().limit(allButOne(given))));
+                "rest",
+                1,
+                1,
+                given -> given.list(0).isEmpty()
+                        ? NilList.INSTANCE
+                        : given.listOf(given.list(0).stream().skip(1)));
+        sprig.define(
+                "initial",
+                1,
+                1,
+                given -> given.list(0).isEmpty()
+                        ? NilList.INSTANCE
+                        : given.listOf(given.list(0).stream().limit(allButOne(given))));
         sprig.define("reverse", 1, 1, SprigCollections::reversed);
         sprig.define("without", 1, ANY, SprigCollections::without);
         sprig.define("slice", 1, 3, Arguments::sliced);
@@ -53,7 +66,7 @@ final class SprigCollections {
                 2,
                 given -> given.budget().join(given.text(0), texts(given, 1).toList()));
         sprig.define("toStrings", 1, 1, given -> given.listOf(texts(given, 0)));
-        sprig.define("sortAlpha", 1, 1, given -> given.listOf(texts(given, 0).sorted()));
+        sprig.define("sortAlpha", 1, 1, given -> given.listOf(texts(given, 0).sorted(ByteText::compare)));
         sprig.define("until", 1, 1, given -> given.numbers(0, given.whole(0), given.whole(0) < 0 ? -1 : 1));
         sprig.define("untilStep", 3, 3, given -> given.numbers(given.whole(0), given.whole(1), given.whole(2)));
         sprig.define("seq", 1, 3, SprigCollections::sequence);
@@ -107,13 +120,17 @@ final class SprigCollections {
         return list;
     }
 
-    /** Compares the elements as JSON, since lists with equal hash codes would make a hash set quadratic. */
+    /** A text that equal values share. Lists with equal hash codes would make a hash set quadratic. */
+    private static String identity(@Nullable Object value, Arguments given) throws TemplateFault {
+        return Values.goType(value) + given.printed(value) + JsonForm.write(value, false, false, given.budget());
+    }
+
     private static List<?> distinct(Arguments given) throws TemplateFault {
         Set<String> seen = new HashSet<>();
         List<@Nullable Object> list = given.budget().newList();
         for (Object element : given.list(0)) {
             given.budget().spend(4L * WorkBudget.VALUE_STEPS);
-            if (seen.add(JsonForm.write(element, false, false, given.budget()))) {
+            if (seen.add(identity(element, given))) {
                 list.add(element);
             }
         }
@@ -128,11 +145,11 @@ final class SprigCollections {
     private static List<?> without(Arguments given) throws TemplateFault {
         Set<String> unwanted = new HashSet<>();
         for (int i = 1; i < given.count(); i++) {
-            unwanted.add(JsonForm.write(given.get(i), false, false, given.budget()));
+            unwanted.add(identity(given.get(i), given));
         }
         List<@Nullable Object> list = given.budget().newList();
         for (Object element : given.list(0)) {
-            if (!unwanted.contains(JsonForm.write(element, false, false, given.budget()))) {
+            if (!unwanted.contains(identity(element, given))) {
                 list.add(element);
             }
         }

@@ -5,11 +5,12 @@ import static java.util.Map.entry;
 
 import com.google.re2j.Pattern;
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.client.provider.NilList;
+import dev.steppe.client.provider.TypedMap;
 import dev.steppe.client.template.Functions.Known;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -92,17 +93,17 @@ final class SprigFunctions {
         define("title", 1, 1, given -> Texts.titled(given.text(0)));
         define("repeat", 2, 2, given -> repeated(given));
         define("nospace", 1, 1, given -> withoutBlanks(given.text(0)));
-        define("trunc", 2, 2, given -> truncated(given.text(1), given.whole(0)));
-        define("contains", 2, 2, given -> given.isIn(0, 1));
-        define("hasPrefix", 2, 2, given -> given.text(1).startsWith(given.text(0)));
-        define("hasSuffix", 2, 2, given -> given.text(1).endsWith(given.text(0)));
-        define("quote", 0, ANY, given -> words(given, text -> Escapes.go(text, '"', given.budget())));
+        define("trunc", 2, 2, given -> truncated(given.bytes(1), given.whole(0)));
+        define("contains", 2, 2, given -> given.isPartOf(0, 1));
+        define("hasPrefix", 2, 2, Arguments::hasPrefix);
+        define("hasSuffix", 2, 2, Arguments::hasSuffix);
+        define("quote", 0, ANY, given -> words(given, text -> Escapes.go(text, '"', false, given.budget())));
         define("squote", 0, ANY, given -> words(given, text -> "'" + text + "'"));
         define("cat", 0, ANY, given -> words(given, text -> text));
         define("indent", 2, 2, given -> indented(given));
         define("nindent", 2, 2, given -> "\n" + indented(given));
-        define("toString", 1, 1, given -> given.get(0) == null ? "<nil>" : Values.text(given.get(0), given.budget()));
-        define("substr", 3, 3, given -> substring(given.text(2), given.whole(0), given.whole(1)));
+        define("toString", 1, 1, given -> given.printed(given.get(0)));
+        define("substr", 3, 3, given -> substring(given.bytes(2), given.whole(0), given.whole(1)));
         define("plural", 3, 3, given -> given.text(given.whole(2) == 1 ? 0 : 1));
         define("splitList", 2, 2, given -> given.parts(given.text(1)));
         define("split", 2, 2, given -> numberedParts(given, -1));
@@ -114,7 +115,7 @@ final class SprigFunctions {
 
     private void definePatterns() {
         define("regexFind", 2, 2, given -> String.join("", given.matching(1).matches(1)));
-        define("regexFindAll", 3, 3, given -> given.matching(1).matches(given.whole(2)));
+        define("regexFindAll", 3, 3, given -> NilList.ifEmpty(given.matching(1).matches(given.whole(2))));
         define("regexSplit", 3, 3, given -> given.matching(1).parts(given.whole(2)));
         define("regexReplaceAll", 3, 3, given -> given.matching(1).replaced(given.text(2), false));
         define("regexReplaceAllLiteral", 3, 3, given -> given.matching(1).replaced(given.text(2), true));
@@ -138,10 +139,10 @@ final class SprigFunctions {
     }
 
     /** The parts of the last argument under the keys {@code _0}, {@code _1} and so on; the last has the rest. */
-    private static Map<String, String> numberedParts(Arguments given, long limit) throws TemplateFault {
+    private static Map<?, ?> numberedParts(Arguments given, long limit) throws TemplateFault {
         List<String> parts = given.parts(given.text(given.count() - 1));
         int count = (int) (limit < 0 ? parts.size() : Math.min(limit, parts.size()));
-        Map<String, String> map = new TreeMap<>();
+        TypedMap map = TypedMap.ofTexts();
         for (int i = 0; i < count; i++) {
             given.budget().spend(4L * WorkBudget.VALUE_STEPS);
             map.put("_" + i, String.join(given.text(0), parts.subList(i, i == count - 1 ? parts.size() : i + 1)));
@@ -150,9 +151,12 @@ final class SprigFunctions {
     }
 
     /** A negative end, or one beyond the text, stands for the text's. */
-    private static String substring(String text, long start, long end) {
-        int to = (int) (end < 0 ? text.length() : Math.min(end, text.length()));
-        return text.substring((int) Math.min(Math.max(0, start), to), to);
+    private static String substring(byte[] text, long start, long end) throws TemplateFault {
+        long to = end < 0 ? text.length : Math.min(end, text.length);
+        if (start > to) {
+            throw TemplateFault.quoting("asks for the part of a text from " + start + " to " + to);
+        }
+        return Arguments.part(text, Math.max(0, start), to);
     }
 
     private static @Nullable Object jsonOrNothing(Arguments given) throws TemplateFault {
@@ -179,11 +183,11 @@ final class SprigFunctions {
         return rest.toString();
     }
 
-    /** The first {@code length} characters, or the last ones if it is negative. */
-    private static String truncated(String text, long length) {
+    /** The first {@code length} bytes, or the last ones if it is negative. */
+    private static String truncated(byte[] text, long length) {
         return length < 0
-                ? text.substring((int) Math.max(0, text.length() + length))
-                : text.substring(0, (int) Math.min(text.length(), length));
+                ? Arguments.part(text, Math.max(0, text.length + length), text.length)
+                : Arguments.part(text, 0, Math.min(text.length, length));
     }
 
     private static String indented(Arguments given) throws TemplateFault {

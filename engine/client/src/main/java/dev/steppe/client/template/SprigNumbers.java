@@ -31,7 +31,7 @@ final class SprigNumbers {
         define(sprig, "min", 1, ANY, given -> reduced(given, Math::min));
         define(sprig, "int", 1, 1, given -> whole(given.get(0)));
         define(sprig, "int64", 1, 1, given -> whole(given.get(0)));
-        define(sprig, "atoi", 1, 1, given -> parsed(given.text(0), Long::parseLong));
+        define(sprig, "atoi", 1, 1, given -> parsed(given.text(0), Values::parseInt));
         define(sprig, "float64", 1, 1, given -> floating(given.get(0)));
         define(sprig, "addf", 1, ANY, given -> decimal(given, BigDecimal::add));
         define(sprig, "subf", 1, ANY, given -> decimal(given, BigDecimal::subtract));
@@ -55,8 +55,10 @@ final class SprigNumbers {
 
     private static void define(SprigFunctions sprig, String name, int least, int most, SprigFunctions.Body body) {
         sprig.define(name, least, most, given -> {
-            long textCount =
-                    given.values().stream().filter(String.class::isInstance).count();
+            long textCount = given.values().stream()
+                    .map(Values::textual)
+                    .filter(String.class::isInstance)
+                    .count();
             given.budget().spend(TEXT_STEPS * textCount);
             return body.apply(given);
         });
@@ -90,7 +92,7 @@ final class SprigNumbers {
     }
 
     private static double floating(@Nullable Object value) {
-        if (value instanceof String text) {
+        if (Values.textual(value) instanceof String text) {
             try {
                 return Values.parseFloat(text);
             } catch (NumberFormatException noNumber) {
@@ -102,7 +104,7 @@ final class SprigNumbers {
 
     /** A text may be octal or hexadecimal, and end in a point and zeros. */
     private static long whole(@Nullable Object value) {
-        if (value instanceof String text) {
+        if (Values.textual(value) instanceof String text) {
             int point = text.indexOf('.');
             boolean endsInZeros = point >= 0 && text.chars().skip(point + 1L).allMatch(digit -> digit == '0');
             return parsed(endsInZeros ? text.substring(0, point) : text, Long::decode);

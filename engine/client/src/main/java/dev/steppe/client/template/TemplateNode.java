@@ -43,8 +43,13 @@ sealed interface TemplateNode {
         /** A variable with its dollar sign; a single one stands for the first dot. */
         record Variable(String name) implements Expression {}
 
-        /** A field of an object. */
-        record Member(Expression of, String name) implements Expression {}
+        /**
+         * A field of a map or record.
+         *
+         * @param isChained whether it follows another field directly, as {@code b} in {@code .a.b} but not
+         *     {@code (.a).b}
+         */
+        record Member(Expression of, String name, boolean isChained) implements Expression {}
 
         /** A function with its arguments; the result of an earlier step of the pipeline is the last one. */
         record Call(String function, List<Expression> arguments) implements Expression {}

@@ -249,7 +249,7 @@ final class TemplateParser {
         token++;
         Expression value = switch (first.kind()) {
             case DOT -> new Expression.Dot();
-            case MEMBER -> new Expression.Member(new Expression.Dot(), first.text());
+            case MEMBER -> new Expression.Member(new Expression.Dot(), first.text(), false);
             case VARIABLE -> new Expression.Variable(first.text());
             case TEXT -> new Expression.Constant(first.text());
             case NUMBER -> new Expression.Constant(number(first.text()));
@@ -258,7 +258,7 @@ final class TemplateParser {
         };
         int fields = 0;
         for (Token next = peek(); next != null && next.kind() == Kind.MEMBER && next.isAttached(); next = peek()) {
-            value = new Expression.Member(value, next.text());
+            value = new Expression.Member(value, next.text(), fields > 0 || first.kind() == Kind.MEMBER);
             token++;
             fields++;
             refuseBeyond(fields);

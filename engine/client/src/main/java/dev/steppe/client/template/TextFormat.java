@@ -2,7 +2,9 @@ package dev.steppe.client.template;
 
 import dev.steppe.budget.MeteredText;
 import dev.steppe.budget.WorkBudget;
-import java.nio.charset.StandardCharsets;
+import dev.steppe.client.provider.ByteText;
+import dev.steppe.client.provider.JsonNumber;
+import dev.steppe.client.provider.RecordValue;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -121,7 +123,16 @@ final class TextFormat {
     private void value(char verb, @Nullable Object value, boolean isElement) {
         budget.spend((long) WorkBudget.VALUE_STEPS + flags.length());
         String separator = "";
-        if (value instanceof List<?> list) {
+        output.append(!isElement && Values.isPointer(value) ? "&" : "");
+        if (value instanceof RecordValue record) {
+            output.append(Values.isNil(record) ? "<nil>" : "{");
+            for (RecordValue.Field field : record.visibleFields()) {
+                output.append(separator).append(verb == 'v' && has('+') ? field.name() + ":" : "");
+                value(verb, field.value(), true);
+                separator = " ";
+            }
+            output.append(Values.isNil(record) ? "" : "}");
+        } else if (value instanceof List<?> list) {
             output.append('[');
             for (Object element : list) {
                 output.append(separator);
@@ -141,8 +152,12 @@ final class TextFormat {
             output.append(']');
         } else {
             String text = value == null && (isElement || verb == 'v') ? padded("", "<nil>") : scalar(verb, value);
-            output.append(text == null ? "%!" + verb + "(" + described(value) + ")" : text);
+            output.append(text == null ? complaint(verb, value) : text);
         }
+    }
+
+    private String complaint(char verb, @Nullable Object value) {
+        return "%!" + verb + "(" + (value == null ? "<nil>" : Values.goType(value) + "=" + scalar('v', value)) + ")";
     }
 
     private String described(@Nullable Object value) {
@@ -151,7 +166,11 @@ final class TextFormat {
 
     /** Null if the verb does not suit the value. */
     private @Nullable String scalar(char verb, @Nullable Object value) {
-        if (value instanceof Long number) {
+        if (value instanceof JsonNumber number && "vsqxX".indexOf(verb) < 0) {
+            return scalar(
+                    verb,
+                    "eEfFgG".indexOf(verb) < 0 ? number.value() : number.value().doubleValue());
+        } else if (value instanceof Long number) {
             return whole(verb, number);
         } else if (value instanceof Double number) {
             return floating(verb, number);
@@ -165,20 +184,27 @@ final class TextFormat {
         boolean isCut = precision != ABSENT && whole.codePointCount(0, whole.length()) > precision;
         String text = isCut ? whole.substring(0, whole.offsetByCodePoints(0, precision)) : whole;
         if (verb == 'x' || verb == 'X') {
-            String digits = HexFormat.ofDelimiter(has(' ') ? " " : "").formatHex(text.getBytes(StandardCharsets.UTF_8));
+            byte[] bytes = ByteText.bytes(whole);
+            int length = precision == ABSENT ? bytes.length : Math.min(precision, bytes.length);
+            String digits = HexFormat.ofDelimiter(has(' ') ? " " : "").formatHex(bytes, 0, length);
             return padded("", inCaseOf(verb, digits));
         } else if (verb == 'q' || (verb == 'v' && has('#'))) {
-            boolean isRaw = verb == 'q' && has('#') && text.chars().noneMatch(code -> code == '`' || code < ' ');
-            return padded("", isRaw ? '`' + text + '`' : Escapes.go(text, '"', budget));
+            boolean isRaw = verb == 'q'
+                    && has('#')
+                    && ByteText.isUnicode(text)
+                    && text.chars().noneMatch(code -> code == '`' || code < ' ');
+            return padded("", isRaw ? '`' + text + '`' : Escapes.go(text, '"', verb == 'q' && has('+'), budget));
         }
         return verb == 's' || verb == 'v' ? padded("", text) : null;
     }
 
     private @Nullable String whole(char verb, long number) {
         if (verb == 'c' || verb == 'q') {
-            String character =
-                    Character.toString(number >= 0 && number <= Character.MAX_CODE_POINT ? (int) number : '?');
-            return padded("", verb == 'c' ? character : Escapes.go(character, '\'', budget));
+            String character = Character.toString(
+                    number >= 0 && number <= Character.MAX_CODE_POINT
+                            ? ByteText.character((int) number)
+                            : ByteText.REPLACEMENT);
+            return padded("", verb == 'c' ? character : Escapes.go(character, '\'', has('+'), budget));
         } else if (verb == 'U') {
             return padded("", String.format(Locale.ROOT, "U+%04X", number));
         }

@@ -1,5 +1,6 @@
 package dev.steppe.client.template;
 
+import dev.steppe.client.provider.ByteText;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
@@ -13,9 +14,10 @@ final class Texts {
 
     private Texts() {}
 
-    /** Go maps each character by itself, so a sharp s stays one in capitals. */
+    /** Go maps each character by itself, so a sharp s stays one in capitals. Raw bytes are replaced. */
     static String mapped(String text, IntUnaryOperator mapping) {
         return text.codePoints()
+                .map(ByteText::character)
                 .map(mapping)
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                 .toString();
@@ -27,8 +29,8 @@ final class Texts {
 
     /** Without the characters of {@code cutset} at both ends. */
     static String trimmed(String text, String cutset) {
-        Set<Integer> cut = cutset.codePoints().boxed().collect(Collectors.toSet());
-        return trimmed(text, cut::contains);
+        Set<Integer> cut = cutset.codePoints().map(ByteText::character).boxed().collect(Collectors.toSet());
+        return trimmed(text, code -> cut.contains(ByteText.character(code)));
     }
 
     static String trimmed(String text, IntPredicate isCut) {
@@ -47,7 +49,7 @@ final class Texts {
     static String titled(String text) {
         StringBuilder titled = new StringBuilder();
         int previous = ' ';
-        for (int code : text.codePoints().toArray()) {
+        for (int code : text.codePoints().map(ByteText::character).toArray()) {
             boolean isInWord =
                     previous == '_' || Character.isLetterOrDigit(previous) || (previous > 0x7f && !isSpace(previous));
             titled.appendCodePoint(isInWord ? code : Character.toTitleCase(code));

@@ -2,9 +2,12 @@ package dev.steppe.client.template;
 
 import dev.steppe.budget.MeteredText;
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.client.provider.RecordValue;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a map of a template as TOML, in the layout of Nomad. Fields without a value are left out. */
@@ -24,10 +27,11 @@ final class TomlForm {
     }
 
     /** Plain values come first: after a header they would belong to its table. */
-    private void table(Map<?, ?> map, String path, String margin) throws TemplateFault {
+    private void table(Map<?, ?> given, String path, String margin) throws TemplateFault {
+        Map<?, ?> map = fields(given);
         for (Map.Entry<?, ?> field : map.entrySet()) {
             budget.spend(WorkBudget.VALUE_STEPS);
-            if (field.getValue() != null && tables(field.getValue()).isEmpty()) {
+            if (tables(field.getValue()).isEmpty()) {
                 text.append(margin + key(field.getKey()) + " = " + inline(field.getValue()) + "\n");
             }
         }
@@ -41,6 +45,20 @@ final class TomlForm {
                 table((Map<?, ?>) table, name + ".", margin + "  ");
             }
         }
+    }
+
+    /** A record has its visible fields, and a variable a table for each item. */
+    private static Map<?, ?> fields(Map<?, ?> map) {
+        Map<Object, @Nullable Object> fields = new LinkedHashMap<>();
+        if (map instanceof RecordValue record) {
+            record.visibleFields().forEach(field -> fields.put(field.name(), field.value()));
+        } else if (map instanceof Items items) {
+            items.forEach((key, value) -> fields.put(key, new TreeMap<>(Map.of("Key", key, "Value", value))));
+        } else {
+            fields.putAll(map);
+        }
+        fields.values().removeIf(Values::isNil);
+        return fields;
     }
 
     /** The map that {@code value} is, or the maps that it consists of. */
@@ -57,7 +75,7 @@ final class TomlForm {
                 && name.chars()
                         .allMatch(
                                 code -> code == '_' || code == '-' || (code <= 'z' && Character.isLetterOrDigit(code)));
-        return isBare ? name : Escapes.json(name, false, budget);
+        return isBare ? name : Escapes.toml(name, budget);
     }
 
     private String inline(@Nullable Object value) throws TemplateFault {
@@ -69,12 +87,14 @@ final class TomlForm {
             }
             String joined = budget.join(", ", parts);
             return value instanceof List<?> ? "[" + joined + "]" : "{" + joined + "}";
-        } else if (value instanceof Double number) {
-            String digits = Floats.text(number, 'g', Floats.SHORTEST, budget);
-            return digits.contains(".") || digits.contains("e") ? digits : digits + ".0";
+        } else if (Values.numeric(value) instanceof Double number) {
+            String digits = Floats.text(number, 'f', Floats.SHORTEST, budget);
+            return digits.contains(".") ? digits : digits + ".0";
         } else if (value == null) {
             throw new TemplateFault("writes a list with an empty element as TOML, which has no null");
         }
-        return JsonForm.write(value, false, false, budget);
+        return value instanceof String string
+                ? Escapes.toml(string, budget)
+                : JsonForm.write(value, false, false, budget);
     }
 }

@@ -2,16 +2,22 @@ package dev.steppe.client.template;
 
 import dev.steppe.budget.MeteredText;
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.client.provider.ByteText;
+import dev.steppe.client.provider.ConsulChecks;
+import dev.steppe.client.provider.JsonNumber;
+import dev.steppe.client.provider.NilList;
+import dev.steppe.client.provider.RecordValue;
+import dev.steppe.client.provider.TypedMap;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** How Go treats values: texts, whole and other numbers, flags, lists, objects and nothing. */
+/** How Go treats values: texts, numbers, flags, lists, maps, records and nothing. */
 final class Values {
     private Values() {}
 
@@ -31,10 +37,28 @@ final class Values {
         return value instanceof Map<?, ?> map ? !map.isEmpty() : value != null;
     }
 
-    /** As Go prints it. */
+    /** Whether JSON has {@code null} for it. */
+    static boolean isNil(@Nullable Object value) {
+        return value == null
+                || value instanceof NilList
+                || (value instanceof RecordValue record && record.isEmpty())
+                || (value instanceof TypedMap map && map.isNil());
+    }
+
+    /** Whether Nomad passes it by a pointer, which Go's functions print with an ampersand. */
+    static boolean isPointer(@Nullable Object value) {
+        return value instanceof Items || (value instanceof RecordValue record && record.isPointer() && !isNil(record));
+    }
+
+    /** As Go's functions print it. */
     static String text(@Nullable Object value, WorkBudget budget) {
+        return isPointer(value) ? "&" + written(value, budget) : written(value, budget);
+    }
+
+    /** As an action writes it. */
+    static String written(@Nullable Object value, WorkBudget budget) {
         if (value == null) {
-            return "<no value>";
+            return Template.NO_VALUE;
         }
         return value instanceof String text
                 ? text
@@ -43,7 +67,17 @@ final class Values {
 
     private static MeteredText print(@Nullable Object value, MeteredText text, WorkBudget budget) {
         String separator = "";
-        if (value instanceof List<?> list) {
+        if (value instanceof RecordValue record) {
+            if (isNil(record)) {
+                return text.append("<nil>");
+            }
+            text.append('{');
+            for (RecordValue.Field field : record.visibleFields()) {
+                print(field.value(), text.append(separator), budget);
+                separator = " ";
+            }
+            return text.append('}');
+        } else if (value instanceof List<?> list) {
             text.append('[');
             for (Object element : list) {
                 print(element, text.append(separator), budget);
@@ -81,12 +115,47 @@ final class Values {
         return entries;
     }
 
-    /** The field of an object; nothing if it has none. */
-    static @Nullable Object field(@Nullable Object of, String name, WorkBudget budget) throws TemplateFault {
+    /** The fault of {@code error_on_missing_key}. */
+    static TemplateFault missingKey(String name) {
+        return new TemplateFault("reads the key \"" + name + "\", which does not exist, and has error_on_missing_key;"
+                + " add the key, or correct its name");
+    }
+
+    /** The value of a key; for an absent one, the zero of the map's type. A record must have the field. */
+    static @Nullable Object element(Map<?, ?> map, String key) throws TemplateFault {
+        if (map instanceof Items items) {
+            return items.item(key);
+        } else if (map.containsKey(key)) {
+            return map.get(key);
+        } else if (map instanceof RecordValue record) {
+            throw TemplateFault.quoting(noField(record, key));
+        }
+        return map instanceof TypedMap typed ? typed.zero() : null;
+    }
+
+    private static String noField(RecordValue record, String name) {
+        return "asks for ." + name + " of " + record.noun()
+                + (record.isEmpty() ? "" : ", which has only " + String.join(", ", record.keySet()));
+    }
+
+    /** What {@code .name} stands for. */
+    static @Nullable Object field(@Nullable Object of, String name, boolean refusesMissingKeys, WorkBudget budget)
+            throws TemplateFault {
         if (of instanceof Items items) {
-            return items.field(name, budget);
+            return items.field(name, refusesMissingKeys, budget);
+        } else if (of instanceof RecordValue record && !record.containsKey(name)) {
+            throw new TemplateFault(noField(record, name));
         } else if (of instanceof Map<?, ?> map) {
-            return map.get(name);
+            if (refusesMissingKeys && !map.containsKey(name)) {
+                throw missingKey(name);
+            }
+            return element(map, name);
+        } else if (of instanceof JsonNumber number && name.equals("String")) {
+            return number.digits();
+        } else if (of instanceof JsonNumber number && name.equals("Float64")) {
+            return number.value().doubleValue();
+        } else if (of instanceof JsonNumber number && name.equals("Int64") && number.value() instanceof Long whole) {
+            return whole;
         } else if (of instanceof Items.Metadata metadata) {
             return metadata.field(name);
         } else if (of instanceof Items.Item item
@@ -95,28 +164,44 @@ final class Values {
         } else if (of instanceof Items.Item item
                 && List.of("Key", "Value", "String").contains(name)) {
             return name.equals("Key") ? item.key() : item.value();
-        } else if (of instanceof Items.Tuple tuple && List.of("K", "V").contains(name)) {
-            return name.equals("K") ? tuple.key() : tuple.value();
+        } else if (of instanceof List<?> list
+                && name.equals("AggregatedStatus")
+                && list.stream().allMatch(ConsulChecks::isCheck)) {
+            budget.spend(list.size());
+            return ConsulChecks.worstStatus(list);
         }
         throw new TemplateFault("asks for ." + name + " of " + kind(of));
     }
 
-    /** Compares numbers, or texts. */
+    /** A number of a secret as a number; every other value as it is. */
+    static @Nullable Object numeric(@Nullable Object value) {
+        return value instanceof JsonNumber number ? number.value() : value;
+    }
+
+    /** A number of a secret as a text; every other value as it is. */
+    static @Nullable Object textual(@Nullable Object value) {
+        return value instanceof JsonNumber number ? number.digits() : value;
+    }
+
+    /** Compares numbers, or texts by their bytes. */
     static int compare(@Nullable Object left, @Nullable Object right) throws TemplateFault {
-        if (left instanceof Long first && right instanceof Long second) {
+        if (textual(left) instanceof String first && textual(right) instanceof String second) {
+            return ByteText.compare(first, second);
+        } else if (numeric(left) instanceof Long first && numeric(right) instanceof Long second) {
             return Long.compare(first, second);
-        } else if (left instanceof Number former && right instanceof Number latter) {
-            return Double.compare(former.doubleValue(), latter.doubleValue());
-        } else if (left instanceof String leftText && right instanceof String other) {
-            return leftText.compareTo(other);
+        } else if (numeric(left) instanceof Number first && numeric(right) instanceof Number second) {
+            return Double.compare(first.doubleValue() + 0.0, second.doubleValue() + 0.0); // The zeros are equal.
         }
         throw new TemplateFault("compares " + kind(left) + " with " + kind(right)
                 + "; convert one of them, for instance with parseInt");
     }
 
     static boolean isEqual(@Nullable Object left, @Nullable Object right) throws TemplateFault {
-        if (left == null || right == null || (left instanceof Boolean && right instanceof Boolean)) {
-            return Objects.equals(left, right);
+        if (left == null || right == null) {
+            return isNil(left) && isNil(right);
+        } else if ((left instanceof Boolean && right instanceof Boolean)
+                || (left instanceof RecordValue && right instanceof RecordValue)) {
+            return left.equals(right);
         }
         return compare(left, right) == 0;
     }
@@ -126,16 +211,23 @@ final class Values {
             return "nothing";
         } else if (value instanceof String || value instanceof Items.Item) {
             return "a text";
-        } else if (value instanceof Number) {
+        } else if (value instanceof Number || value instanceof JsonNumber) {
             return "a number";
         } else if (value instanceof Boolean) {
             return "a flag";
+        } else if (value instanceof RecordValue record) {
+            return record.noun();
         }
-        return value instanceof List ? "a list" : "an object";
+        return value instanceof List ? "a list" : "a map";
     }
 
     /** The name of its type in Go. */
     static String goType(@Nullable Object value) {
+        if (value instanceof JsonNumber) {
+            return "json.Number";
+        } else if (value instanceof TypedMap map && map.zero() instanceof String) {
+            return "map[string]string";
+        }
         return switch (goKind(value)) {
             case "invalid" -> "<nil>";
             case "slice" -> "[]interface {}";
@@ -148,36 +240,56 @@ final class Values {
     static String goKind(@Nullable Object value) {
         if (value instanceof Number) {
             return value instanceof Long ? "int" : "float64";
+        } else if (isPointer(value) || value instanceof RecordValue) {
+            return isPointer(value) || isNil(value) ? "ptr" : "struct";
         } else if (value instanceof List<?> || value instanceof Map<?, ?>) {
             return value instanceof List<?> ? "slice" : "map";
         }
         return value == null ? "invalid" : value instanceof Boolean ? "bool" : "string";
     }
 
-    /** Java also accepts blanks and a suffix for the type. */
-    static double parseFloat(String text) {
-        if (!text.chars().allMatch(code -> "0123456789+-.eE".indexOf(code) >= 0)) {
+    /** Java also accepts the digits of other scripts. */
+    static long parseInt(String text) {
+        if (text.chars().anyMatch(code -> code > 'z')) {
             throw new NumberFormatException();
         }
-        return Double.parseDouble(text);
+        return Long.parseLong(text);
+    }
+
+    /** Java also accepts blanks, a suffix for the type and numbers that are too large, and has other words. */
+    static double parseFloat(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "nan" -> Double.NaN;
+            case "inf", "+inf", "infinity", "+infinity" -> Double.POSITIVE_INFINITY;
+            case "-inf", "-infinity" -> Double.NEGATIVE_INFINITY;
+            default -> {
+                if (!text.chars().allMatch(code -> "0123456789+-.eE".indexOf(code) >= 0)
+                        || Double.isInfinite(Double.parseDouble(text))) {
+                    throw new NumberFormatException();
+                }
+                yield Double.parseDouble(text);
+            }
+        };
     }
 
     /** A deep copy with ordered maps, as Go iterates them. */
     static @Nullable Object ordered(@Nullable Object value) {
-        return ordered(value, number -> number);
+        return ordered(value, scalar -> scalar);
     }
 
-    /** The same with other numbers. */
-    static @Nullable Object ordered(@Nullable Object value, UnaryOperator<Number> conversion) {
-        if (value instanceof Map<?, ?> map) {
-            TreeMap<String, Object> fields = new TreeMap<>();
-            map.forEach((name, field) -> fields.put(String.valueOf(name), ordered(field, conversion)));
+    /** The same with the keys converted, and the values that are neither lists, maps nor records. */
+    static @Nullable Object ordered(@Nullable Object value, UnaryOperator<Object> conversion) {
+        if (value instanceof RecordValue record) {
+            return record.mapped(field -> ordered(field, conversion));
+        } else if (value instanceof Map<?, ?> map) {
+            Map<String, @Nullable Object> fields = map instanceof TypedMap typed ? typed.emptyCopy() : new TreeMap<>();
+            map.forEach((name, field) -> fields.put(conversion.apply(name).toString(), ordered(field, conversion)));
             return fields;
-        } else if (value instanceof List<?> list) {
+        } else if (value instanceof List<?> list && !isNil(list)) {
             List<Object> elements = new ArrayList<>();
             list.forEach(element -> elements.add(ordered(element, conversion)));
             return elements;
         }
-        return value instanceof Number number ? conversion.apply(number) : value;
+        return value == null ? null : conversion.apply(value);
     }
 }

@@ -1,6 +1,10 @@
 package dev.steppe.client.vault;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.client.provider.JsonNumber;
+import dev.steppe.client.provider.NilList;
+import dev.steppe.client.provider.RecordValue;
+import dev.steppe.client.provider.TypedMap;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -20,42 +24,42 @@ final class SecretValues {
         };
     }
 
-    private static Map<String, @Nullable Object> secret(JsonNode response) {
-        Map<String, @Nullable Object> secret = lease(response);
-        secret.put("LeaseID", response.path("lease_id").asText(""));
-        secret.put("Data", fields(response.path("data")));
-        secret.put("Warnings", texts(response.path("warnings")));
-        secret.put("Auth", response.hasNonNull("auth") ? auth(response.path("auth")) : null);
-        return Collections.unmodifiableMap(secret);
+    private static RecordValue secret(JsonNode response) {
+        return RecordValue.pointer("a secret")
+                .add("RequestID", response.path("request_id").asText(""))
+                .add("LeaseID", response.path("lease_id").asText(""))
+                .add("LeaseDuration", response.path("lease_duration").asLong())
+                .add("Renewable", response.path("renewable").asBoolean())
+                .add("Data", fields(response.path("data")))
+                .add("Warnings", NilList.orTexts(response.path("warnings")))
+                .add("Auth", response.hasNonNull("auth") ? auth(response.path("auth")) : RecordValue.NIL)
+                .add("WrapInfo", RecordValue.NIL) // The client never asks for wrapping.
+                .build();
     }
 
-    private static Map<String, @Nullable Object> auth(JsonNode json) {
-        Map<String, @Nullable Object> auth = lease(json);
-        auth.put("ClientToken", json.path("client_token").asText(""));
-        auth.put("Accessor", json.path("accessor").asText(""));
-        auth.put("Policies", texts(json.path("policies")));
-        auth.put("Metadata", fields(json.path("metadata")));
-        return Collections.unmodifiableMap(auth);
-    }
-
-    private static Map<String, @Nullable Object> lease(JsonNode grant) {
-        Map<String, @Nullable Object> lease = new TreeMap<>();
-        lease.put("LeaseDuration", grant.path("lease_duration").asLong());
-        lease.put("Renewable", grant.path("renewable").asBoolean());
-        return lease;
+    private static RecordValue auth(JsonNode auth) {
+        return RecordValue.pointer("the token of a secret")
+                .add("ClientToken", auth.path("client_token").asText(""))
+                .add("Accessor", auth.path("accessor").asText(""))
+                .add("Policies", NilList.orTexts(auth.path("policies")))
+                .add("Metadata", TypedMap.ofTexts(auth.path("metadata")))
+                .add("LeaseDuration", auth.path("lease_duration").asLong())
+                .add("Renewable", auth.path("renewable").asBoolean())
+                .build();
     }
 
     /** Templates name the same fields with and without {@code .Data}. */
-    private static Map<String, Object> certificate(JsonNode data) {
-        Map<String, Object> parts = new TreeMap<>();
-        parts.put("Cert", pem(data.path("certificate").asText("")));
-        parts.put("Key", pem(data.path("private_key").asText("")));
-        parts.put("CA", pem(data.path("issuing_ca").asText("")));
-        parts.put(
-                "CAChain",
-                texts(data.path("ca_chain")).stream().map(SecretValues::pem).toList());
-        parts.put("Data", Collections.unmodifiableMap(new TreeMap<>(parts)));
-        return Collections.unmodifiableMap(parts);
+    private static RecordValue certificate(JsonNode data) {
+        RecordValue.Builder parts = RecordValue.plain("a certificate")
+                .add("Cert", pem(data.path("certificate").asText("")))
+                .add("Key", pem(data.path("private_key").asText("")))
+                .add("CA", pem(data.path("issuing_ca").asText("")))
+                .add(
+                        "CAChain",
+                        texts(data.path("ca_chain")).stream()
+                                .map(SecretValues::pem)
+                                .toList());
+        return parts.add("Data", parts.build(), RecordValue.Visibility.HIDDEN).build();
     }
 
     /** Ends with a line break, so that a template can join blocks. */
@@ -79,7 +83,7 @@ final class SecretValues {
             case ARRAY -> json.valueStream().map(SecretValues::value).toList();
             case STRING -> json.textValue();
             case BOOLEAN -> json.booleanValue();
-            case NUMBER -> json.isIntegralNumber() ? (Object) json.longValue() : (Object) json.doubleValue();
+            case NUMBER, POJO -> new JsonNumber(json.toString());
             default -> null;
         };
     }

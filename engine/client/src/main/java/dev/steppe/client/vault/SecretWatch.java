@@ -2,6 +2,7 @@ package dev.steppe.client.vault;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.client.provider.DataQuery;
 import dev.steppe.client.provider.DataResult;
 import java.util.Map;
@@ -26,6 +27,7 @@ final class SecretWatch {
     /** The secrets engine at the path; null if it has to be looked up. */
     private @Nullable JsonNode mount;
 
+    private @Nullable JsonNode polled;
     private @Nullable DataResult published;
 
     SecretWatch(
@@ -97,11 +99,22 @@ final class SecretWatch {
     private void onSecret(JsonNode response) {
         Lease lease = leaseOf(response);
         if (lease == null) {
-            publish(new DataResult.Present(SecretValues.of(query.function(), response)));
+            publish(new DataResult.Present(SecretValues.of(query.function(), unlessRepeated(response))));
             steps.after(pollIntervalMs(response.path("data")), this::fetch);
         } else {
             keep(new Credentials.Secret(query, response, lease));
         }
+    }
+
+    /** Every poll has another request ID, which is no change of the secret. */
+    private JsonNode unlessRepeated(JsonNode response) {
+        if (polled instanceof ObjectNode before
+                && response instanceof ObjectNode now
+                && before.deepCopy().without("request_id").equals(now.deepCopy().without("request_id"))) {
+            return before;
+        }
+        polled = response;
+        return response;
     }
 
     /** Null if the secret is not generated, and so is polled. */

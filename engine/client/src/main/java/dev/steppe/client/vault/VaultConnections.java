@@ -1,6 +1,5 @@
 package dev.steppe.client.vault;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Owned by the provider's thread.
  */
 final class VaultConnections implements AutoCloseable {
-    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.USE_LONG_FOR_INTS);
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final int CONNECT_MAX_MS = 10_000;
     private static final long RESPONSE_MAX_MS = 60_000;
     private static final int CONNECTIONS_MAX = 32;
@@ -118,7 +117,7 @@ final class VaultConnections implements AutoCloseable {
     private VaultResponse response(VaultRequest request, int status, Buffer bytes) {
         JsonNode body;
         try {
-            body = JSON.readTree(bytes.getBytes());
+            body = VaultJson.read(bytes.getBytes());
         } catch (IOException noJson) { // Its message would quote the body.
             body = MissingNode.getInstance();
         }

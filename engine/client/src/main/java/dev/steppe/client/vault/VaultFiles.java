@@ -1,7 +1,6 @@
 package dev.steppe.client.vault;
 
 import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class VaultFiles {
     private static final System.Logger LOG = System.getLogger(VaultFiles.class.getName());
-    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.USE_LONG_FOR_INTS);
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final int VERSION = 1;
     private static final String ATTRIBUTES = "attributes";
     private static final String ENDED = "ended";
@@ -147,7 +146,7 @@ final class VaultFiles {
     private JsonNode read(String name) {
         Path path = directory.resolve(name);
         try {
-            JsonNode file = JSON.readTree(Files.readAllBytes(path));
+            JsonNode file = VaultJson.read(Files.readAllBytes(path));
             return file.path("version").asInt() == VERSION ? file : MissingNode.getInstance();
         } catch (NoSuchFileException none) {
             return MissingNode.getInstance();

@@ -1,0 +1,22 @@
+package dev.steppe.client.provider;
+
+/**
+ * A number in a secret. Templates write its digits as they are stored, and compare it with texts as a text.
+ *
+ * @param digits a number in JSON's syntax
+ */
+public record JsonNumber(String digits) {
+    /** A {@link Long} if it is a whole number that fits, or else a {@link Double}. */
+    public Number value() {
+        try {
+            return Long.valueOf(digits);
+        } catch (NumberFormatException noLong) {
+            return Double.valueOf(digits);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return digits;
+    }
+}
