@@ -201,6 +201,10 @@ final class StickyDiskTest {
                 409,
                 api.send("PUT", "/v1/client/allocation/" + first + "/gc", "").statusCode());
         String snapshot = "/v1/client/allocation/" + first + "/snapshot";
+        CertificateAuthority.in(directory).issue("west-n2", new Names("sched://steppe/west/client/2", HOSTS), 1);
+        assertEquals(
+                403,
+                new OperatorClient(address, directory, "west-n2").get(snapshot).statusCode());
         assertEquals(
                 403, new OperatorClient(address, directory, "n3").get(snapshot).statusCode());
         assertEquals(

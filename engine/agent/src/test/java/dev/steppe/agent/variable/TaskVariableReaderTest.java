@@ -16,8 +16,10 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.keyvalue.KeyValue;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +53,9 @@ final class TaskVariableReaderTest {
         String document = "{\"ID\": \"j\", \"TaskGroups\": [{\"Name\": \"g\", \"Tasks\": [%s, %s]}]}"
                 .formatted(TASK.formatted("a", "`db`"), TASK.formatted("b", argumentOfB));
         Job job = ((JobReading.Accepted) JobDocumentReader.read(document.getBytes(StandardCharsets.UTF_8))).job();
-        VariableKeys keys = VariableKeys.own(directory.resolve("key"));
+        VariableKeys keys = VariableKeys.shared(Files.writeString(
+                Files.createTempFile(directory, "variables", ".key"),
+                Base64.getEncoder().encodeToString(new byte[32])));
         String key = new VariablePath("default", "db").key();
         KeyValue row = new KeyValue(
                 key,
