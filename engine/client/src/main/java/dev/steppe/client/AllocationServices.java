@@ -208,7 +208,7 @@ final class AllocationServices {
             progress.put(instance.id(), progress(instance, Objects.requireNonNull(entry.resolved)));
             if (entry.service().provider().equals(Service.CATALOG)) {
                 Registration registration = registration(entry, instance);
-                int sizeBytes = StoredRegistrations.sizeBytes(registration);
+                int sizeBytes = StoredRegistrations.sizeBytes(registration.withoutPromoted());
                 if (sizeBytes <= freeBytes) {
                     freeBytes -= sizeBytes;
                     forCatalog.add(registration);
@@ -221,7 +221,12 @@ final class AllocationServices {
             }
         }
         known = progress;
-        registrations = forCatalog;
+        // Without room for both, the labels of a promotion follow with the client's next report.
+        boolean fits =
+                forCatalog.stream().mapToInt(StoredRegistrations::sizeBytes).sum() <= StoredRegistrations.MAX_BYTES;
+        registrations = fits
+                ? forCatalog
+                : forCatalog.stream().map(Registration::withoutPromoted).toList();
         current = byProvider;
     }
 

@@ -63,6 +63,10 @@ public record Registration(
         this(id, name, address, port, tags, meta, health, outlastsStop, null);
     }
 
+    Registration withoutPromoted() {
+        return new Registration(id, name, address, port, tags, meta, health, outlastsStop);
+    }
+
     /** As it is listed once its allocation is no canary. */
     public Registration afterPromotion() {
         return promoted == null

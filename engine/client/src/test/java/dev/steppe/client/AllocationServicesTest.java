@@ -279,6 +279,16 @@ final class AllocationServicesTest {
     }
 
     @Test
+    void aCanaryIsRegisteredIfOnlyItsOwnTagsFit() throws Exception {
+        String tag = "x".repeat(StoredRegistrations.MAX_BYTES * 2 / 3);
+        run(
+                "'Services': [{'Provider': 'nomad', 'Tags': ['%s'], 'CanaryTags': ['%<s', 'new']}],".formatted(tag),
+                "",
+                true);
+        await(row -> row.afterPromotion().tags().size(), List.of(2));
+    }
+
+    @Test
     void aRestartedClientNeverRegistersLessThanBefore() throws Exception {
         run(
                 "",
