@@ -8,12 +8,14 @@ import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.provider.DataQuery;
 import dev.steppe.client.provider.DataResult;
 import dev.steppe.client.provider.Providers;
+import dev.steppe.client.provider.RecordValue;
 import dev.steppe.client.template.Template;
 import dev.steppe.client.template.TemplateFault;
 import dev.steppe.jobspec.Jackson;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,13 +100,26 @@ final class TemplateReading implements Template.Variables {
             }
             latest = query.toString(); // Even with a result, the function may find nothing in it.
             hasSecrets |= provider.equals(Providers.VAULT);
-            values.append(data).append(ORDERED.writeValueAsString(value)).append('\0');
+            values.append(data)
+                    .append(ORDERED.writeValueAsString(content(value)))
+                    .append('\0');
             return value;
         } catch (DriverFault e) {
             throw new TemplateFault(e);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(provider + " has returned a value that templates do not know", e);
         }
+    }
+
+    /** A secret without what differs from one request to the next, in the form that earlier releases have hashed. */
+    private static @Nullable Object content(@Nullable Object value) {
+        if (!(value instanceof RecordValue secret && secret.containsKey("RequestID"))) {
+            return value;
+        }
+        Map<String, @Nullable Object> fields = new TreeMap<>(secret);
+        fields.keySet().removeAll(Set.of("RequestID", "WrapInfo"));
+        fields.replace("Auth", RecordValue.NIL, null);
+        return fields;
     }
 
     @Override

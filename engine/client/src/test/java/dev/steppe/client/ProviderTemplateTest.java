@@ -8,7 +8,10 @@ import dev.steppe.client.provider.ByteText;
 import dev.steppe.client.provider.DataQuery;
 import dev.steppe.client.provider.DataResult;
 import dev.steppe.client.provider.Provider;
+import dev.steppe.client.provider.Providers;
 import dev.steppe.client.provider.Workload;
+import dev.steppe.client.vault.RecordedVault;
+import dev.steppe.jobspec.Jackson;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
@@ -197,6 +200,27 @@ final class ProviderTemplateTest {
         String chain = "{{ $p := `v0` }}{{ range loop 40 }}{{ $p = (nomadVar $p).next }}{{ end }}{{ $p }}";
         awaitText(run(PRINTS_W, "", chain), 1, "v40");
         assertEquals(80, fixture.reports.inFlightCounts().size());
+    }
+
+    /** Otherwise a new client would restart a task whose template also has a timestamp. */
+    @Test
+    void whatATemplateHasReadOfASecretLacksTheIdOfTheRequest() throws Exception {
+        DataQuery query = new DataQuery("secret", List.of("db"));
+        Object secret = RecordedVault.value(
+                query,
+                Jackson.MAPPER
+                        .createObjectNode()
+                        .put("sys/internal/ui/mounts/db", "{}")
+                        .put("db", "{\"request_id\": \"one\", \"data\": {\"port\": 80}}"));
+        Map<TemplateQueries.Query, DataResult> results =
+                Map.of(new TemplateQueries.Query("vault", query), new DataResult.Present(secret));
+        TemplateReading reading = new TemplateReading(
+                null, new TemplateInputs(new Providers(List.of(vault)), results, null, Map.of(), true), false);
+        reading.data("vault", query);
+        assertEquals(
+                query + "{\"Auth\":null,\"Data\":{\"port\":80},\"LeaseDuration\":0,\"LeaseID\":\"\","
+                        + "\"Renewable\":false,\"Warnings\":[]}\0",
+                reading.values());
     }
 
     @Test

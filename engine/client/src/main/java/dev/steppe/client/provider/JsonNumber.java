@@ -1,5 +1,8 @@
 package dev.steppe.client.provider;
 
+import com.fasterxml.jackson.annotation.JsonRawValue;
+import com.fasterxml.jackson.annotation.JsonValue;
+
 /**
  * A number in a secret. Templates write its digits as they are stored, and compare it with texts as a text.
  *
@@ -16,6 +19,8 @@ public record JsonNumber(String digits) {
     }
 
     @Override
+    @JsonValue
+    @JsonRawValue
     public String toString() {
         return digits;
     }

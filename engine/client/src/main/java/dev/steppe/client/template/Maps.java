@@ -27,8 +27,12 @@ final class Maps {
     /** Whether it is or contains a map that can be changed in place. */
     static boolean mayChange(@Nullable Object value, WorkBudget budget) {
         budget.spend(1);
-        return value instanceof TreeMap<?, ?>
-                || (value instanceof List<?> list && list.stream().anyMatch(element -> mayChange(element, budget)));
+        for (Object element : value instanceof List<?> list ? list : List.of()) {
+            if (mayChange(element, budget)) {
+                return true;
+            }
+        }
+        return value instanceof TreeMap<?, ?>;
     }
 
     /**
