@@ -68,11 +68,15 @@ final class AclReplicationCommands extends CommandGroup {
         private static void addMissing(ObjectNode region, ArrayNode regions) {
             SortedSet<String> missing = new TreeSet<>();
             for (JsonNode other : regions) {
-                other.path("Followers")
-                        .valueStream()
-                        .filter(follower -> follower.path("Region").equals(region.path("Region")))
-                        .forEach(follower ->
-                                follower.path("MissingRevocations").forEach(key -> missing.add(key.asText())));
+                for (JsonNode follower : other.path("Followers")) {
+                    if (follower.path("Region").equals(region.path("Region"))) {
+                        follower.path("MissingRevocations").forEach(key -> missing.add(key.asText()));
+                        if (follower.path("State").asText().equals("unknown")
+                                && region.path("State").asText().equals("diverged")) {
+                            region.put("Warning", "it does not report revocations, and may lack all since it diverged");
+                        }
+                    }
+                }
                 for (JsonNode accessor : other.path("PendingRevocations")) {
                     if (region.path("PendingRevocations").valueStream().noneMatch(accessor::equals)) {
                         missing.add("token/" + accessor.asText());
@@ -92,7 +96,8 @@ final class AclReplicationCommands extends CommandGroup {
                     "ReplicatedIndex",
                     "Error",
                     "PendingRevocations",
-                    "MissingRevocations");
+                    "MissingRevocations",
+                    "Warning");
             status.path("Differences").forEachEntry((key, reason) -> text.line(key + " differs: " + reason.asText()));
             status.path("Conflicts").forEachEntry((key, fate) -> text.line(key + " was in conflict: " + fate.asText()));
         }
