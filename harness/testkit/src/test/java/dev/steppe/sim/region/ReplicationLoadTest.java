@@ -8,6 +8,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.keyvalue.AclTables;
+import dev.steppe.keyvalue.FollowerProgress;
 import dev.steppe.keyvalue.ReplicationStatus;
 import dev.steppe.model.acl.AclPolicy;
 import dev.steppe.model.acl.AclRole;
@@ -18,6 +19,7 @@ import dev.steppe.model.acl.Capability.Scope;
 import dev.steppe.model.acl.Secrets;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.region.RegionMessage;
+import dev.steppe.replication.Authority;
 import dev.steppe.replication.Publisher;
 import dev.steppe.replication.Replicator;
 import dev.steppe.sim.Course;
@@ -110,6 +112,40 @@ final class ReplicationLoadTest {
         federate();
         assertFalse(mayWriteNodes(follower.view(), copied));
         assertEquals(List.of("policy/any"), ReplicationStatus.CONFLICTS.keys(follower.view()));
+    }
+
+    @Test
+    void aDivergedRegionTakesANarrowerTokenAndReportsAChangeThatAlsoAddsRights() {
+        String accessorId = new UUID(0, 0).toString();
+        write(
+                source,
+                List.of(role(OWN, "team"), token(0, AclToken.Spec.management("").global())));
+        federate();
+        long backupIndex = source.log().lastIndex();
+        write(source, List.of(policy("later")));
+        world.run(2_000, () -> false);
+        source.restore(backupIndex);
+        world.run(10_000, () -> false);
+
+        AclToken narrower = AclTables.TOKENS
+                .get(source.view(), accessorId)
+                .value()
+                .with(AclToken.Spec.client("", "any").global());
+        Authority authority = new Authority(source.name(), source.name());
+        for (Write change : List.of(
+                AclTables.TOKENS.put(accessorId, narrower, Command.ANY_INDEX),
+                AclTables.ROLES.put(OWN, new AclRole(OWN, "team", "", List.of("other")), Command.ANY_INDEX))) {
+            write(source, authority.aclChange(source.view(), change, world.nowMs()));
+        }
+        world.run(5_000, () -> false);
+        assertEquals(narrower, AclTables.TOKENS.get(follower.view(), accessorId).value());
+        assertEquals(
+                List.of("any"),
+                AclTables.ROLES.get(follower.view(), OWN).value().policies());
+        assertEquals(List.of("later"), AclTables.POLICIES.keys(follower.view()));
+        assertEquals(
+                List.of("role/" + OWN),
+                FollowerProgress.of(source.view(), follower.name()).missingIn(source.view()));
     }
 
     private static boolean mayWriteNodes(StateView view, String accessorId) {
