@@ -35,8 +35,11 @@ final class GroupReader {
             List.of("Disconnect", "Migrate", "ReschedulePolicy", "Scaling", "Update");
 
     private final Policies ofJob;
+    private final boolean isLiteral;
 
-    GroupReader(Policies ofJob) {
+    /** {@code isLiteral}: whether the ports in a task's resources imply nothing for configs and environments. */
+    GroupReader(Policies ofJob, boolean isLiteral) {
+        this.isLiteral = isLiteral;
         this.ofJob = ofJob;
     }
 
@@ -58,7 +61,9 @@ final class GroupReader {
         for (ObjectReader task : group.objects("Tasks")) {
             tasks.add(task(task, ports));
         }
-        ports.announce(tasks);
+        if (!isLiteral) {
+            ports.announce(tasks);
+        }
         group.drop("Networks", "Volumes");
         var constraints = ConditionReader.constraints(group);
         var preferences = ConditionReader.preferences(group);
@@ -94,7 +99,7 @@ final class GroupReader {
     }
 
     /** Reads a task. Ports in the older form, inside the task's own resources, are added to {@code ports}. */
-    private static Task task(ObjectReader task, TaskPorts ports) {
+    private Task task(ObjectReader task, TaskPorts ports) {
         String name = task.text("Name", "");
         String driver = task.text("Driver", "");
         var constraints = TaskVault.constraints(task, ConditionReader.constraints(task));
@@ -123,7 +128,9 @@ final class GroupReader {
                 resources.count("SecretsMB", 0),
                 ResourceRequestReader.devices(resources));
         var rest = task.rest();
-        ports.publish(name, driver, rest);
+        if (!isLiteral) {
+            ports.publish(name, driver, rest);
+        }
         UnknownFields unknownFields = new UnknownFields(JobBlocks.TASK, rest, DESTRUCTIVE_OF_TASK);
         unknownFields.destructive("Resources", new Json.Obj(resources.rest(), Json.Place.START));
         return new Task(

@@ -113,7 +113,16 @@ public final class JobDocumentReader {
         }
         return job == null || !problems.isEmpty()
                 ? new JobReading.Refused(problems.found())
-                : new JobReading.Accepted(job, problems.warnings());
+                : new JobReading.Accepted(job, problems.warnings(), literalGroups(document, job.type()));
+    }
+
+    private static List<TaskGroup> literalGroups(Json.Obj document, JobType type) {
+        if (!TaskPorts.areIn(document)) {
+            return List.of();
+        }
+        ObjectReader job = new ObjectReader(document, "", Problems.strict());
+        GroupReader reader = new GroupReader(Policies.ofJob(job, type), true);
+        return job.objects("TaskGroups").stream().map(reader::group).toList();
     }
 
     /** The job that {@code job} describes, not yet checked by {@code SubmissionRules}; null if it has no id. */
@@ -137,7 +146,7 @@ public final class JobDocumentReader {
         var preferences = ConditionReader.preferences(job);
         var meta = job.textMap("Meta");
         String pool = job.text("NodePool", "");
-        GroupReader reader = new GroupReader(Policies.ofJob(job, type));
+        GroupReader reader = new GroupReader(Policies.ofJob(job, type), false);
         List<TaskGroup> groups =
                 job.objects("TaskGroups").stream().map(reader::group).toList();
         Multiregion multiregion = multiregion(job.object("Multiregion"));

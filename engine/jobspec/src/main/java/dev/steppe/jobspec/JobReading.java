@@ -1,6 +1,7 @@
 package dev.steppe.jobspec;
 
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.TaskGroup;
 import java.util.List;
 
 /** The result of reading a job document. */
@@ -9,11 +10,18 @@ public sealed interface JobReading {
      * A valid job.
      *
      * @param warnings one for each field of the document that the job does not have
+     * @param literalGroups the groups without what {@link TaskPorts} adds; empty if no task has ports of its own
      */
-    record Accepted(Job job, List<String> warnings) implements JobReading {
+    record Accepted(Job job, List<String> warnings, List<TaskGroup> literalGroups) implements JobReading {
         /** Takes an ordered copy. */
         public Accepted {
             warnings = List.copyOf(warnings);
+            literalGroups = List.copyOf(literalGroups);
+        }
+
+        /** Of a job whose tasks have no ports of their own. */
+        public Accepted(Job job, List<String> warnings) {
+            this(job, warnings, List.of());
         }
     }
 

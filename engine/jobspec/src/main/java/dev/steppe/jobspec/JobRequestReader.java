@@ -72,6 +72,8 @@ public final class JobRequestReader {
         return job == null
                 ? null
                 : new JobRequest.JobPart(
-                        new JobReading.Accepted(job, first.warnings()), template.region(), template.origin());
+                        new JobReading.Accepted(job, first.warnings(), first.literalGroups()),
+                        template.region(),
+                        template.origin());
     }
 }

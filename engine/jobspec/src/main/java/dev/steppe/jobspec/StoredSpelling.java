@@ -6,6 +6,7 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -64,6 +65,35 @@ public final class StoredSpelling {
                                 .orElse(group))
                         .toList())
                 .build();
+    }
+
+    /**
+     * The same, but a group that an earlier release stored without what {@link TaskPorts} adds stays so, until the
+     * config, the environment or a like field of a task changes.
+     *
+     * @param literalGroups see {@link JobReading.Accepted}
+     */
+    public static Job of(Job job, Job stored, List<TaskGroup> literalGroups) {
+        Job spelled = of(job, stored);
+        if (literalGroups.isEmpty()) {
+            return spelled;
+        }
+        Job literal = of(job.withGroups(literalGroups), stored);
+        return spelled.withGroups(spelled.groups().stream()
+                .map(group -> literal.group(group.name())
+                        .filter(plain -> startsAlike(plain, stored))
+                        .map(plain -> group.withTasks(plain.tasks()))
+                        .orElse(group))
+                .toList());
+    }
+
+    private static boolean startsAlike(TaskGroup group, Job stored) {
+        List<Task> before = stored.group(group.name()).map(TaskGroup::tasks).orElse(List.of());
+        return group.tasks().stream()
+                .allMatch(task -> before.stream()
+                        .anyMatch(old -> old.name().equals(task.name())
+                                && old.env().equals(task.env())
+                                && old.opaque().equals(task.opaque())));
     }
 
     private static TaskGroup of(Job job, TaskGroup group, TaskGroup stored) {

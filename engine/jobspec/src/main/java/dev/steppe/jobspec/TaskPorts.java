@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ports in the older form, inside the resources of a task. They become ports of the group, so what the form implies is
@@ -21,6 +22,25 @@ final class TaskPorts {
     private final List<Port> ports = new ArrayList<>();
     /** The name of each port's task. */
     private final List<String> owners = new ArrayList<>();
+
+    /** Whether a task of the job has a network in its resources. */
+    static boolean areIn(Json.Obj job) {
+        for (Json group : items(job, "TaskGroups")) {
+            for (Json task : items(group, "Tasks")) {
+                if (task instanceof Json.Obj fields
+                        && !items(fields.field("Resources"), "Networks").isEmpty()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static List<Json> items(@Nullable Json owner, String name) {
+        return owner instanceof Json.Obj object && object.field(name) instanceof Json.Arr list
+                ? list.items()
+                : List.of();
+    }
 
     List<Port> all() {
         return ports;

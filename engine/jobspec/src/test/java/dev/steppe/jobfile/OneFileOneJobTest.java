@@ -59,6 +59,15 @@ final class OneFileOneJobTest {
                 assertInstanceOf(JobFileReading.Accepted.class, read(file)).document());
     }
 
+    /** What a server makes of the file while it has {@code stored}. */
+    private static Job submitted(String file, Job stored) throws Exception {
+        String body =
+                assertInstanceOf(JobFileReading.Accepted.class, read(file)).document();
+        JobReading.Accepted reading = (JobReading.Accepted)
+                JobRequest.read(body.getBytes(StandardCharsets.UTF_8), "").reading();
+        return StoredSpelling.of(reading.job(), stored, reading.literalGroups());
+    }
+
     private static Job sentAsJson(String job) throws Exception {
         return received("{\"Job\":" + job + "}");
     }
@@ -85,9 +94,8 @@ final class OneFileOneJobTest {
         for (Case version : versions) {
             byte[] bytes = Base64.getDecoder().decode(version.expected().strip());
             Job stored = new JobCodec().decode(new UnsafeBuffer(bytes), 0, bytes.length);
-            Job job =
-                    withoutConstraintForVault(sentBySteppe(file(version.title()).input()));
-            assertEquals(stored, StoredSpelling.of(job, stored), version.title() + ", " + version.input());
+            Job job = withoutConstraintForVault(submitted(file(version.title()).input(), stored));
+            assertEquals(stored, job, version.title() + ", " + version.input());
         }
     }
 
@@ -111,10 +119,10 @@ final class OneFileOneJobTest {
         Job stored = new JobCodec().decode(new UnsafeBuffer(bytes), 0, bytes.length);
         String file = file(version.title()).input();
 
-        Job inPlace = StoredSpelling.of(sentBySteppe(file.replace("max_files = 3", "max_files = 4")), stored);
+        Job inPlace = submitted(file.replace("max_files = 3", "max_files = 4"), stored);
         assertNotEquals(stored, inPlace);
         assertFalse(SpecDifference.isDestructive(stored, inPlace, "web", "server"));
-        Job replaced = StoredSpelling.of(sentBySteppe(file.replace("A=1", "A=2")), stored);
+        Job replaced = submitted(file.replace("A=1", "A=2"), stored);
         assertTrue(SpecDifference.isDestructive(stored, replaced, "web", "server"));
     }
 

@@ -242,7 +242,7 @@ final class JobWrites {
         job = strategyDefaults.complete(job);
         JobVersion stored = new JobWriter(region.feed().state().rows()).newest(job.key());
         return new Submitted(
-                stored == null ? job : StoredSpelling.of(job, stored.spec()),
+                stored == null ? job : StoredSpelling.of(job, stored.spec(), accepted.literalGroups()),
                 request.checkIndex(),
                 request.checkIndexes(),
                 region,
