@@ -100,6 +100,11 @@ public final class DriverPolicies {
         return new DriverStatus(true, status.healthy(), status.description(), attributes);
     }
 
+    /** Whether both have the same drivers and policies. */
+    public boolean isLike(DriverPolicies other) {
+        return byDriver.equals(other.byDriver);
+    }
+
     /** Whether there are nodes, and none offers the driver. */
     boolean lacks(String driver) {
         return !byDriver.isEmpty() && !byDriver.containsKey(driver);

@@ -1,6 +1,5 @@
 package dev.steppe.agent.routes;
 
-import dev.steppe.client.DriverPolicies;
 import dev.steppe.model.node.Node;
 import dev.steppe.state.StateView;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodeHash the hash of the nodes from which the traits were read
  * @param hasOtherNodes Steppe's client lists its drivers; a simulated node lists none, and takes every task
  */
-record FleetTraits(long nodeHash, boolean hasConsul, boolean hasOtherNodes, DriverPolicies policies) {
+record FleetTraits(long nodeHash, boolean hasConsul, boolean hasOtherNodes) {
     /** By the hash of the nodes, since an agent may serve several regions. */
     private static final AtomicReferenceArray<@Nullable FleetTraits> KNOWN = new AtomicReferenceArray<>(64);
 
@@ -27,22 +26,14 @@ record FleetTraits(long nodeHash, boolean hasConsul, boolean hasOtherNodes, Driv
         return traits;
     }
 
-    /** For a job that runs only in other regions. */
-    FleetTraits withoutPolicies() {
-        return new FleetTraits(nodeHash, hasConsul, hasOtherNodes, DriverPolicies.UNKNOWN);
-    }
-
     private static FleetTraits read(StateView view) {
         boolean hasConsul = false;
         boolean hasOtherNodes = false;
-        DriverPolicies.Builder policies = new DriverPolicies.Builder();
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             Node node = view.nodeAt(ordinal).node();
             hasConsul |= node.attributes().containsKey("consul.version");
             hasOtherNodes |= node.equipment().drivers().isEmpty();
-            policies.add(node);
         }
-        return new FleetTraits(
-                view.nodeHash(), hasConsul, hasOtherNodes, hasOtherNodes ? DriverPolicies.UNKNOWN : policies.build());
+        return new FleetTraits(view.nodeHash(), hasConsul, hasOtherNodes);
     }
 }

@@ -9,6 +9,7 @@ import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.RegionState;
 import dev.steppe.client.CachedJobCheck;
+import dev.steppe.client.DriverPolicies;
 import dev.steppe.jobspec.JobFinding;
 import dev.steppe.jobspec.JobFinding.Severity;
 import dev.steppe.jobspec.JobReading;
@@ -19,6 +20,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 record JobVerdict(List<String> errors, List<String> warnings) {
     private static final CachedJobCheck CHECK = new CachedJobCheck();
+    private static final FleetPolicies POLICIES = new FleetPolicies();
 
     static JobVerdict of(JobRequest request, Region region) {
         if (!(request.reading() instanceof JobReading.Accepted accepted)) {
@@ -37,10 +40,13 @@ record JobVerdict(List<String> errors, List<String> warnings) {
         }
         RegionState state = region.feed().state();
         JobVersion stored = new JobWriter(state.rows()).newest(accepted.job().key());
-        FleetTraits fleet = FleetTraits.of(state.view());
         Multiregion spread = accepted.job().multiregion();
         boolean runsHere = spread == null || names(spread, region.name());
-        return of(accepted, stored == null ? null : stored.spec(), runsHere ? fleet : fleet.withoutPolicies());
+        return of(
+                accepted,
+                stored == null ? null : stored.spec(),
+                runsHere ? POLICIES.of(region.name(), state.view(), System.nanoTime()) : DriverPolicies.UNKNOWN,
+                () -> FleetTraits.of(state.view()));
     }
 
     private static boolean names(Multiregion spread, String region) {
@@ -51,18 +57,19 @@ record JobVerdict(List<String> errors, List<String> warnings) {
      * Two kinds of errors are only warnings. What Steppe's own client cannot run may run on other nodes. What the
      * stored version has as well must not keep a job, whose other groups may be running, from being started or changed.
      */
-    static JobVerdict of(JobReading.Accepted reading, @Nullable Job stored, FleetTraits fleet) {
-        List<JobFinding> findings = CHECK.findings(reading.job(), fleet.policies());
+    static JobVerdict of(
+            JobReading.Accepted reading, @Nullable Job stored, DriverPolicies policies, Supplier<FleetTraits> fleet) {
+        List<JobFinding> findings = CHECK.findings(reading.job(), policies);
         if (findings.isEmpty()) {
             return new JobVerdict(List.of(), reading.warnings());
         }
-        if (findings.stream().anyMatch(JobVerdict::needsConsul) && fleet.hasConsul()) {
+        if (findings.stream().anyMatch(JobVerdict::needsConsul) && fleet.get().hasConsul()) {
             findings =
                     findings.stream().filter(finding -> !needsConsul(finding)).toList();
         }
         List<JobFinding> errors = new ArrayList<>(findings);
         errors.removeIf(finding -> finding.severity() == Severity.IGNORED || needsConsul(finding));
-        if (!errors.isEmpty() && fleet.hasOtherNodes()) {
+        if (!errors.isEmpty() && fleet.get().hasOtherNodes()) {
             errors.removeIf(finding -> finding.severity() == Severity.UNSUPPORTED);
         }
         if (!errors.isEmpty() && stored != null) {

@@ -34,7 +34,8 @@ final class StoredErrorsTest {
         JobVerdict verdict = JobVerdict.of(
                 job(REFUSED, REFUSED),
                 job(REFUSED, PLAIN).job(),
-                new FleetTraits(0, false, false, DriverPolicies.UNKNOWN));
+                DriverPolicies.UNKNOWN,
+                () -> new FleetTraits(0, false, false));
         assertEquals(List.of("group \"a\""), groups(verdict.warnings()));
         assertEquals(List.of("group \"b\""), groups(verdict.errors()));
     }
