@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param bootId the {@link BootId} in which a server last wanted the allocation; null in records of earlier releases
  * @param isCanary as in the assignment, whose stored form has no room for it
  * @param services that are registered, by their ids; null in records of earlier releases
+ * @param hasNomadAddresses false if an earlier release began it; see {@link TaskSetup#ports}
  */
 record AllocationProgress(
         boolean isStopping,
@@ -26,7 +27,8 @@ record AllocationProgress(
         SortedMap<String, TaskProgress> tasks,
         @Nullable String bootId,
         boolean isCanary,
-        @Nullable SortedMap<String, ServiceProgress> services) {
+        @Nullable SortedMap<String, ServiceProgress> services,
+        boolean hasNomadAddresses) {
     /** Whether a later client would do the same without it: the first setup of the tasks has at most begun. */
     boolean holdsOnlyEvents() {
         return !isStopping

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class AllocationRunner {
     private final ClientParts parts;
     private final TaskDirectories directories;
+    private final boolean hasNomadAddresses;
     private final Consumer<AllocationRunner> changed;
     private final SortedMap<String, TaskRunner> tasks = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
@@ -69,6 +70,7 @@ final class AllocationRunner {
         this.allocation = allocation;
         this.directories = directories;
         this.changed = changed;
+        hasNomadAddresses = earlier == null || earlier.hasNomadAddresses();
         settings = settingsCache.read(allocation.job().type(), allocation.group(), problems);
         isStopping = earlier != null && earlier.isStopping();
         description = earlier == null ? "" : earlier.description();
@@ -125,7 +127,16 @@ final class AllocationRunner {
         TaskLife life = task.life();
         boolean endsBySuccess = !life.sidecar() && (isBatch || life.phase() != Phase.MAIN);
         return new TaskRunner(
-                parts, allocation, task, settingsOf(task), directories, endsBySuccess, progress, gate, this::advance);
+                parts,
+                allocation,
+                task,
+                settingsOf(task),
+                directories,
+                hasNomadAddresses,
+                endsBySuccess,
+                progress,
+                gate,
+                this::advance);
     }
 
     private GroupSettings.Task settingsOf(Task task) {
@@ -206,7 +217,7 @@ final class AllocationRunner {
         parts.offload(
                 () -> {
                     for (Task task : checked.group().tasks()) {
-                        new TaskSetup(parts, checked, task, settingsOf(task), directories).check();
+                        new TaskSetup(parts, checked, task, settingsOf(task), directories, hasNomadAddresses).check();
                     }
                     return "";
                 },
@@ -515,7 +526,8 @@ final class AllocationRunner {
                 all,
                 gate.bootId(),
                 allocation.isCanary(),
-                services.progress());
+                services.progress(),
+                hasNomadAddresses);
     }
 
     List<CheckResult> checks() {

@@ -33,6 +33,7 @@ final class TaskRunner {
     private final ClientParts parts;
     private final AssignedAllocation allocation;
     private final TaskDirectories directories;
+    private final boolean hasNomadAddresses;
     private final Runnable changed;
     private final boolean endsBySuccess;
     private final TaskHistory history;
@@ -70,6 +71,7 @@ final class TaskRunner {
             Task task,
             GroupSettings.Task settings,
             TaskDirectories directories,
+            boolean hasNomadAddresses,
             boolean endsBySuccess,
             @Nullable TaskProgress earlier,
             StartGate gate,
@@ -79,6 +81,7 @@ final class TaskRunner {
         this.task = task;
         this.settings = settings;
         this.directories = directories;
+        this.hasNomadAddresses = hasNomadAddresses;
         this.endsBySuccess = endsBySuccess;
         this.gate = gate;
         this.changed = changed;
@@ -214,7 +217,7 @@ final class TaskRunner {
     }
 
     TaskSetup setup() throws DriverFault {
-        return new TaskSetup(parts, allocation, task, settings, directories);
+        return new TaskSetup(parts, allocation, task, settings, directories, hasNomadAddresses);
     }
 
     private void prepared(@Nullable Exception fault) {

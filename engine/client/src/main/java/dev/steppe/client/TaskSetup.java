@@ -43,19 +43,22 @@ final class TaskSetup {
     private final GroupSettings.Task settings;
     private final TaskDriver driver;
     private final TaskDirectories directories;
+    private final boolean hasNomadAddresses;
 
     TaskSetup(
             ClientParts parts,
             AssignedAllocation allocation,
             Task task,
             GroupSettings.Task settings,
-            TaskDirectories directories)
+            TaskDirectories directories,
+            boolean hasNomadAddresses)
             throws DriverFault {
         this.parts = parts;
         this.allocation = allocation;
         this.task = task;
         this.settings = settings;
         this.directories = directories;
+        this.hasNomadAddresses = hasNomadAddresses;
         driver = parts.driver(task.driver());
     }
 
@@ -372,7 +375,9 @@ final class TaskSetup {
 
     /** Whether the services of the task have its own address by default. */
     boolean advertisesAddress() throws DriverFault {
-        return driver.hasOwnNetwork(TaskOptions.of(settings.config())) && driver.advertisesAddress(replacedConfig());
+        return hasNomadAddresses
+                && driver.hasOwnNetwork(TaskOptions.of(settings.config()))
+                && driver.advertisesAddress(replacedConfig());
     }
 
     /** Whether the task listens on the addresses of the node. */
@@ -384,7 +389,10 @@ final class TaskSetup {
         return TaskOptions.of(variables(true).replaced(settings.config()));
     }
 
-    /** The ports of the allocation. As in Nomad, a port has its {@code to} even where nothing maps it. */
+    /**
+     * The ports of the allocation. As in Nomad, a port has its {@code to} even where nothing maps it, unless an earlier
+     * release began the allocation: its tasks listen on the node's port, and its templates must not change.
+     */
     List<TaskLaunch.Port> ports() throws DriverFault {
         TaskOptions config = TaskOptions.of(settings.config());
         boolean isMapped = network().isMember() || driver.hasOwnNetwork(config);
@@ -392,7 +400,7 @@ final class TaskSetup {
         List<TaskLaunch.Port> ports = new ArrayList<>();
         for (Held.Port port : allocation.held().ports()) {
             int to = isMapped ? mapped.getOrDefault(port.label(), port.to()) : port.to();
-            int inside = to > 0 ? to : port.number();
+            int inside = to > 0 && (isMapped || hasNomadAddresses) ? to : port.number();
             ports.add(new TaskLaunch.Port(port.label(), address(port), port.number(), inside));
         }
         return ports;

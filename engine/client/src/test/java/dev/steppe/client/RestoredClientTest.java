@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.jobspec.Jackson;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -296,7 +298,7 @@ final class RestoredClientTest {
             AllocationProgress was = stored.progress();
             store.save(
                     stored.assignment(),
-                    new AllocationProgress(false, "", was.health(), 0, was.tasks(), "earlier", false, null));
+                    new AllocationProgress(false, "", was.health(), 0, was.tasks(), "earlier", false, null, true));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -374,5 +376,45 @@ final class RestoredClientTest {
                     Set.of(),
                     fixture.client().allocations().toCompletableFuture().get());
         }
+    }
+
+    /** Removes a field that an earlier release did not write. */
+    private void recordWithout(String field) {
+        try {
+            AllocationStore store = new AllocationStore(new RecordDirectory(directory.resolve("state")));
+            AllocationStore.Stored stored = store.load().get(0);
+            ObjectNode record = Jackson.MAPPER.valueToTree(stored.progress());
+            assertTrue(record.remove(field).asBoolean());
+            store.save(stored.assignment(), Jackson.MAPPER.treeToValue(record, AllocationProgress.class));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void anAllocationOfAnEarlierReleaseKeepsTheNodesPortInItsVariables() throws Exception {
+        String service = ", 'Services': [{'Name': 'a', 'Provider': 'nomad', 'PortLabel': 'http',"
+                + " 'Tags': ['${NOMAD_PORT_http}']}]";
+        Held held = new Held(List.of(new Held.Port("http", 21_000, 80, "127.0.0.1", false)), List.of(), List.of(), 0);
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = fixture.run(
+                    ClientFixture.job("service", ClientFixture.script("main", SCRIPT, service)), "web", held);
+            fixture.awaitOutput(id, "main", "run\n");
+            assertEquals(List.of("80"), tags(fixture, id));
+            fixture.restart(() -> {});
+            assertEquals(List.of("80"), tags(fixture, id));
+
+            fixture.restart(() -> recordWithout("hasNomadAddresses"));
+            assertEquals(List.of("21000"), tags(fixture, id));
+            fixture.restart(() -> {});
+            assertEquals(List.of("21000"), tags(fixture, id));
+        }
+    }
+
+    private static List<String> tags(ClientFixture fixture, AllocationId id) throws InterruptedException {
+        return fixture.await(id, update -> !update.registrations().isEmpty())
+                .registrations()
+                .get(0)
+                .tags();
     }
 }
