@@ -64,10 +64,13 @@ public record ConsulAdvertisement(
         AgentConfig.Server own = agent.server();
         HostAddress log = own == null ? null : own.members().get(own.id());
         if (own != null && log != null) {
-            services.add(ofServer("http", agent.advertisedHttp(), httpCheck(agent, server, "server")));
-            String logTarget = probed(own.listening().log(), log);
+            AgentService.Check http = httpCheck(agent, server, "server");
+            services.add(ofServer("http", agent.advertisedHttp(), http));
+            // Under TLS, the other two ports report each connection without a handshake as a refused peer.
+            boolean isPlain = agent.tls() == null;
+            String logTarget = isPlain ? probed(own.listening().log(), log) : http.target();
             services.add(ofServer("rpc", log, server.check(linkChecks.rpc(), logTarget)));
-            String requestsTarget = probed(own.listening().requests(), log.next());
+            String requestsTarget = isPlain ? probed(own.listening().requests(), log.next()) : http.target();
             services.add(ofServer("serf", log.next(), server.check(linkChecks.serf(), requestsTarget)));
         }
         if (agent.client() != null) {
