@@ -589,4 +589,27 @@ final class ForwarderTest {
                 .toCompletionStage()
                 .toCompletableFuture();
     }
+
+    /** Runs in a JVM of its own, since a JVM reads its table of hosts only from an option. */
+    static final class ByName {
+        private ByName() {}
+
+        public static void main(String[] arguments) throws Exception {
+            ForwarderTest test = new ForwarderTest();
+            try {
+                assertEquals("127.0.0.2", InetAddress.getByName("localhost").getHostAddress());
+                Agent west = test.agent().become(CURRENT);
+                List<String> named = List.of("localhost:" + west.server.port());
+                CompletableFuture<String> response =
+                        test.forward(Destination.region("west", CompletableFuture.completedFuture(named)), WRITE);
+                Eventually.holds(
+                        "the request has arrived or failed", () -> response.isDone() || !west.requests.isEmpty());
+                assertEquals("", response.getNow(""));
+                west.take().respond("here");
+                assertEquals("200 here", response.get());
+            } finally {
+                test.close();
+            }
+        }
+    }
 }
