@@ -78,6 +78,13 @@ final class TopologiesPageTest {
         shell.run(blocks.next()); // The job leaves east.
         Eventually.equal(List.of(), () -> tasks("east"));
         assertRuns(inWest, centre, "west");
+
+        shell.run("""
+                agent east-server-1 127.0.1.1; agent east-server-2 127.0.2.1; agent east-client-1 127.0.2.11
+                agent west-server-1 127.0.3.1; agent west-client-1 127.0.3.11
+                """);
+        assertRuns(inWest, farm, "west");
+        assertEquals(List.of(), tasks("east"));
         assertFalse(blocks.hasNext(), "the page has a block that this test does not follow");
     }
 
