@@ -108,7 +108,16 @@ public final class CertificateCheck {
         }
         List<X509Certificate> known = new ArrayList<>(List.of(chain));
         known.addAll(authorities);
-        return isRevoked(CertifiedKey.chainOf(chain[0], known), known);
+        List<X509Certificate> path = new ArrayList<>();
+        // From the first authority on, the peer's certificates do not count: one could stand in for a revoked one.
+        for (X509Certificate certificate : CertifiedKey.chainOf(chain[0], List.of(chain))) {
+            List<X509Certificate> trusted = CertifiedKey.chainOf(certificate, List.copyOf(authorities));
+            path.addAll(trusted);
+            if (trusted.size() > 1) {
+                break;
+            }
+        }
+        return isRevoked(path, known);
     }
 
     /** Two authorities may have one name and use the same serial numbers, so the list must be that of the issuer. */

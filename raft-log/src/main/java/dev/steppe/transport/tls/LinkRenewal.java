@@ -27,6 +27,8 @@ public record LinkRenewal(X509Certificate own, X509Certificate peer, boolean dia
     public static final String PROTOCOL = "steppe-renewal/1";
     /** Longest proof. */
     public static final int PROOF_MAX_BYTES = 16 << 10;
+    /** As in the platform's handshakes. Ordering a chain costs the square of its length in signature checks. */
+    private static final int CHAIN_MAX_COUNT = 10;
 
     /** The proof that this side now holds {@code renewed}. Costs a signature. */
     public byte[] prove(CertifiedKey renewed) {
@@ -64,7 +66,8 @@ public record LinkRenewal(X509Certificate own, X509Certificate peer, boolean dia
             verifier.initVerify(chain[0].getPublicKey());
             verifier.update(subject(peer, own, !dials));
             verifier.update(encoded);
-            return verifier.verify(proof, Short.BYTES, length) ? chain : new X509Certificate[0];
+            boolean isValid = chain.length <= CHAIN_MAX_COUNT && verifier.verify(proof, Short.BYTES, length);
+            return isValid ? chain : new X509Certificate[0];
         } catch (GeneralSecurityException | RuntimeException e) {
             return new X509Certificate[0]; // The platform throws all kinds of exceptions on the peer's bytes.
         }

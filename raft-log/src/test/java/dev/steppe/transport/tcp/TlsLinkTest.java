@@ -33,6 +33,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -241,6 +242,8 @@ class TlsLinkTest {
         assertEquals(0, new LinkRenewal(mint(3).certificate(), sender, false).verify(proof).length);
         assertEquals(0, new LinkRenewal(receiver, mint(1).certificate(), false).verify(proof).length);
         assertEquals(0, new LinkRenewal(receiver, sender, true).verify(proof).length);
+        CertifiedKey tooLong = new CertifiedKey(renewed.key(), Collections.nCopies(11, renewed.certificate()));
+        assertEquals(0, link.verify(new LinkRenewal(sender, receiver, true).prove(tooLong)).length);
         for (int length : new int[] {0, 1, 2, 60, proof.length - 1}) {
             assertEquals(0, link.verify(Arrays.copyOf(proof, length)).length);
         }

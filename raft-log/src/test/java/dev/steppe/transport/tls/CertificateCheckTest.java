@@ -137,6 +137,17 @@ class CertificateCheckTest {
     }
 
     @Test
+    void refusesHoldersOfARevokedAuthorityWhateverTheyShowInItsPlace() throws Exception {
+        X509Certificate holder = CertificateMint.issue(BETWEEN, valid()).certificate();
+        CertificateCheck check = new CertificateCheck(
+                List.of(ROOT.certificate(), BETWEEN.certificate()), List.of(list(ROOT, BETWEEN.certificate())));
+        X509Certificate[] shown = {holder, CertificateMint.lookalike(BETWEEN)};
+        assertEquals(
+                "the peer's certificate has been revoked.",
+                check.judgeCaller(shown, NOW_MS).refusal());
+    }
+
+    @Test
     void refusesAnAuthorityThatIsNotValidNow() {
         Minted holder = issue(valid().valid(NOW, NOW.plus(9, ChronoUnit.HOURS)));
         String said = refusal(CHECK, holder, NOW.plus(2, ChronoUnit.HOURS).toEpochMilli());

@@ -93,6 +93,15 @@ public final class CertificateMint {
         return new Minted(sign(request, keys, request.subject, keys), keys, List.of());
     }
 
+    /** A certificate with the name and the public key of {@code authority}, which anybody can make. */
+    static X509Certificate lookalike(Minted authority) {
+        X509Certificate real = authority.certificate;
+        Request request = request()
+                .authority(subject(authority))
+                .valid(real.getNotBefore().toInstant(), real.getNotAfter().toInstant().plusSeconds(60));
+        return sign(request, authority.keys, "CN=nobody", keys());
+    }
+
     /** An authority below another. */
     public static Minted below(Minted authority, String name) {
         KeyPair keys = keys();
