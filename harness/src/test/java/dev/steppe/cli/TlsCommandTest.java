@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,10 @@ final class TlsCommandTest {
         tls("renew global-client-1 --host 10.0.0.1").isRefused(64, "is in the certificate of a server");
         tls("create --clients 2 --host 10.0.0.7").endedWith(0);
         assertTrue(hosts("global-client-2").contains("10.0.0.7"));
+        tls("create --clients 3 --host *.example").isRefused(64, "is in the certificate of a server");
+        for (String later : List.of("create --servers 3 --host 10.0.0.7", "renew global-server-1 --host 10.0.0.7")) {
+            assertTrue(tls(later).endedWith(0).err().contains("global-client-2 is valid for a host of the servers"));
+        }
     }
 
     @Test
@@ -99,9 +104,30 @@ final class TlsCommandTest {
         tls("authority retire").isRefused(1, "global-client-1, global-server-2, operator would be locked out");
         assertTrue(tls("renew").endedWith(0).out().contains("global-server-1.pem is revoked"));
         tls("authority retire").endedWith(0);
+        tls("authority add").endedWith(0);
+        tls("renew").endedWith(0);
+        tls("authority retire").endedWith(0);
         validate("global-server-1", SERVER).isRefused(1, "is not signed by an authority");
         tls("renew global-server-1").endedWith(0);
         validate("global-server-1", SERVER).endedWith(0);
+    }
+
+    @Test
+    void renewalLeavesTheFilesOfAnotherAuthorityAlone(@TempDir Path other) throws Exception {
+        CertificateAuthority.in(other).issue("consul", new Names("", List.of("consul")), 1);
+        for (String name : List.of("consul.pem", "consul-key.pem")) {
+            Files.copy(other.resolve(name), directory.resolve(name));
+        }
+        assertTrue(tls("renew").endedWith(0).out().contains("consul.pem is from no authority in ca.pem"));
+        assertEquals(-1, Files.mismatch(other.resolve("consul-key.pem"), directory.resolve("consul-key.pem")));
+    }
+
+    @Test
+    void refusesAnExpiredAuthorityBeforeItReplacesTheKey(@TempDir Path other) throws Exception {
+        CertificateAuthority.in(other).addAuthority(Duration.ofSeconds(-1));
+        tls("authority add --cert " + other.resolve("ca.pem") + " --key " + other.resolve("ca-key.pem"))
+                .isRefused(1, "has expired");
+        tls("renew").endedWith(0);
     }
 
     @Test

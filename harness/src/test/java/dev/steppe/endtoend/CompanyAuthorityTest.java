@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.cli.CommandRun;
 import dev.steppe.processes.StartsProcesses;
+import dev.steppe.transport.tls.PemFile;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -148,6 +149,31 @@ final class CompanyAuthorityTest {
                 verify operator sslserver | grep 'purpose'
                 verify global-server-2 sslserver | grep 'certificate revoked'
                 """);
+    }
+
+    @Test
+    void trustsNoRootOfAnAddedAuthorityAndRetiresTheSiblingOfOne() throws Exception {
+        shell("""
+                issue root root '%1$s' $authority; issue first root '%1$s' $authority; issue next root '%1$s' $authority
+                cat root.pem next.pem > chain; mkdir own company
+                cat root.pem first.pem > company/ca.pem; cp first-key.pem company/ca-key.pem
+                """.formatted(EC));
+        for (String name : List.of("own", "company")) {
+            Path tls = directory.resolve(name);
+            Path key = directory.resolve("next-key.pem");
+            CommandRun.of("tls", "create", "--dir", tls, "--servers", 1).endedWith(0);
+            int before = PemFile.read(tls.resolve("ca.pem")).certificates().size();
+            CommandRun.of("tls", "authority", "add", "--dir", tls, "--cert", directory.resolve("chain"), "--key", key)
+                    .endedWith(0);
+            assertEquals(
+                    before + 1,
+                    PemFile.read(tls.resolve("ca.pem")).certificates().size());
+            CommandRun.of("tls", "renew", "--dir", tls).endedWith(0);
+            CommandRun.of("tls", "authority", "retire", "--dir", tls).endedWith(0);
+            assertEquals(
+                    PemFile.read(directory.resolve("next.pem")).certificates(),
+                    PemFile.read(tls.resolve("ca.pem")).certificates());
+        }
     }
 
     @Test

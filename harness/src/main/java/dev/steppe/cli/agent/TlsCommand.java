@@ -80,9 +80,24 @@ public final class TlsCommand extends ParentCommand {
         /** People's tools check only the host, so they would take such a node for the server. */
         void checkNoneOfServers(List<String> hosts, Set<String> ofServers) {
             for (String host : hosts) {
-                if (ofServers.contains(normalized(host))) {
+                if (coversAny(host, ofServers)) {
                     throw usage(host + " is in the certificate of a server, so a client may not have it: leave it out,"
                             + " or renew the servers with a --host that lacks it");
+                }
+            }
+        }
+
+        /** For hosts that servers get after clients have got them. */
+        void warnOfClientsWithHostsOfServers(CertificateAuthority authority) throws OperatingFault, IOException {
+            Set<String> ofServers = hostsOfServers(authority, List.of());
+            for (String holder : authority.holders()) {
+                Names names = authority.names(holder);
+                if (hasRole(names, PeerRole.CLIENT)
+                        && names.hosts().stream().anyMatch(host -> coversAny(host, ofServers))) {
+                    spec.commandLine()
+                            .getErr()
+                            .println("warning: " + holder + " is valid for a host of the servers: run steppe tls renew "
+                                    + holder);
                 }
             }
         }
@@ -130,6 +145,14 @@ public final class TlsCommand extends ParentCommand {
     private static String normalized(String host) {
         InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
         return address == null ? host.toLowerCase(Locale.ROOT) : address.getHostAddress();
+    }
+
+    /** Whether a certificate for {@code host}, which may be a wildcard, is valid for one of {@code others}. */
+    private static boolean coversAny(String host, Set<String> others) {
+        String name = normalized(host);
+        return others.stream()
+                .anyMatch(other -> name.equals(other)
+                        || (other.indexOf('.') > 0 && name.equals("*" + other.substring(other.indexOf('.')))));
     }
 
     /** The hosts of all servers, and {@code more}; without the local ones, which every agent has. */
@@ -232,6 +255,9 @@ public final class TlsCommand extends ParentCommand {
                 }
                 print(authority.file(holder.getKey()) + (exists ? " exists" : ""));
             }
+            if (servers > 0 && !hosts.isEmpty()) {
+                warnOfClientsWithHostsOfServers(authority);
+            }
             if (authority.prepareList()) {
                 print(authority.listFile());
             }
@@ -248,7 +274,7 @@ public final class TlsCommand extends ParentCommand {
             mixinStandardHelpOptions = true,
             exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
     static final class Renew extends InDirectory {
-        @Parameters(paramLabel = "NAME", description = "Such as global-server-1. Default: all that are not revoked.")
+        @Parameters(paramLabel = "NAME", description = "Such as global-server-1. Default: all that are trusted and not revoked.")
         private List<String> named = List.of();
 
         @Option(
@@ -273,9 +299,14 @@ public final class TlsCommand extends ParentCommand {
             for (String holder : named.isEmpty() ? authority.holders() : named) {
                 if (named.isEmpty() && authority.isRevoked(holder)) {
                     print(authority.file(holder) + " is revoked, and is renewed only if it is named");
+                } else if (named.isEmpty() && !authority.isTrusted(holder)) {
+                    print(authority.file(holder) + " is from no authority in ca.pem, and is renewed only if it is named");
                 } else {
                     holders.put(holder, authority.names(holder));
                 }
+            }
+            if (holders.isEmpty()) {
+                throw new OperatingFault("nothing in " + directory + " was renewed: name the holders");
             }
             boolean hasServer = holders.values().stream().anyMatch(names -> hasRole(names, PeerRole.SERVER));
             Set<String> ofServers = hostsOfServers(authority, hasServer ? hosts : List.of());
@@ -283,6 +314,9 @@ public final class TlsCommand extends ParentCommand {
             for (Map.Entry<String, Names> holder : holders.entrySet()) {
                 authority.issue(holder.getKey(), holder.getValue(), valid);
                 print(authority.file(holder.getKey()));
+            }
+            if (hasServer && !hosts.isEmpty()) {
+                warnOfClientsWithHostsOfServers(authority);
             }
             return 0;
         }
@@ -297,7 +331,7 @@ public final class TlsCommand extends ParentCommand {
                         hosts);
             }
             List<String> taken = names.hosts().stream()
-                    .filter(host -> isClient && ofServers.contains(normalized(host)))
+                    .filter(host -> isClient && coversAny(host, ofServers))
                     .toList();
             if (!taken.isEmpty()) {
                 spec.commandLine()
@@ -371,7 +405,7 @@ public final class TlsCommand extends ParentCommand {
             mixinStandardHelpOptions = true,
             exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
     static final class Add extends InDirectory {
-        @Option(names = "--cert", paramLabel = "FILE", description = "An authority of your own, with its chain.")
+        @Option(names = "--cert", paramLabel = "FILE", description = "An authority of your own.")
         private @Nullable Path certificate;
 
         @Option(names = "--key", paramLabel = "FILE", description = "Its key.")

@@ -186,9 +186,22 @@ public final class CertificateAuthority {
         List<X509Certificate> bundle = bundle();
         return PemFile.read(replacedFile(name)).certificates().stream()
                 .filter(certificate -> !hasExpired(certificate))
-                .filter(certificate ->
-                        bundle.stream().anyMatch(authority -> CertifiedKey.isIssuer(authority, certificate)))
+                .filter(certificate -> isIssuedBy(bundle, certificate))
                 .toList();
+    }
+
+    private static boolean isIssuedBy(List<X509Certificate> authorities, X509Certificate certificate) {
+        return authorities.stream().anyMatch(authority -> CertifiedKey.isIssuer(authority, certificate));
+    }
+
+    /**
+     * Whether a trusted authority vouches for the holder {@code name}. If none does, its files may belong to another
+     * system, or it was revoked by an authority that has been retired with its list.
+     */
+    public boolean isTrusted(String name) throws OperatingFault {
+        List<X509Certificate> bundle = bundle();
+        return PemFile.read(file(name)).certificates().stream()
+                .anyMatch(certificate -> isIssuedBy(bundle, certificate));
     }
 
     private static boolean hasExpired(X509Certificate certificate) {
@@ -249,9 +262,13 @@ public final class CertificateAuthority {
         addAuthority(AuthorityKey.create(validity));
     }
 
-    /** The same with an authority that exists. */
+    /** The same with an authority that exists. Its issuers are not trusted, since they vouch for others too. */
     public void addAuthority(Path certificateFile, Path keyFile) throws OperatingFault, IOException {
-        addAuthority(AuthorityKey.read(certificateFile, keyFile));
+        AuthorityKey next = AuthorityKey.read(certificateFile, keyFile);
+        if (hasExpired(next.certificate())) {
+            throw new OperatingFault("the authority in " + certificateFile + " has expired: name a valid one");
+        }
+        addAuthority(next);
     }
 
     /** The key that issues is replaced last, so the directory is usable after every step. */
@@ -262,7 +279,7 @@ public final class CertificateAuthority {
         }
         PemOutput.write(
                 bundleFile(),
-                Stream.concat(next.own().chain().stream(), bundle().stream())
+                Stream.concat(Stream.of(next.certificate()), bundle().stream())
                         .distinct()
                         .toList());
         PemOutput.write(keyFile("ca-old"), issuer.own().key());
@@ -271,16 +288,16 @@ public final class CertificateAuthority {
         boolean unused = prepareList();
     }
 
-    /** Ends the trust in all authorities but the issuing one and its issuers; fails while a holder needs another. */
+    /** Ends the trust in all authorities but the issuing one; fails while a holder needs another. */
     public void retireOthers() throws OperatingFault, IOException {
-        List<X509Certificate> kept = issuer.own().chain();
-        if (kept.containsAll(bundle()) && !Files.exists(keyFile("ca-old"))) {
+        if (issuer.own().chain().containsAll(bundle()) && !Files.exists(keyFile("ca-old"))) {
             throw new OperatingFault(bundleFile() + " has no former authority: begin with steppe tls authority add");
         }
         List<String> behind = new ArrayList<>();
         for (String name : holders()) {
             X509Certificate certificate = certificateIn(file(name));
             if (!CertifiedKey.isIssuer(issuer.certificate(), certificate)
+                    && isTrusted(name)
                     && !hasExpired(certificate)
                     && !isRevoked(name)) {
                 behind.add(name);
@@ -291,14 +308,10 @@ public final class CertificateAuthority {
                     + " a former authority: run steppe tls renew and install the files, or revoke them");
         }
         if (Files.exists(listFile())) {
-            PemOutput.write(
-                    listFile(),
-                    lists().stream()
-                            .filter(list ->
-                                    kept.stream().anyMatch(authority -> CertificateCheck.isSignedBy(list, authority)))
-                            .toList());
+            PemOutput.write(listFile(), listsOf(issuer, lists()));
         }
-        PemOutput.write(bundleFile(), kept);
+        // A common root would go on vouching for the former authority.
+        PemOutput.write(bundleFile(), List.of(issuer.certificate()));
         Files.deleteIfExists(keyFile("ca-old"));
     }
 
