@@ -10,8 +10,11 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.security.cert.Certificate;
+import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The chain that the peer of an open connection has shown, checked again after each reload and at its expiry. A
  * connection whose chain is no longer valid takes no new request. Its open request ends at once if the chain is
  * revoked, ends after a grace period if the authority has been removed, and goes on if the chain has only expired.
+ * Lists do not name expired certificates, so any later revocation may concern their holder, and begins the grace period.
  *
  * <p>Any thread. Two threads may repeat a check, with the same result.
  */
@@ -40,7 +44,7 @@ final class PeerCertificate {
     /** {@code closeMs}: the wall-clock time at which the connection must end. */
     private record Check(TlsMaterial material, CallerVerdict verdict, long closeMs) {}
 
-    private PeerCertificate(TlsCredentials credentials, X509Certificate[] chain) {
+    PeerCertificate(TlsCredentials credentials, X509Certificate[] chain) {
         this.credentials = credentials;
         this.chain = chain;
         shownMs = credentials.nowMs();
@@ -86,12 +90,26 @@ final class PeerCertificate {
         TlsMaterial material = credentials.current();
         long nowMs = credentials.nowMs();
         CallerVerdict verdict = material.check().judgeCaller(chain, nowMs);
-        if (verdict.refusal().isEmpty()
-                || material.check().judgeCaller(chain, shownMs).refusal().isEmpty()) {
+        if (verdict.refusal().isEmpty() || hasOnlyExpired(material)) {
             return new Check(material, verdict, Long.MAX_VALUE);
         }
         long closeMs = material.check().isRevoked(chain) ? nowMs : nowMs + UNTRUSTED_GRACE_MS;
         return new Check(material, verdict, Math.min(formerCloseMs, closeMs));
+    }
+
+    private boolean hasOnlyExpired(TlsMaterial material) {
+        CallerVerdict atFirst = material.check().judgeCaller(chain, shownMs);
+        return atFirst.refusal().isEmpty()
+                && material.revocations().stream()
+                        .map(X509CRL::getRevokedCertificates)
+                        .filter(Objects::nonNull)
+                        .flatMap(Set::stream)
+                        .allMatch(entry -> entry.getRevocationDate().toInstant().toEpochMilli() < atFirst.notAfterMs());
+    }
+
+    /** Whether even an open request must end now. */
+    boolean mustClose() {
+        return current().closeMs() <= credentials.nowMs();
     }
 
     /** The connection carries a WebSocket from now on, which is one open request. */
@@ -113,7 +131,7 @@ final class PeerCertificate {
         loops.setPeriodic(CHECK_PERIOD_MS, timer -> {
             if (!isOpen.getAsBoolean()) {
                 loops.cancelTimer(timer);
-            } else if (current().closeMs() <= credentials.nowMs()) {
+            } else if (mustClose()) {
                 close.run();
             } else if (!isUpgraded && !verdict().refusal().isEmpty()) {
                 drain.run();

@@ -35,6 +35,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -548,6 +549,32 @@ final class ForwarderTest {
         credentials.get(informed).reload();
         assertTrue(open.get().startsWith("502"), open.get());
         assertEquals(0, west.requests.size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"east-server, west-server", "west-server, east-server"})
+    void closesTheWebSocketOfARevokedPeerAtEitherEnd(String revoked, String informed) throws Exception {
+        AgentConnections connections = new AgentConnections(loops, tls("east/server"));
+        Agent west = new Agent(tls("west/server"));
+        CompletableFuture<?> opened = openSocket(connections, region("west", west), false);
+        Semaphore closed = new Semaphore(0);
+        CompletionStage<?> unused = west.take().exchange().socket(new HttpServer.SocketReceiver() {
+            @Override
+            public CompletionStage<Void> onText(String text) {
+                return CompletableFuture.completedFuture(null);
+            }
+
+            @Override
+            public void onClosed() {
+                closed.release();
+            }
+        });
+        opened.get();
+        CertificateAuthority authority = CertificateAuthority.open(directory);
+        authority.revoke(List.of(CertificateAuthority.certificateIn(authority.file(revoked))));
+        assertEquals(0, closed.availablePermits());
+        credentials.get(informed).reload();
+        closed.acquire();
     }
 
     @Test
