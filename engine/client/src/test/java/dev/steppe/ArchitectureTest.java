@@ -8,7 +8,7 @@ final class ArchitectureTest extends ArchitectureContract {
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
             budget codec command gateway ip jobspec model.condition model.job model.job.need
-            model.job.policy model.node model.placement model.refusal pattern runtime server text transport
+            model.job.policy model.node model.placement model.refusal pattern runtime server text transport transport.tls
             """).packages("""
             client.driver      | IO |
             client.files       | IO |

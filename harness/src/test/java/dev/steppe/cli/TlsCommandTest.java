@@ -156,6 +156,20 @@ final class TlsCommandTest {
         validate(holder, settings).isRefused(1, message);
     }
 
+    @ParameterizedTest
+    @CsvSource({"consul {; ssl = true", "vault {; enabled = true"})
+    void validateWarnsOfUnusableFilesForAnotherSystem(String block) throws Exception {
+        String settings = "client {; enabled = true; servers = [\"127.0.0.1\"];};" + block
+                + "; ca_file = \"DIR/ca.pem\"; cert_file = \"DIR/operator.pem\"; key_file = \"DIR/%s-key.pem\";}";
+        assertEquals(
+                "",
+                validate("global-client-1", settings.formatted("operator"))
+                        .endedWith(0)
+                        .err());
+        CommandRun run = validate("global-client-1", settings.formatted("ca")).endedWith(0);
+        assertTrue(run.err().contains("is not that of a certificate"), run.err());
+    }
+
     @Test
     void validateNamesEveryFaultOfTheMachineAndChangesNothing() throws Exception {
         String client = "client {; enabled = true; servers = [\"127.0.0.1\"]; %s;}";

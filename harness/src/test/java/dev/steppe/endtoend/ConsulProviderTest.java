@@ -3,6 +3,7 @@ package dev.steppe.endtoend;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.agent.tls.CertificateAuthority;
 import dev.steppe.client.consul.ConsulConfig;
 import dev.steppe.client.provider.DataQuery;
 import dev.steppe.client.provider.DataResult;
@@ -19,7 +20,9 @@ import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -159,6 +162,16 @@ final class ConsulProviderTest {
             assertResult("cannot be reached", address, "root", new ConsulConfig.Tls("", cert, key, true));
             assertResult("cannot be reached", address, "root", new ConsulConfig.Tls(ca, "", "", true));
             assertResult("absent.pem", address, "root", new ConsulConfig.Tls(ca + "absent.pem", cert, key, true));
+
+            CertificateAuthority stranger = CertificateAuthority.in(directory.resolve("stranger"));
+            Path replaced = stranger.bundleFile();
+            ConsulConfig.Tls outdated = new ConsulConfig.Tls(replaced.toString(), cert, key, true);
+            try (Provider provider = start(new ConsulConfig(address, "root", "", outdated, 30_000), "n")) {
+                AtomicReference<DataResult> result = watch(provider, "k");
+                Eventually.value(result::get, first -> String.valueOf(first).contains("cannot be reached"));
+                Files.copy(Path.of(ca), replaced, StandardCopyOption.REPLACE_EXISTING);
+                Eventually.equal(new DataResult.Present("v"), result::get);
+            }
         }
     }
 

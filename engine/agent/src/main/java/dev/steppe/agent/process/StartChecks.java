@@ -5,6 +5,7 @@ import dev.steppe.agent.config.HostAddress;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.ClientRuntime;
+import dev.steppe.client.provider.ProviderConfig;
 import dev.steppe.server.RegionServer;
 import dev.steppe.server.ServerWorld;
 import java.io.IOException;
@@ -30,7 +31,7 @@ public final class StartChecks {
         void run() throws OperatingFault;
     }
 
-    /** Fails with every reason for which an agent would not start; returns what its health would name. */
+    /** Fails with every reason for which an agent would not start; returns what would not work after it. */
     public static List<String> run(AgentConfig config, ServerWorld world) throws OperatingFault {
         StartChecks checks = new StartChecks();
         checks.checkAll(config, world);
@@ -38,7 +39,7 @@ public final class StartChecks {
             throw new OperatingFault(String.join(
                     System.lineSeparator(), checks.faults.stream().distinct().toList()));
         }
-        return checks.warnings;
+        return checks.warnings.stream().distinct().toList();
     }
 
     private void checkAll(AgentConfig config, ServerWorld world) {
@@ -66,6 +67,19 @@ public final class StartChecks {
         AgentConfig.Client client = config.client();
         if (client != null) {
             check(() -> ClientRuntime.check(ClientRole.clientOf(config, client, world)));
+            client.settings().providers().forEach(this::checkFiles);
+        }
+        if (config.advertisement() != null) {
+            checkFiles(config.advertisement().consul());
+        }
+    }
+
+    /** An agent starts without these files, and tries them again at each request. */
+    private void checkFiles(ProviderConfig provider) {
+        try {
+            provider.checkFiles();
+        } catch (OperatingFault fault) {
+            warnings.add(String.valueOf(fault.getMessage()));
         }
     }
 

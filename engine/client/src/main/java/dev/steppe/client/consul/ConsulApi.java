@@ -1,6 +1,8 @@
 package dev.steppe.client.consul;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.connect.ClientTls;
 import dev.steppe.connect.HostAddresses;
 import dev.steppe.connect.HttpClients;
 import dev.steppe.jobspec.Jackson;
@@ -11,14 +13,14 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -45,9 +47,11 @@ final class ConsulApi implements AutoCloseable {
     private final ConsulConfig config;
     private @Nullable Connections connections;
     private volatile boolean isClosed;
+    /** Set when a request gets no response, which renewed TLS files may cure. */
+    private volatile boolean hasFailed;
 
     /** Blocking queries have a pool of their own, so that no other request waits for one. */
-    private record Connections(HttpClient quick, HttpClient blocking) {}
+    private record Connections(HttpClient quick, HttpClient blocking, List<Buffer> files) {}
 
     /** @param index of the data, for the next blocking query; 0 if the response has none */
     record Response(int status, long index, String text) {
@@ -156,9 +160,15 @@ final class ConsulApi implements AutoCloseable {
             return HttpClients.request(client, config.address().getHost(), options(method, target, silenceMaxMs))
                     .compose(request ->
                             (body == null ? request.send() : request.send(content)).compose(ConsulApi::whole))
+                    .recover(fault -> {
+                        hasFailed = true;
+                        return Future.failedFuture(fault);
+                    })
                     .toCompletionStage()
                     .toCompletableFuture();
-        } catch (RuntimeException e) { // The client has ended, or a file of the certificates is unusable.
+        } catch (OperatingFault unusable) {
+            return CompletableFuture.failedFuture(new IOException(unusable.getMessage()));
+        } catch (RuntimeException e) { // The client has ended.
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -197,29 +207,44 @@ final class ConsulApi implements AutoCloseable {
         });
     }
 
-    private synchronized Connections connections() {
+    private synchronized Connections connections() throws OperatingFault {
         if (isClosed) {
             throw new RejectedExecutionException("the client has ended");
-        } else if (connections == null) {
-            connections = new Connections(client(QUICK_CONNECTIONS_MAX), client(BLOCKING_MAX));
+        } else if (connections != null && !hasFailed) {
+            return connections;
+        }
+        hasFailed = false;
+        List<Buffer> files = files(config).contents();
+        Connections before = connections;
+        if (before != null && files.equals(before.files)) {
+            return before;
+        }
+        HttpClientOptions options = files(config).secure(new HttpClientOptions());
+        if (config.address().getScheme().equals("https")) {
+            boolean isVerifying = config.tls().isVerifying();
+            options.setSsl(true).setTrustAll(!isVerifying).setVerifyHost(isVerifying);
+        }
+        connections = new Connections(
+                HttpClients.create(options, QUICK_CONNECTIONS_MAX), HttpClients.create(options, BLOCKING_MAX), files);
+        if (before != null) {
+            Future<?> unused = Future.join(
+                    before.quick.shutdown(2 * WAIT_S, TimeUnit.SECONDS),
+                    before.blocking.shutdown(2 * WAIT_S, TimeUnit.SECONDS));
         }
         return connections;
     }
 
-    private HttpClient client(int connectionsMax) {
+    /** The files that are in use. */
+    static ClientTls files(ConsulConfig config) {
         ConsulConfig.Tls tls = config.tls();
-        HttpClientOptions options = new HttpClientOptions();
-        if (config.address().getScheme().equals("https")) {
-            options.setSsl(true).setTrustAll(!tls.isVerifying()).setVerifyHost(tls.isVerifying());
-            if (!tls.caFile().isEmpty() && tls.isVerifying()) {
-                options.setTrustOptions(new PemTrustOptions().addCertPath(tls.caFile()));
-            }
-            if (!tls.certFile().isEmpty()) {
-                options.setKeyCertOptions(
-                        new PemKeyCertOptions().setCertPath(tls.certFile()).setKeyPath(tls.keyFile()));
-            }
-        }
-        return HttpClients.create(options, connectionsMax);
+        return config.address().getScheme().equals("https")
+                ? new ClientTls(
+                        tls.isVerifying() ? path(tls.caFile()) : null, null, path(tls.certFile()), path(tls.keyFile()))
+                : ClientTls.NONE;
+    }
+
+    private static @Nullable Path path(String name) {
+        return name.isEmpty() ? null : Path.of(name);
     }
 
     /** Ends all requests. */

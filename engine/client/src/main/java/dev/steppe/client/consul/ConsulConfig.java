@@ -2,6 +2,7 @@ package dev.steppe.client.consul;
 
 import dev.steppe.base.Api;
 import dev.steppe.base.Internal;
+import dev.steppe.base.OperatingFault;
 import dev.steppe.client.provider.Provider;
 import dev.steppe.client.provider.ProviderConfig;
 import java.net.URI;
@@ -83,6 +84,12 @@ public record ConsulConfig(URI address, String token, String auth, Tls tls, long
     @Internal
     public Provider open(Context context) {
         return new ConsulProvider(this, context);
+    }
+
+    @Override
+    @Internal
+    public void checkFiles() throws OperatingFault {
+        ConsulApi.files(this).check();
     }
 
     /** Without the token and the password. */

@@ -2,6 +2,7 @@ package dev.steppe.client.provider;
 
 import dev.steppe.base.Api;
 import dev.steppe.base.Internal;
+import dev.steppe.base.OperatingFault;
 import java.nio.file.Path;
 
 /** What an operator sets for a provider outside of the region, such as Consul. */
@@ -10,6 +11,12 @@ public interface ProviderConfig {
     /** Creates the provider, which does nothing before {@link Provider#start}. */
     @Internal
     Provider open(Context context);
+
+    /** Fails if a file that it names is unusable. */
+    @Internal
+    default void checkFiles() throws OperatingFault {
+        // It names none.
+    }
 
     /**
      * What a provider knows of its client.

@@ -2,6 +2,7 @@ package dev.steppe.client.vault;
 
 import dev.steppe.base.Api;
 import dev.steppe.base.Internal;
+import dev.steppe.base.OperatingFault;
 import dev.steppe.client.provider.Provider;
 import dev.steppe.client.provider.ProviderConfig;
 import java.net.URI;
@@ -63,5 +64,11 @@ public record VaultConfig(URI address, String authPath, String namespace, long p
     @Override
     public Provider open(Context context) {
         return new VaultProvider(this, context);
+    }
+
+    @Override
+    @Internal
+    public void checkFiles() throws OperatingFault {
+        VaultConnections.files(this).check();
     }
 }

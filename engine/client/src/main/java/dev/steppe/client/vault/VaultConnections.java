@@ -3,6 +3,8 @@ package dev.steppe.client.vault;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.connect.ClientTls;
 import dev.steppe.connect.HttpClients;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -11,20 +13,14 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,12 +39,10 @@ final class VaultConnections implements AutoCloseable {
 
     private @Nullable HttpClientAgent client;
     private boolean isClosed;
-    private @Nullable Pem pem;
+    /** The contents of the TLS files when {@code client} was made. */
+    private List<Buffer> pem = List.of();
     /** Set by any thread when a connection fails, which a renewed certificate may cure. */
     private volatile boolean hasFailed;
-
-    /** The contents of the files of {@link VaultConfig.Tls}; {@code identity} is a certificate and a key, or empty. */
-    private record Pem(List<Buffer> authorities, List<Buffer> identity) {}
 
     VaultConnections(VaultConfig config) {
         this.config = config;
@@ -59,9 +53,9 @@ final class VaultConnections implements AutoCloseable {
         HttpClientAgent current;
         try {
             current = client();
-        } catch (IOException | RuntimeException fault) {
+        } catch (OperatingFault | RuntimeException fault) {
             return CompletableFuture.completedFuture(
-                    VaultResponse.none("the TLS files in the vault block of the agent cannot be read: " + fault));
+                    VaultResponse.none("the TLS files in the vault block of the agent cannot be read: " + fault.getMessage()));
         }
         String base = config.address().toASCIIString();
         URI url = URI.create(base + (base.endsWith("/") ? "v1/" : "/v1/") + request.target());
@@ -138,16 +132,16 @@ final class VaultConnections implements AutoCloseable {
         return VaultResponse.none("Vault at " + config.address() + " is out of reach: " + reason);
     }
 
-    private synchronized HttpClientAgent client() throws IOException {
+    private synchronized HttpClientAgent client() throws OperatingFault {
         if (isClosed) {
-            throw new IOException("the client has ended");
+            throw new OperatingFault("the client has ended");
         } else if (client != null && !hasFailed) {
             return client;
         }
-        Pem files = read(config.tls());
+        List<Buffer> files = files(config).contents();
         if (client == null || !files.equals(pem)) {
             HttpClientAgent before = client;
-            client = HttpClients.create(clientOptions(files), CONNECTIONS_MAX);
+            client = HttpClients.create(clientOptions(), CONNECTIONS_MAX);
             pem = files;
             if (before != null) {
                 Future<Void> unused = before.shutdown(RESPONSE_MAX_MS, TimeUnit.MILLISECONDS);
@@ -157,49 +151,22 @@ final class VaultConnections implements AutoCloseable {
         return client;
     }
 
-    private HttpClientOptions clientOptions(Pem files) {
+    private HttpClientOptions clientOptions() throws OperatingFault {
         HttpClientOptions options = new HttpClientOptions()
                 .setConnectTimeout(CONNECT_MAX_MS)
                 .setForceSni(!config.tls().serverName().isEmpty());
         if (config.tls().isTrusting()) {
             options.setTrustAll(true).setVerifyHost(false);
-        } else if (!files.authorities().isEmpty()) {
-            PemTrustOptions trusted = new PemTrustOptions();
-            files.authorities().forEach(trusted::addCertValue);
-            options.setTrustOptions(trusted);
         }
-        if (!files.identity().isEmpty()) {
-            options.setKeyCertOptions(new PemKeyCertOptions()
-                    .setCertValue(files.identity().get(0))
-                    .setKeyValue(files.identity().get(1)));
-        }
-        return options;
+        return files(config).secure(options);
     }
 
-    private static Pem read(VaultConfig.Tls tls) throws IOException {
-        List<Buffer> authorities = new ArrayList<>();
-        if (tls.authority() != null) {
-            authorities.add(read(tls.authority()));
-        } else if (tls.authorities() != null) {
-            try (Stream<Path> files = Files.walk(tls.authorities())) {
-                for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-                    authorities.add(read(file));
-                }
-            }
-            authorities.removeIf(content -> !content.toString().contains("BEGIN CERTIFICATE"));
-            if (authorities.isEmpty()) {
-                throw new IOException(tls.authorities() + " has no certificate");
-            }
-        }
-        return new Pem(
-                authorities,
-                tls.certificate() == null || tls.key() == null
-                        ? List.of()
-                        : List.of(read(tls.certificate()), read(tls.key())));
-    }
-
-    private static Buffer read(Path file) throws IOException {
-        return Buffer.buffer(Files.readAllBytes(file));
+    /** The files that are in use. */
+    static ClientTls files(VaultConfig config) {
+        VaultConfig.Tls tls = config.tls();
+        return tls.isTrusting()
+                ? new ClientTls(null, null, tls.certificate(), tls.key())
+                : new ClientTls(tls.authority(), tls.authorities(), tls.certificate(), tls.key());
     }
 
     /** Abandons all requests. Any thread. */
