@@ -151,6 +151,8 @@ final class TlsCommandTest {
             absent          | server { enabled = true }                        | absent.pem does not exist
             global-server-1 | server {; enabled = true; rollout_watcher = "x";} | is not on the class path
             global-server-1 | bind_addr = "203.0.113.9"; server { enabled = true } | cannot listen on 203.0.113.9
+            global-server-1 | ports { http = 4647 }; server { enabled = true } | is needed twice
+            global-server-1 | ports { http = 4648 }; server { enabled = true } | is needed twice
             """)
     void validateRefusesWhatAStartRefuses(String holder, String settings, String message) throws Exception {
         validate(holder, settings).isRefused(1, message);

@@ -57,6 +57,8 @@ public final class StartChecks {
         if (server != null) {
             check(() -> checkOwn(server.listening().log()));
             check(() -> checkOwn(server.listening().requests()));
+            check(() -> checkDistinct(List.of(
+                    config.http(), server.listening().log(), server.listening().requests())));
             check(() -> new ClusterChoice(
                             new RegionClusterIds(config.region()), server, ServerDirectory.in(config.directory()))
                     .storedIdentity());
@@ -113,6 +115,27 @@ public final class StartChecks {
             throw new OperatingFault(what + " " + path + " cannot be used, as " + present + " is no "
                     + (needsDirectory ? "directory" : "file") + " that this user may write: name another path");
         }
+    }
+
+    private static void checkDistinct(List<HostAddress> addresses) throws OperatingFault {
+        List<InetSocketAddress> taken = new ArrayList<>();
+        for (HostAddress address : addresses) {
+            InetSocketAddress next = new InetSocketAddress(address.host(), address.port());
+            if (address.port() != 0 && !next.isUnresolved()) {
+                if (taken.stream().anyMatch(other -> overlap(other, next))) {
+                    throw new OperatingFault("the port " + address.port()
+                            + " is needed twice: give ports.http, ports.rpc and ports.serf different numbers");
+                }
+                taken.add(next);
+            }
+        }
+    }
+
+    private static boolean overlap(InetSocketAddress first, InetSocketAddress second) {
+        return first.getPort() == second.getPort()
+                && (first.equals(second)
+                        || first.getAddress().isAnyLocalAddress()
+                        || second.getAddress().isAnyLocalAddress());
     }
 
     /** Binds any free port, and does not listen. */
