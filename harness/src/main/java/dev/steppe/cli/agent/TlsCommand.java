@@ -274,7 +274,9 @@ public final class TlsCommand extends ParentCommand {
             mixinStandardHelpOptions = true,
             exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
     static final class Renew extends InDirectory {
-        @Parameters(paramLabel = "NAME", description = "Such as global-server-1. Default: all that are trusted and not revoked.")
+        @Parameters(
+                paramLabel = "NAME",
+                description = "Such as global-server-1. Default: all that are trusted and not revoked.")
         private List<String> named = List.of();
 
         @Option(
@@ -300,7 +302,8 @@ public final class TlsCommand extends ParentCommand {
                 if (named.isEmpty() && authority.isRevoked(holder)) {
                     print(authority.file(holder) + " is revoked, and is renewed only if it is named");
                 } else if (named.isEmpty() && !authority.isTrusted(holder)) {
-                    print(authority.file(holder) + " is from no authority in ca.pem, and is renewed only if it is named");
+                    print(authority.file(holder)
+                            + " is from no authority in ca.pem, and is renewed only if it is named");
                 } else {
                     holders.put(holder, authority.names(holder));
                 }

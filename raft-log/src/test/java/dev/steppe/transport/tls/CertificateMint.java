@@ -98,7 +98,9 @@ public final class CertificateMint {
         X509Certificate real = authority.certificate;
         Request request = request()
                 .authority(subject(authority))
-                .valid(real.getNotBefore().toInstant(), real.getNotAfter().toInstant().plusSeconds(60));
+                .valid(
+                        real.getNotBefore().toInstant(),
+                        real.getNotAfter().toInstant().plusSeconds(60));
         return sign(request, authority.keys, "CN=nobody", keys());
     }
 

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * The chain that the peer of an open connection has shown, checked again after each reload and at its expiry. A
  * connection whose chain is no longer valid takes no new request. Its open request ends at once if the chain is
  * revoked, ends after a grace period if the authority has been removed, and goes on if the chain has only expired.
- * Lists do not name expired certificates, so any later revocation may concern their holder, and begins the grace period.
+ * Lists do not name expired certificates, so any later revocation may concern their holder, and begins the grace
+ * period.
  *
  * <p>Any thread. Two threads may repeat a check, with the same result.
  */

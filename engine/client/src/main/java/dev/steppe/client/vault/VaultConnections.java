@@ -54,8 +54,8 @@ final class VaultConnections implements AutoCloseable {
         try {
             current = client();
         } catch (OperatingFault | RuntimeException fault) {
-            return CompletableFuture.completedFuture(
-                    VaultResponse.none("the TLS files in the vault block of the agent cannot be read: " + fault.getMessage()));
+            return CompletableFuture.completedFuture(VaultResponse.none(
+                    "the TLS files in the vault block of the agent cannot be read: " + fault.getMessage()));
         }
         String base = config.address().toASCIIString();
         URI url = URI.create(base + (base.endsWith("/") ? "v1/" : "/v1/") + request.target());
