@@ -159,7 +159,7 @@ final class TlsCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"consul {; ssl = true", "vault {; enabled = true"})
+    @CsvSource({"consul {; address = \"https://127.0.0.1:8501\"", "vault {; enabled = true"})
     void validateWarnsOfUnusableFilesForAnotherSystem(String block) throws Exception {
         String settings = "client {; enabled = true; servers = [\"127.0.0.1\"];};" + block
                 + "; ca_file = \"DIR/ca.pem\"; cert_file = \"DIR/operator.pem\"; key_file = \"DIR/%s-key.pem\";}";
