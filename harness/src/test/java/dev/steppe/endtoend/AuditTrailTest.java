@@ -141,6 +141,8 @@ final class AuditTrailTest {
             send(200, ROOT, "PUT", "/v1/jobs", JOB);
             send(200, ROOT, "PUT", "/v1/job/web/stable", "{'JobVersion': 0, 'Stable': true}");
             send(200, ROOT, "PUT", "/v1/var/db", "{'Items': {'Type': 'hunter2'}}");
+            send(200, ROOT, "PUT", "/v1/operator/template-reads", "{'Strict': false}");
+            send(200, ROOT, "PUT", "/v1/job/web/evaluate", "{'EvalOptions': {'ForceReschedule': true}}");
         }
         List<JsonNode> changes = lines().stream()
                 .filter(line -> line.has("outcome") && line.has("change"))
@@ -155,7 +157,9 @@ final class AuditTrailTest {
                         "{'Type':'client'}",
                         "{'Job':{'TaskGroups':[{'Name':'app','Tasks':[{'Name':'main','Driver':'exec'}]}]}}",
                         "{'JobVersion':0,'Stable':true}",
-                        "{'Items':['Type']}"),
+                        "{'Items':['Type']}",
+                        "{'Strict':false}",
+                        "{'EvalOptions':{'ForceReschedule':true}}"),
                 changes.stream()
                         .map(line -> line.path("change").toString().replace('"', '\''))
                         .toList());

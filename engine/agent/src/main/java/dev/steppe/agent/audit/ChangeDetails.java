@@ -48,20 +48,31 @@ final class ChangeDetails {
                     Shape.of("Name Count")
                             .with("Tasks", Shape.of("Name Driver User").with("Config", Shape.of("image privileged"))));
 
+    private static final Shape VOLUME = Shape.of(
+                    "PluginID NodePool HostPath CapacityBytes RequestedCapacityMinBytes RequestedCapacityMaxBytes")
+            .with("RequestedCapabilities", Shape.of("AccessMode AttachmentMode"));
+
+    private static final Shape LIMIT = Shape.of("CPU Cores MemoryMB MemoryMaxMB")
+            .with("Devices", Shape.of("Name Count"))
+            .with("Amounts", KEYS);
+
     private static final Shape BODY = Shape.of("Type Global ExpirationTTL ExpirationTime Rules"
                     + " JobVersion Version Stable Count Priority Pause All Groups HealthyAllocationIDs"
                     + " UnhealthyAllocationIDs Eligibility MarkEligible Task AllTasks Signal Amount Quota Weight"
                     + " SchedulerAlgorithm MemoryOversubscriptionEnabled RejectJobRegistration PauseEvalBroker"
-                    + " CleanupDeadServers LastContactThreshold MaxTrailingLogs MinQuorum ServerStabilizationTime")
+                    + " CleanupDeadServers LastContactThreshold MaxTrailingLogs MinQuorum ServerStabilizationTime"
+                    + " Strict Filter First")
             .with("Policies", NAMED)
             .with("Roles", NAMED)
             .with("JobACL", Shape.of("Namespace JobID Group Task"))
             .with("Job", JOB)
+            .with("Reservation", Shape.of("After ByPriority"))
+            .with("EvalOptions", Shape.of("ForceReschedule"))
             .with("Items", KEYS)
             .with("Meta", KEYS)
             .with("Target", Shape.of("Group"))
             .with("DrainSpec", Shape.of("Deadline IgnoreSystemJobs"))
-            .with("Volume", Shape.of("PluginID NodePool HostPath RequestedCapacityMinBytes RequestedCapacityMaxBytes"))
+            .with("Volume", VOLUME)
             .with("Moves", Shape.of("ID Namespace JobID TaskGroup FromNodeID ToNodeID"))
             .with(
                     "Capabilities",
@@ -72,7 +83,7 @@ final class ChangeDetails {
                     "PreemptionConfig",
                     Shape.of("SystemSchedulerEnabled SysBatchSchedulerEnabled BatchSchedulerEnabled"
                             + " ServiceSchedulerEnabled"))
-            .with("Limits", Shape.of("Region").with("RegionLimit", Shape.of("CPU Cores MemoryMB MemoryMaxMB")));
+            .with("Limits", Shape.of("Region").with("RegionLimit", LIMIT));
 
     private final UnaryOperator<String> shown;
     private final ObjectNode fields = NODES.objectNode();

@@ -40,6 +40,13 @@ final class ObjectNames {
             "purge",
             "force",
             "full",
+            "member",
+            "prune",
+            "enable",
+            "publish_time",
+            "lock-acquire",
+            "lock-renew",
+            "lock-release",
             "global");
 
     /** The fields that name an object. */
