@@ -5,6 +5,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Kind;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.AclTables;
+import dev.steppe.keyvalue.FollowerProgress;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.ReplicatedKind;
 import dev.steppe.keyvalue.ReplicationStatus;
@@ -17,6 +18,7 @@ import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateReads;
 import dev.steppe.state.StateView;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -154,11 +156,18 @@ public record Authority(String region, String source) {
         if (key == null) {
             return List.of(write);
         }
-        String before = key.kind().read(state, region, key.name());
+        Function<ObjectKey, String> values = object -> object.kind().read(state, region, object.name());
         boolean isWithdrawal = write.kind() == Kind.DELETE
-                || (!before.isEmpty()
-                        && !Narrowing.isWithin(key.kind(), before, write.value().text()));
+                || Narrowing.mayWithdraw(
+                        key.kind(), values.apply(key), write.value().text(), values)
+                || (key.kind() == ReplicatedKind.POLICY && values.apply(key).isEmpty() && isAnyDiverged(state));
         return with(write, Withdrawals.record(state, isWithdrawal ? List.of(key) : List.of(), Math.max(1, wallTimeMs)));
+    }
+
+    /** Such a region may keep a wider policy under a name that is new here. */
+    private static boolean isAnyDiverged(StateReads state) {
+        return FollowerProgress.TABLE.keys(state).stream()
+                .anyMatch(other -> FollowerProgress.of(state, other).state() == FollowerProgress.State.DIVERGED);
     }
 
     private static List<Write> with(Write first, List<Write> others) {

@@ -202,7 +202,8 @@ final class Copier {
         if (batch.keys.isEmpty()) {
             List<String> withheld = differences.keySet().stream()
                     .filter(key -> Withdrawals.timeMs(objects, key) != Withdrawals.NONE)
-                    .filter(key -> !presentValue(key, view).isEmpty())
+                    .filter(key -> key.kind() == ReplicatedKind.POLICY
+                            || !presentValue(key, view).isEmpty())
                     .map(ObjectKey::text)
                     .toList();
             Version version = status.offered();
@@ -287,11 +288,11 @@ final class Copier {
             return false;
         } else if (value.isEmpty()) {
             return true;
-        } else if (present.isEmpty() || Narrowing.isWithin(key.kind(), present, value)) {
+        } else if (!Narrowing.mayWithdraw(key.kind(), present, value, object -> objects.get(object.text()))) {
             return false;
         }
         differences.put(key, "region " + authority.source() + " has changed it, and may have added rights: resume");
-        return Narrowing.isWithin(key.kind(), value, present);
+        return present.isEmpty() ? Narrowing.onlyDenies(value) : Narrowing.isWithin(key.kind(), value, present);
     }
 
     private String presentValue(ObjectKey key, StateView view) {

@@ -10,9 +10,11 @@ import dev.steppe.model.acl.Capability.Scope;
 import dev.steppe.model.acl.JobAcl;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.job.Opaque;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,24 +22,87 @@ import java.util.stream.Stream;
 final class Narrowing {
     private Narrowing() {}
 
+    /**
+     * Whether the change from {@code before} to {@code after} may take a right away; true in doubt. Adding can do that
+     * too: a deny or a closer label holds against the other policies of a token or task.
+     *
+     * @param before empty for a new object
+     * @param values of the policies and roles that either names; empty for a missing one
+     */
+    static boolean mayWithdraw(ReplicatedKind kind, String before, String after, Function<ObjectKey, String> values) {
+        try {
+            if (kind == ReplicatedKind.POLICY) {
+                AclPolicy policy = policyOf(after);
+                boolean isNewlyAttached = !policy.jobAcl().equals(JobAcl.NONE)
+                        && (before.isEmpty()
+                                || !policy.jobAcl().equals(policyOf(before).jobAcl()));
+                return (isNewlyAttached && !denials(policy).isEmpty())
+                        || !(before.isEmpty() || isWithin(kind, before, after));
+            } else if (before.isEmpty() || !isWithin(kind, before, after)) {
+                return !before.isEmpty();
+            } else if (kind == ReplicatedKind.TOKEN && specOf(after).isManagement()) {
+                return false;
+            }
+            SortedSet<String> former = policiesOf(kind, before, values);
+            SortedSet<String> present = policiesOf(kind, after, values);
+            return !former.equals(present) && !isWithin(merged(former, values), merged(present, values));
+        } catch (IllegalArgumentException unreadable) {
+            return true;
+        }
+    }
+
+    /** Those of a role, or of a token and its roles. */
+    private static SortedSet<String> policiesOf(ReplicatedKind kind, String value, Function<ObjectKey, String> values) {
+        if (kind == ReplicatedKind.ROLE) {
+            return new TreeSet<>(policiesOfRole(value));
+        }
+        AclToken.Spec token = specOf(value);
+        return sorted(Stream.concat(
+                token.policies().stream(),
+                existing(ReplicatedKind.ROLE, token.roleIds(), values).flatMap(role -> policiesOfRole(role).stream())));
+    }
+
+    private static AclPolicy merged(SortedSet<String> names, Function<ObjectKey, String> values) {
+        return AclPolicy.of(
+                "",
+                existing(ReplicatedKind.POLICY, names, values)
+                        .flatMap(policy -> policyOf(policy).rules().stream())
+                        .toArray(AclRule[]::new));
+    }
+
+    private static Stream<String> existing(
+            ReplicatedKind kind, Collection<String> names, Function<ObjectKey, String> values) {
+        return names.stream()
+                .map(name -> values.apply(new ObjectKey(kind, name)))
+                .filter(value -> !value.isEmpty());
+    }
+
+    /** Whether a region that lacks the policy gains no right by it. */
+    static boolean onlyDenies(String policy) {
+        return policyOf(policy).rules().stream()
+                .allMatch(rule -> rule.denies() || rule.granted().isEmpty());
+    }
+
     /** Whether {@code value} grants nothing that {@code bound} does not; false in doubt. Neither is empty. */
     static boolean isWithin(ReplicatedKind kind, String value, String bound) {
         try {
             return switch (kind) {
-                case POLICY ->
-                    isWithin(
-                            AclTables.POLICIES.values().decode(Opaque.of(value)),
-                            AclTables.POLICIES.values().decode(Opaque.of(bound)));
+                case POLICY -> isWithin(policyOf(value), policyOf(bound));
                 case ROLE -> policiesOfRole(bound).containsAll(policiesOfRole(value));
-                case TOKEN ->
-                    isWithin(
-                            AclTables.TOKENS.values().decode(Opaque.of(value)).spec(),
-                            AclTables.TOKENS.values().decode(Opaque.of(bound)).spec());
+                case TOKEN -> isWithin(specOf(value), specOf(bound));
                 case QUOTA, NAMESPACE, NODE_POOL -> false;
             };
         } catch (IllegalArgumentException unreadable) {
             return false;
         }
+    }
+
+    private static AclPolicy policyOf(String value) {
+        return AclTables.POLICIES.values().decode(Opaque.of(value));
+    }
+
+    private static AclToken.Spec specOf(String value) {
+        return AclTables.TOKENS.values().decode(Opaque.of(value)).spec();
     }
 
     private static List<String> policiesOfRole(String value) {

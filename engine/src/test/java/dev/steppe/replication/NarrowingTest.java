@@ -5,10 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.ReplicatedKind;
 import dev.steppe.model.acl.AclPolicy;
+import dev.steppe.model.acl.AclRole;
 import dev.steppe.model.acl.AclRule;
+import dev.steppe.model.acl.AclToken;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Capability.Scope;
+import dev.steppe.model.acl.Secrets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,6 +36,31 @@ final class NarrowingTest {
     })
     void aPolicyIsWithinAnotherOnlyIfItAddsNoRight(String rules, String bound, boolean isWithin) {
         assertEquals(isWithin, Narrowing.isWithin(ReplicatedKind.POLICY, policy(rules), policy(bound)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"prod=deny, true", "prod=read, true", "prod=write, false"})
+    void anAddedPolicyWithdrawsWhatItOverrides(String added, boolean withdraws) {
+        Map<String, String> objects = Map.of("all", policy("*=write"), "added", policy(added), "team", role("added"));
+        Function<ObjectKey, String> values = key -> objects.getOrDefault(key.name(), "");
+
+        assertEquals(withdraws, Narrowing.mayWithdraw(ReplicatedKind.ROLE, role("all"), role("all", "added"), values));
+        assertEquals(withdraws, Narrowing.mayWithdraw(ReplicatedKind.TOKEN, token(), token("team"), values));
+    }
+
+    private static String role(String... policies) {
+        return AclTables.ROLES
+                .values()
+                .encode(new AclRole("team", "team", "", List.of(policies)))
+                .text();
+    }
+
+    private static String token(String... roleIds) {
+        AclToken.Spec spec = new AclToken.Spec("", false, true, List.of("all"), List.of(roleIds));
+        return AclTables.TOKENS
+                .values()
+                .encode(new AclToken("a", Secrets.hash("s"), spec, 0, 0))
+                .text();
     }
 
     private static String policy(String rules) {

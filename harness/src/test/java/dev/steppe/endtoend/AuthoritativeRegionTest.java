@@ -156,6 +156,24 @@ final class AuthoritativeRegionTest {
     }
 
     @Test
+    void aRegionThatCannotBeQueriedConfirmsNoDeletion() throws Exception {
+        LocalAgents.ready(
+                agents.start("east", firstPort + 2, """
+                region = "east"
+                server {
+                  enabled = true
+                  members = { "1" = "127.0.0.1:%d" }
+                  %s
+                }
+                other_region "west" { members = { "1" = "127.0.0.1:%d" } }
+                %s
+                """.formatted(firstPort, AUTHORITY, firstPort + 4, ACLS)));
+        bootstrap(east);
+        String path = token(east, ROOT, "/v1/acl/token", READER).path();
+        assertContains("may still be valid in west", send(500, east, ROOT, "DELETE", path, ""));
+    }
+
+    @Test
     void copiedTokensHaveTheRightsOfTheAuthoritativeRegionAndOwnTokensKeepTheirs() throws Exception {
         start("west", "", ACLS);
         bootstrap(west);
@@ -265,13 +283,17 @@ final class AuthoritativeRegionTest {
         Path backup = save("east");
         send(200, east, ROOT, "DELETE", deleted.path(), "");
         policy(east, ROOT, "readers", "read");
+        policy(east, ROOT, "repeated", "write");
+        Token repeated = client(east, ROOT, "'Global':true,'Policies':['repeated']");
         Token lost = token(east, ROOT, "/v1/acl/token", READER);
         Token later = token(east, ROOT, "/v1/acl/token", READER);
         awaitStatus(200, west, ROOT, later.path());
 
         end("west"); // It sees the restore and the first change as one.
         assertContains("take only revocations", restore("east", backup));
-        Eventually.passes(() -> policy(east, ROOT, "narrowed", "read"));
+        String narrower = READERS.replace("readers", "narrowed");
+        Eventually.passes(() -> assertContains(
+                "may still hold in west", send(500, east, ROOT, "PUT", "/v1/acl/policy/narrowed", narrower)));
         policy(east, ROOT, "widened", "write");
         start("west", AUTHORITY, ACLS);
         Eventually.equal("diverged", () -> state(west, ROOT));
@@ -280,6 +302,12 @@ final class AuthoritativeRegionTest {
             send(200, east, ROOT, "DELETE", path, "");
             send(404, west, ROOT, "GET", path, "");
         }
+        policy(east, ROOT, "repeated", "read");
+        assertEquals("read", level(west, repeated.secret()));
+        String denial =
+                "{'Name':'no','Rules':'namespace \\'*\\' { policy = \\'deny\\' }','JobACL':{'Namespace':'default'}}";
+        send(200, east, ROOT, "PUT", "/v1/acl/policy/no", denial);
+        send(200, west, ROOT, "GET", "/v1/acl/policy/no", "");
         assertTrue(
                 send(200, west, "", "GET", "/v1/metrics?format=prometheus", "").contains("state=\"diverged\"} 1"));
 

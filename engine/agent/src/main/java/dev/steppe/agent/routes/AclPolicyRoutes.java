@@ -121,6 +121,7 @@ final class AclPolicyRoutes {
         AclRequests.check("policy", policy.violation());
         ReplicationRoutes.requireWritableHere(call, ReplicatedKind.POLICY, name);
         return write(call, AclTables.POLICIES.put(name, policy, Command.ANY_INDEX))
+                .thenCompose(commit -> revocations.ofChange(call, ReplicatedKind.POLICY, name, commit))
                 .thenApply(commit -> new Written(commit.index(), null));
     }
 

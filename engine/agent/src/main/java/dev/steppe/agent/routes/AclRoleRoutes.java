@@ -150,6 +150,7 @@ final class AclRoleRoutes {
                                     ? AclTables.ROLES.put(id, role, 0)
                                     : AclTables.ROLES.replace(view, id, role));
                 })
+                .thenCompose(commit -> revocations.ofChange(call, ReplicatedKind.ROLE, id, commit))
                 .thenApply(commit ->
                         new Written(commit.index(), ApiJson.tree(ApiAclRole.of(commit.row(AclTables.ROLES, id)))));
     }

@@ -199,6 +199,7 @@ final class AclTokenRoutes {
                             expirationTimeMs == 0 ? before.expirationTimeMs() : expirationTimeMs);
                     return call.region().access().authority().aclChange(view, put(token, view), wallClock.getAsLong());
                 })
+                .thenCompose(commit -> revocations.ofChange(call, ReplicatedKind.TOKEN, accessorId, commit))
                 .thenApply(commit -> written(
                         commit,
                         accessorId,

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.routes.AclRequests.Commit;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route.Written;
 import dev.steppe.agent.state.RegionAccess;
@@ -33,8 +34,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Lets the deletion of a replicated policy, role or token succeed only once every region has carried it out. Nomad's
- * command shows nothing of a successful response, so anything less is an error that says what was done. Thread-safe.
+ * Lets the deletion or narrowing of a replicated policy, role or token succeed only once every region has carried it
+ * out. Nomad's command shows nothing of a successful response, so anything less is an error that says what was done.
+ * Thread-safe.
  */
 final class RevocationCheck {
     /** How long the authoritative region waits for the others; enough for an election there. */
@@ -47,6 +49,8 @@ final class RevocationCheck {
     private static final long HEAD_START_MS = 1_000;
 
     private static final String NOT_CONFIRMED = " is deleted in region ";
+    private static final String ADVICE =
+            ": see steppe acl replication status, and remove a region that is lost with steppe server force-leave";
 
     private final StatePoller poller;
 
@@ -56,13 +60,46 @@ final class RevocationCheck {
 
     /** The response to the deletion in entry {@code index}, which may have been made in the authoritative region. */
     CompletionStage<Written> confirmed(Call call, ReplicatedKind kind, String name, long index) {
+        return regionsBehind(call, kind.keyOf(name)).thenApply(behind -> {
+            if (!behind.isEmpty()) {
+                throw new RequestRefused(
+                        ERROR,
+                        "the " + kind.word() + NOT_CONFIRMED + call.region().name() + ", but may still be valid in "
+                                + String.join(", ", behind) + "; a region deletes it once it replicates again"
+                                + ADVICE);
+            }
+            return new Written(index, null);
+        });
+    }
+
+    /** Completes with the {@code commit} of a change: at once, unless it may have taken a right away. */
+    CompletionStage<Commit> ofChange(Call call, ReplicatedKind kind, String name, Commit commit) {
+        String record = ReplicationStatus.WITHDRAWALS.storedKey(kind.keyOf(name));
+        if (commit.writes().stream().noneMatch(write -> write.key().equals(record))) {
+            return CompletableFuture.completedFuture(commit);
+        }
+        return regionsBehind(call, kind.keyOf(name)).thenApply(behind -> {
+            if (!behind.isEmpty()) {
+                throw new RequestRefused(
+                        ERROR,
+                        "the " + kind.word() + " is changed in region "
+                                + call.region().name()
+                                + ", but the rights that this takes away may still hold in "
+                                + String.join(", ", behind)
+                                + "; a region takes the change once it follows again" + ADVICE);
+            }
+            return commit;
+        });
+    }
+
+    /** The regions that do not confirm the withdrawal of {@code key} in time. */
+    private CompletionStage<List<String>> regionsBehind(Call call, String key) {
         RegionAccess access = call.region().access();
         Set<String> regions =
                 access.authority().isHere() ? access.places().regions().keySet() : Set.of();
         if (regions.isEmpty()) {
-            return CompletableFuture.completedFuture(new Written(index, null));
+            return CompletableFuture.completedFuture(List.of());
         }
-        String key = kind.keyOf(name);
         Predicate<String> isBehind = region -> {
             KeyValue withdrawal = ReplicationStatus.WITHDRAWALS.stored(access.view(), key);
             return withdrawal != null
@@ -80,19 +117,8 @@ final class RevocationCheck {
                                         : isBehindUnreported(call, region))
                                 .thenApply(lacksIt -> lacksIt ? region : ""))
                         .toList()))
-                .thenApply(names -> {
-                    List<String> behind =
-                            names.stream().filter(region -> !region.isEmpty()).toList();
-                    if (!behind.isEmpty()) {
-                        throw new RequestRefused(
-                                ERROR,
-                                "the " + kind.word() + NOT_CONFIRMED + access.region() + ", but may still be valid in "
-                                        + String.join(", ", behind) + "; a region deletes it once it replicates again:"
-                                        + " see steppe acl replication status, and remove a region that is lost with"
-                                        + " steppe server force-leave");
-                    }
-                    return new Written(index, null);
-                });
+                .thenApply(names ->
+                        names.stream().filter(region -> !region.isEmpty()).toList());
     }
 
     /** Queries a region that has never pulled, or is of an earlier release. It may follow no region at all. */
@@ -100,8 +126,10 @@ final class RevocationCheck {
         if (FollowerProgress.of(call.region().access().view(), region).state() != FollowerProgress.State.UNKNOWN) {
             return CompletableFuture.completedFuture(false);
         }
+        // One that has received the change needs no HTTP address. Of another, an error leaves everything open.
+        boolean hasPulled = FollowerProgress.TABLE.stored(call.region().access().view(), region) != null;
         return send(call, region, "GET", "/v1/acl/replication", CONFIRMATION_MS)
-                .thenApply(response -> response.status() >= BAD_GATEWAY
+                .thenApply(response -> response.status() >= (hasPulled ? BAD_GATEWAY : ERROR)
                         || List.of("diverged", "unreachable")
                                 .contains(json(response).path("State").asText()));
     }
