@@ -63,11 +63,17 @@ final class TlsCommandTest {
                 List.of("1.3.6.1.5.5.7.3.2"),
                 CertificateAuthority.certificateIn(directory.resolve("operator.pem"))
                         .getExtendedKeyUsage());
-        tls("create --clients 2 --host STEPPE.example").isRefused(64, "is in the certificate of a server");
         tls("renew global-client-1 --host 10.0.0.1").isRefused(64, "is in the certificate of a server");
-        tls("create --clients 2 --host 10.0.0.7").endedWith(0);
-        assertTrue(hosts("global-client-2").contains("10.0.0.7"));
-        tls("create --clients 3 --host *.example").isRefused(64, "is in the certificate of a server");
+        String warnings = tls("create --clients 2 --host STEPPE.example,10.0.0.7,*.example")
+                .endedWith(0)
+                .err();
+        assertEquals(
+                2,
+                warnings.lines()
+                        .filter(line -> line.endsWith("so no client gets it"))
+                        .count(),
+                warnings);
+        assertEquals(List.of("localhost", "127.0.0.1", "10.0.0.7", "client.global.nomad"), hosts("global-client-2"));
         for (String later : List.of("create --servers 3 --host 10.0.0.7", "renew global-server-1 --host 10.0.0.7")) {
             assertTrue(tls(later).endedWith(0).err().contains("global-client-2 is valid for a host of the servers"));
         }

@@ -35,7 +35,7 @@ public interface LinkAudit {
         FLOOD,
         /** The address of a dialled peer cannot be reached; reported once, while it is tried repeatedly. */
         ADDRESS,
-        /** The handshake, or its first frame, did not arrive in time. */
+        /** The handshake, or its first frame, did not arrive in time, or before the peer closed the connection. */
         LATE,
         /** The TLS handshake failed for another reason than {@link #CERTIFICATE}. */
         TLS,

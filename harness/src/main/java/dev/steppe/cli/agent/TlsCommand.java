@@ -218,6 +218,22 @@ public final class TlsCommand extends ParentCommand {
         @Mixin
         private Validity validity = new Validity();
 
+        /** Scripts for earlier releases name the servers' hosts in every call, so these are left out, not refused. */
+        private List<String> hostsOfNoServer(CertificateAuthority authority) throws OperatingFault, IOException {
+            Set<String> ofServers = hostsOfServers(authority, List.of());
+            List<String> kept = new ArrayList<>();
+            for (String host : hosts) {
+                if (coversAny(host, ofServers)) {
+                    spec.commandLine()
+                            .getErr()
+                            .println("warning: " + host + " is in the certificate of a server, so no client gets it");
+                } else {
+                    kept.add(host);
+                }
+            }
+            return kept;
+        }
+
         @Override
         public Integer call() throws OperatingFault, IOException {
             if (!PeerIdentity.isRegionName(region)) {
@@ -232,10 +248,7 @@ public final class TlsCommand extends ParentCommand {
             checkHosts("--host", hosts);
             Duration valid = validity.or(DEFAULT_VALIDITY);
             CertificateAuthority authority = CertificateAuthority.in(directory);
-            List<String> ofClients = servers == 0 && clients > 0 ? hosts : List.of();
-            if (!ofClients.isEmpty()) {
-                checkNoneOfServers(ofClients, hostsOfServers(authority, List.of()));
-            }
+            List<String> ofClients = servers == 0 && clients > 0 ? hostsOfNoServer(authority) : List.of();
             Map<String, Names> holders = new LinkedHashMap<>();
             for (int id = 1; id <= servers; id++) {
                 holders.put(

@@ -19,6 +19,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
@@ -228,6 +229,10 @@ final class TlsHandler {
                 return new Verdict.Refused(
                         LinkAudit.Cause.CERTIFICATE, refused.verdict().sentence());
             }
+        }
+        if (cause instanceof ClosedChannelException && !handler.engine().getUseClientMode()) {
+            // Such as the probe of a load balancer, which shows no fault of TLS.
+            return new Verdict.Refused(LinkAudit.Cause.LATE, "the peer closed the connection before TLS was done.");
         }
         return new Verdict.Refused(LinkAudit.Cause.TLS, "no TLS session came about: " + printable(cause) + ".");
     }

@@ -271,6 +271,13 @@ class TlsMatrixTest {
         assertEquals(LinkAudit.Cause.TLS, dialled.cause());
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aCallerThatOnlyConnectsIsNoFailureOfTls(Lane lane) throws Exception {
+        new RawPeer(listen(lane)).close();
+        assertEquals(LinkAudit.Cause.LATE, audit.next().cause());
+    }
+
     static Stream<Arguments> lies() {
         return Stream.of(
                 Arguments.of(Lane.REGION, Case.SERVER_OF_REGION_B, new PeerIdentity(7, "eu", PeerRole.SERVER, 2, 0)),

@@ -15,7 +15,6 @@ public final class RequestDrain {
     /** A write that cannot be repeated follows its probe at once; this is the time for it to arrive. */
     private static final long AFTER_PROBE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private static final long WRITES_MAX_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final AtomicInteger openWriteCount = new AtomicInteger();
@@ -40,14 +39,14 @@ public final class RequestDrain {
         return acceptsRequests;
     }
 
-    /** Blocks until the server can close, for at most some seconds. An interrupt ends the wait. */
-    public void await() {
+    /** Blocks until the server can close; begun writes get {@code writesMaxMs}. An interrupt ends the wait. */
+    public void await(long writesMaxMs) {
         acceptsProbes = false;
         while (isBefore(lastProbeNs + AFTER_PROBE_NS)) {
             LockSupport.parkNanos(POLL_NS);
         }
         acceptsRequests = false;
-        long deadlineNs = System.nanoTime() + WRITES_MAX_NS;
+        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(writesMaxMs);
         while (openWriteCount.get() > 0 && isBefore(deadlineNs)) {
             LockSupport.parkNanos(POLL_NS);
         }

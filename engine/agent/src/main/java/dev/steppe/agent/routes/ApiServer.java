@@ -81,6 +81,7 @@ import org.jspecify.annotations.Nullable;
 public final class ApiServer implements AutoCloseable {
     private static final int FILE_THREADS = 4;
     private static final int HELD_MAX = 20_000;
+    private static final long STOP_WAIT_MAX_MS = 5_000;
 
     private static final long PROBLEM_LOG_SECONDS = 5;
 
@@ -271,7 +272,7 @@ public final class ApiServer implements AutoCloseable {
     /** Finishes the writes that have begun, and ends every connection, blocking query and thread. */
     @Override
     public void close() {
-        connections.drain().await();
+        connections.drain().await(STOP_WAIT_MAX_MS);
         servers.values().forEach(HttpServer::close);
         VertxHttpServer.close(loops);
         identities.close();

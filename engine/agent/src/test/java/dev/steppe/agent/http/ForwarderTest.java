@@ -178,7 +178,7 @@ final class ForwarderTest {
         CompletableFuture<String> begun = forward(region("west", stopping), once);
         Received received = stopping.take();
         CompletableFuture<Void> stopped = CompletableFuture.runAsync(() -> {
-            stopping.connections.drain().await();
+            stopping.connections.drain().await(120_000);
             stopping.server.close();
         });
         Eventually.value(
