@@ -47,11 +47,15 @@ public final class OperatorClient {
         this.secret = secret;
     }
 
-    /** Trusts the authority in {@code directory}, and shows the certificate of the holder. */
+    /** Trusts the authorities in {@code directory}, and shows the certificate of the holder. */
     static SSLContext tls(Path directory, String holder) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, NO_PASSWORD);
-        store.setCertificateEntry("ca", certificate(directory.resolve("ca.pem")));
+        try (InputStream bundle = Files.newInputStream(directory.resolve("ca.pem"))) {
+            for (Certificate authority : CertificateFactory.getInstance("X.509").generateCertificates(bundle)) {
+                store.setCertificateEntry("ca-" + store.size(), authority);
+            }
+        }
         if (!holder.isEmpty()) {
             addKey(store, directory, holder);
         }
