@@ -164,7 +164,7 @@ final class VaultProviderTest implements TokenListener {
     void namesAFileOrAnAddressThatIsWrong() throws Exception {
         Path absent = directory.resolve("ca.pem");
         loggingIn(new VaultConfig.Tls(absent, null, null, null, "", false), "", false);
-        assertTrue(news.take().endsWith(absent.toString()));
+        assertTrue(news.take().endsWith(absent + " cannot be read: check its name, owner and mode"));
         responses.put(LOGIN, "200 <html>");
         loggingIn(VaultConfig.Tls.DEFAULT, "", false);
         assertTrue(news.take().endsWith("is it the address of Vault?"));
