@@ -494,6 +494,7 @@ public final class RegionServer implements AutoCloseable {
     }
 
     /** Passes on what rollouts change while this server leads. {@code listener} must neither wait nor throw. */
+    @Internal
     public void auditRollouts(Consumer<RolloutRecord> listener) {
         parts.federation().audit(listener);
     }

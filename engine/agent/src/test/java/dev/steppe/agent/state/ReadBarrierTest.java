@@ -35,6 +35,7 @@ final class ReadBarrierTest {
             case "view" -> view;
             case "leaseIndex" -> leaseIndex;
             case "nowNs" -> nowNs;
+            case "listsOnlyPassing" -> false;
             case "status" ->
                 new RaftStatus(1, RaftStatus.Role.FOLLOWER, term, 2, null, 0, null, null, null, null, null, null);
             case "request" -> requests.add((Consumer<Answer>) arguments[1]);
