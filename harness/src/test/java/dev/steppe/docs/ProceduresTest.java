@@ -139,7 +139,8 @@ final class ProceduresTest {
     @Test
     void aRegionJoinsAndLeaves() throws Exception {
         shell.run("""
-                west() { start west --set server.enabled=true --set region=west --set bind_addr=127.0.2.1; ready west; }
+                echo 'server { enabled = true }' > west.hcl
+                west() { start west --config west.hcl --set region=west --set bind_addr=127.0.2.1; ready west; }
                 west
                 steppe server join 127.0.2.1
                 halt west; west; restart_all 1 2 3
