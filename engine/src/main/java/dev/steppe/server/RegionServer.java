@@ -90,9 +90,7 @@ public final class RegionServer implements AutoCloseable {
     private boolean isReleased;
     private boolean isAnswering;
 
-    /**
-     * Called once with the fault that ended a server; {@code isReleased} tells whether its directory is already free.
-     */
+    /** Called once with the fault that ended a server; {@code isReleased}: whether its directory is already free. */
     @FunctionalInterface
     interface FaultListener {
         void onEnd(HaltSwitch.Halt fault, boolean isReleased);
@@ -543,6 +541,12 @@ public final class RegionServer implements AutoCloseable {
         faultReport.send(true);
     }
 
+    /** Before {@link #close}: hands over, and for {@code lingerMs} still responds to what followers had sent here. */
+    @Internal
+    public void stepDown(long lingerMs) {
+        parts.stepDown(host, new AgentHost.Limit(clock, lingerMs * 1_000_000));
+    }
+
     /** A second caller waits until the first has released everything. */
     private synchronized void release() {
         if (!isReleased) {
@@ -578,10 +582,7 @@ public final class RegionServer implements AutoCloseable {
         }
     }
 
-    /**
-     * Ends the server on a separate thread, as the thread that met the fault cannot wait for its own end. In the
-     * invoked layout the thread that drives or closes the server ends it.
-     */
+    /** The faulting thread cannot wait for its own end: a new thread ends the server, or else the invoking thread. */
     private void onFault(HaltSwitch.Halt fault) {
         if (work.layout() == ThreadLayout.INVOKED) {
             return;

@@ -45,6 +45,15 @@ record ServerParts(
                 new AgentHost.Limit(SystemClocks.nano(), SNAPSHOT_WAIT_NS));
     }
 
+    /** Hands the leadership over, and then works on for {@code linger}; does nothing on a follower. */
+    void stepDown(AgentHost host, AgentHost.Limit linger) {
+        long term = raft.status().term();
+        raft.handOver(host);
+        if (raft.status().term() > term) {
+            host.workUntil(() -> false, () -> {}, linger);
+        }
+    }
+
     /** Closes the links first: a server that is closing takes no requests. */
     void closeLinks() {
         if (forward != null) {

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The server of an agent, with its connections. */
 final class ServerRole implements AutoCloseable {
+    /** A request that is on its way when the links close ends with an unknown outcome. */
+    private static final long LINGER_MS = 1_000;
+
     /** Equal for all regions that know each other, and for their clients. */
     static final long FEDERATION_ID = 1;
 
@@ -166,6 +169,7 @@ final class ServerRole implements AutoCloseable {
     /** A leader hands its leadership over first. */
     @Override
     public void close() {
+        server.stepDown(LINGER_MS);
         server.close();
         closeLoops();
     }
