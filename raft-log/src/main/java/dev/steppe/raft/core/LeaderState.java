@@ -3,7 +3,6 @@ package dev.steppe.raft.core;
 import dev.steppe.raft.core.RaftCore.Role;
 import dev.steppe.raft.core.RaftOutput.AppendSource;
 import dev.steppe.raft.core.RaftOutput.MembershipVerdict;
-import dev.steppe.raft.core.RaftOutput.ProposalVerdict;
 import dev.steppe.raft.core.RaftOutput.TransferVerdict;
 import dev.steppe.raft.message.MembershipCodec;
 import dev.steppe.raft.message.RaftMessage;
@@ -41,8 +40,6 @@ final class LeaderState {
     /** The lowest bound of the election time-out that any member has reported. */
     private long lowestElectionMinNs;
 
-    private long invalidReplyCount;
-
     LeaderState(MemberState memberState) {
         this.memberState = memberState;
         followers = new Followers(memberState.settings.memberId(), memberState.membership());
@@ -66,7 +63,6 @@ final class LeaderState {
         confirmedRoundId = other.confirmedRoundId;
         forcedNs = other.forcedNs;
         lowestElectionMinNs = other.lowestElectionMinNs;
-        invalidReplyCount = other.invalidReplyCount;
     }
 
     LeaderState copy(MemberState stateCopy) {
@@ -87,11 +83,6 @@ final class LeaderState {
     /** The target of the leadership transfer in progress; {@link LeadershipTransfer#NOBODY} if there is none. */
     int transferTargetId() {
         return leadershipTransfer.targetId();
-    }
-
-    /** Number of replies that acknowledged entries or rounds that were never sent. */
-    long invalidReplyCount() {
-        return invalidReplyCount;
     }
 
     /** This member was just elected. */
@@ -120,11 +111,9 @@ final class LeaderState {
 
     void onProposed(RaftInput.Proposed proposed, long nowNs, RaftOutput output) {
         if (leadershipTransfer.isOpen()) {
-            output.proposal(ProposalVerdict.TRANSFERRING);
             return;
         }
         append(AppendSource.PROPOSED, proposed.entryCount(), proposed.entryBytes(), nowNs, output);
-        output.proposal(ProposalVerdict.ACCEPTED);
     }
 
     void onReadRequested(RaftInput.ReadRequested request, long nowNs, RaftOutput output) {
@@ -183,7 +172,6 @@ final class LeaderState {
         Progress progress = isInvalid ? null : heard(reply, nowNs);
         if (progress == null) {
             // A follower cannot have more than it was sent. The error is its own, so the reply is ignored.
-            invalidReplyCount += isInvalid ? 1 : 0;
             return;
         }
         boolean countedBefore = progress.peerIncarnation().counts();

@@ -2,7 +2,6 @@ package dev.steppe.raft.core;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.raft.core.RaftOutput.MembershipVerdict;
-import dev.steppe.raft.core.RaftOutput.ProposalVerdict;
 import dev.steppe.raft.core.RaftOutput.TransferVerdict;
 import dev.steppe.raft.message.RaftMessage;
 import dev.steppe.raft.message.RaftMessage.AppendReply;
@@ -63,7 +62,6 @@ public final class RaftCore {
     private long emittedCommitIndex;
     private long emittedChangeCount;
     private boolean wasQuarantined;
-    private Quarantine emittedQuarantine;
 
     /**
      * What a member recovers from its disk when it starts.
@@ -101,7 +99,6 @@ public final class RaftCore {
         emittedCommitIndex = memberState.commitIndex();
         emittedChangeCount = memberState.memberships.changeCount();
         wasQuarantined = memberState.isQuarantined();
-        emittedQuarantine = memberState.quarantine();
     }
 
     private RaftCore(RaftCore other) {
@@ -114,7 +111,6 @@ public final class RaftCore {
         emittedCommitIndex = other.emittedCommitIndex;
         emittedChangeCount = other.emittedChangeCount;
         wasQuarantined = other.wasQuarantined;
-        emittedQuarantine = other.emittedQuarantine;
     }
 
     /** An independent core in the same state. */
@@ -340,14 +336,6 @@ public final class RaftCore {
         return progress != null && progress.peerIncarnation().counts();
     }
 
-    /**
-     * Number of replies that acknowledged entries that this leader never sent; always 0 unless another member is
-     * faulty.
-     */
-    long invalidReplyCount() {
-        return leaderState.invalidReplyCount();
-    }
-
     /** Number of rounds of votes that this member has started, pre-votes included. */
     public long electionCount() {
         return election.roundCount();
@@ -501,8 +489,6 @@ public final class RaftCore {
     private void onProposed(RaftInput.Proposed proposed, long nowNs, RaftOutput output) {
         if (memberState.role() == Role.LEADER) {
             leaderState.onProposed(proposed, nowNs, output);
-        } else {
-            output.proposal(ProposalVerdict.NOT_LEADER);
         }
     }
 
@@ -559,9 +545,7 @@ public final class RaftCore {
     private void emit(RaftOutput output) {
         if (memberState.hardSequence() != emittedHardSequence) {
             emittedHardSequence = memberState.hardSequence();
-            boolean isHealing = emittedQuarantine != Quarantine.NONE && memberState.quarantine() == Quarantine.NONE;
-            emittedQuarantine = memberState.quarantine();
-            output.hardState(memberState, isHealing);
+            output.hardState(memberState);
         }
         if (memberState.commitIndex() != emittedCommitIndex) {
             emittedCommitIndex = memberState.commitIndex();

@@ -23,19 +23,10 @@ public final class RaftOutput {
         NO_OP,
         /** One entry with {@link RaftOutput#appendMembership()}, created by the core. */
         MEMBERSHIP,
-        /** The commands that were just proposed. */
+        /** The commands that were just proposed; only a leader that transfers no leadership appends them. */
         PROPOSED,
         /** The records of the message that just arrived, without the first {@link #skipCount()}. */
         ARRIVED
-    }
-
-    /** Result of a proposal. */
-    public enum ProposalVerdict {
-        NONE,
-        ACCEPTED,
-        NOT_LEADER,
-        /** Leadership is being transferred; try the next leader, or this one after the attempt has ended. */
-        TRANSFERRING
     }
 
     /** Result of a requested membership change. */
@@ -97,7 +88,6 @@ public final class RaftOutput {
         private int votedFor;
         private Quarantine quarantine = Quarantine.NONE;
         private long incarnation;
-        private boolean isHealing;
     }
 
     private static final class LogPart {
@@ -116,7 +106,6 @@ public final class RaftOutput {
 
     /** Part 5, except the reads. */
     private static final class Verdicts {
-        private ProposalVerdict proposal = ProposalVerdict.NONE;
         private MembershipVerdict membership = MembershipVerdict.NONE;
         private TransferVerdict transfer = TransferVerdict.NONE;
         private TransferEnd transferEnd = TransferEnd.NONE;
@@ -125,7 +114,6 @@ public final class RaftOutput {
     /** Clears all parts. */
     void clear() {
         hard.sequence = 0;
-        hard.isHealing = false;
         log.truncateFromIndex = 0;
         log.source = AppendSource.NONE;
         log.membership = null;
@@ -135,7 +123,6 @@ public final class RaftOutput {
         applyUpTo = 0;
         roleChanged = false;
         membershipChanged = false;
-        verdicts.proposal = ProposalVerdict.NONE;
         verdicts.membership = MembershipVerdict.NONE;
         verdicts.transfer = TransferVerdict.NONE;
         verdicts.transferEnd = TransferEnd.NONE;
@@ -165,11 +152,6 @@ public final class RaftOutput {
     /** Part 1: the incarnation to force, 0 if it is that with which this member started. */
     public long hardIncarnation() {
         return hard.incarnation;
-    }
-
-    /** Part 1: whether this ends the quarantine; the member votes and counts once that is forced. */
-    boolean isHealing() {
-        return hard.isHealing;
     }
 
     /** Part 2: the first entry to remove, with all that follow; 0 = none. To be done before the append. */
@@ -264,11 +246,6 @@ public final class RaftOutput {
         return membershipChanged;
     }
 
-    /** Part 5: result of the proposal; if ACCEPTED, its indexes and term are those of the append. */
-    public ProposalVerdict proposalVerdict() {
-        return verdicts.proposal;
-    }
-
     /** Part 5: result of the requested membership change; if ACCEPTED, its index and term are those of the append. */
     public MembershipVerdict membershipVerdict() {
         return verdicts.membership;
@@ -301,13 +278,12 @@ public final class RaftOutput {
         return readIndexes[i];
     }
 
-    void hardState(MemberState memberState, boolean isHealing) {
+    void hardState(MemberState memberState) {
         hard.sequence = memberState.hardSequence();
         hard.term = memberState.term();
         hard.votedFor = memberState.votedFor();
         hard.quarantine = memberState.quarantine();
         hard.incarnation = memberState.laterIncarnation();
-        hard.isHealing = isHealing;
     }
 
     void truncateFrom(long index) {
@@ -363,10 +339,6 @@ public final class RaftOutput {
 
     void noteMembershipChange() {
         membershipChanged = true;
-    }
-
-    void proposal(ProposalVerdict verdict) {
-        verdicts.proposal = verdict;
     }
 
     void membership(MembershipVerdict verdict) {

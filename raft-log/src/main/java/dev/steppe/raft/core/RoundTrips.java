@@ -69,11 +69,6 @@ public final class RoundTrips {
         }
     }
 
-    /** Removes the measurements of a former peer. */
-    void forget(int memberId) {
-        tracks[memberId] = null;
-    }
-
     /** Median of the last round trips to {@code memberId} in nanoseconds; -1 if there were none. */
     public long medianNs(int memberId) {
         Track track = tracks[memberId];

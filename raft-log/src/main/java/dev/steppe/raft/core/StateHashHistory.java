@@ -34,11 +34,6 @@ public final class StateHashHistory {
         newestIndex = index;
     }
 
-    /** The newest mark; 0 if there is none. */
-    long newestIndex() {
-        return newestIndex;
-    }
-
     /** Whether the hash at {@code index} is available. */
     public boolean has(long index) {
         return index > 0 && isMark(index) && indexes[slotOf(index)] == index;

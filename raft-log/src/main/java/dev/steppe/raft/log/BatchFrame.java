@@ -69,10 +69,6 @@ final class BatchFrame {
         return lastIndex;
     }
 
-    long lastTerm() {
-        return lastTerm;
-    }
-
     /**
      * APPENDED if {@code recordBytes} more fit, otherwise the reason. A run longer than the usual maximum needs a batch
      * of its own.

@@ -37,19 +37,6 @@ public record LogInspection(
         List<Segment> segments,
         List<DamagedCopy> damagedCopies) {
 
-    /** Without damaged copies. */
-    public LogInspection(
-            Verdict verdict,
-            @Nullable FilePosition filePosition,
-            @Nullable Reason reason,
-            long firstIndex,
-            long lastIndex,
-            Watermark watermark,
-            @Nullable HardState hardState,
-            List<Segment> segments) {
-        this(verdict, filePosition, reason, firstIndex, lastIndex, watermark, hardState, segments, List.of());
-    }
-
     /** The same with one more damaged copy. */
     public LogInspection with(DamagedCopy copy) {
         List<DamagedCopy> all = new ArrayList<>(damagedCopies);

@@ -65,11 +65,6 @@ public final class SegmentPreparation {
         return hasKeptReserve;
     }
 
-    /** True if the blocks of a former segment are reused. */
-    boolean isRecycling() {
-        return recycledName != null;
-    }
-
     /** Creates, names and maps the file. Blocks on the disk; may be repeated until it returns PREPARED. */
     public PrepareVerdict perform() throws OperatingFault {
         unused.forEach(LogSegment::close);

@@ -202,8 +202,9 @@ final class MemoryLink extends EventSource implements Link {
             return;
         }
         FrameFault fault = network.judge().judge(peer, self(), frame.bytes, 0, frame.lengthBytes);
-        if (fault != FrameFault.DROP && !listener.onFrame(this, frame.bytes, 0, frame.lengthBytes)) {
-            network.countUntaken();
+        if (fault != FrameFault.DROP) {
+            // A frame that the listener does not accept is lost.
+            listener.onFrame(this, frame.bytes, 0, frame.lengthBytes);
         }
         if (fault == FrameFault.DUPLICATE && !frame.duplicated && !isOver()) {
             frame.duplicated = true;

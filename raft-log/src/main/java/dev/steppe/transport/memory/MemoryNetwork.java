@@ -35,7 +35,6 @@ public final class MemoryNetwork {
     private final @Nullable PacketModel packets;
     private FaultPolicy policy = FaultPolicy.HONEST;
     private FrameTap tap = FrameTap.NONE;
-    private long untakenCount;
 
     private record Cut(PeerIdentity from, PeerIdentity to) {
         boolean concerns(PeerIdentity sender, PeerIdentity receiver) {
@@ -194,15 +193,6 @@ public final class MemoryNetwork {
     /** The present time, for frames with a time of arrival; on a network without time everything is due. */
     long nowNs() {
         return packets == null ? Long.MAX_VALUE - 1 : packets.nowNs();
-    }
-
-    /** Frames that were lost because their receiver could not accept them. */
-    long untakenCount() {
-        return untakenCount;
-    }
-
-    void countUntaken() {
-        untakenCount++;
     }
 
     boolean isCut(PeerIdentity from, PeerIdentity to) {

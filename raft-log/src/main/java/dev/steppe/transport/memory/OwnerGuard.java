@@ -38,10 +38,4 @@ final class OwnerGuard {
             throw Invariant.broken(what + " is owned by another thread than the calling one", current.getName());
         }
     }
-
-    /** Releases ownership, so that the next thread that checks becomes the owner. Owner only. */
-    void release() {
-        check();
-        OWNER.setRelease(this, null);
-    }
 }

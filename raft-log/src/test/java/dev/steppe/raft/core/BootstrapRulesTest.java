@@ -53,7 +53,7 @@ class BootstrapRulesTest {
         server.receives(replies(2, 20, 0, 2, true));
         assertTrue(server.core.isQuarantined(), "a majority is not enough");
         server.receives(replies(3, 30, 0, 2, true));
-        assertTrue(server.output.isHealing());
+        assertTrue(server.storedQuarantine.hasJustEnded());
         assertTrue(server.core.isQuarantined(), "not before it is forced");
         server.forcesHardState();
         assertFalse(server.core.isQuarantined());
@@ -131,7 +131,7 @@ class BootstrapRulesTest {
     @Test
     void isDoneAtOnceAlone() {
         OneCore server = blank(1).step(RaftInput.Signal.TIME_PASSED);
-        assertTrue(server.output.isHealing());
+        assertTrue(server.storedQuarantine.hasJustEnded());
         server.forcesHardState();
         assertFalse(server.core.isQuarantined());
     }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.raft.core.RaftCore.Role;
-import dev.steppe.raft.core.RaftOutput.ProposalVerdict;
+import dev.steppe.raft.core.RaftOutput.AppendSource;
 import dev.steppe.raft.message.RaftMessage.AppendReply;
 import dev.steppe.raft.message.RaftMessage.AppendRequest;
 import java.util.List;
@@ -17,7 +17,7 @@ class LeaderStateRulesTest {
     @Test
     void refusesAProposalWhileItDoesNotLead() {
         OneCore server = new OneCore(3, 4, 1, 4).proposes(1);
-        assertEquals(ProposalVerdict.NOT_LEADER, server.output.proposalVerdict());
+        assertEquals(AppendSource.NONE, server.output.appendSource());
         assertEquals(2, server.core.logTerms().lastIndex());
     }
 
@@ -26,18 +26,18 @@ class LeaderStateRulesTest {
     void appendsNothingOnceItIsDeposed() {
         OneCore server = new OneCore(3, 4, 1, 4).leadsAndHasCommitted();
         server.receives(new AppendReply().from(2, 0, 7, 6, OneCore.INCARNATION).refusing(2, 1, 0));
-        assertEquals(ProposalVerdict.NOT_LEADER, server.proposes(1).output.proposalVerdict());
+        assertEquals(AppendSource.NONE, server.proposes(1).output.appendSource());
         assertTrue(server.receives(OneCore.voteRequest(2, 6, false, 3, 5)).granted());
-        assertEquals(ProposalVerdict.NOT_LEADER, server.proposes(1).output.proposalVerdict());
+        assertEquals(AppendSource.NONE, server.proposes(1).output.appendSource());
         server.receives(OneCore.append(2, 6, 3, 5));
-        assertEquals(ProposalVerdict.NOT_LEADER, server.proposes(1).output.proposalVerdict());
+        assertEquals(AppendSource.NONE, server.proposes(1).output.appendSource());
         assertEquals(3, server.core.logTerms().lastIndex());
     }
 
     @Test
     void sendsNewEntriesBeforeItHasForcedThem() {
         OneCore server = new OneCore(3, 4, 1, 4).leadsAndHasCommitted().proposes(2);
-        assertEquals(ProposalVerdict.ACCEPTED, server.output.proposalVerdict());
+        assertEquals(AppendSource.PROPOSED, server.output.appendSource());
         AppendRequest request = (AppendRequest) server.messageTo(2);
         assertEquals(3, request.prevIndex());
         assertEquals(2, request.entryCount());
@@ -154,11 +154,12 @@ class LeaderStateRulesTest {
     void ignoresReplyToEntriesThatWereNeverSent() {
         OneCore server = new OneCore(3, 4, 1, 4).leads();
         server.receives(server.agreed(2, 9, 9));
+        assertEquals(0, server.core.matchIndexOf(2), "an entry that the leader lacks");
         server.receives(server.agreedInRound(2, 2, 1_000));
+        assertEquals(0, server.core.matchIndexOf(2), "a round that has not begun");
         server.receives(server.agreed(2, 3, 2));
         assertEquals(Role.LEADER, server.core.role());
         assertEquals(0, server.core.matchIndexOf(2));
-        assertEquals(3, server.core.invalidReplyCount());
     }
 
     @Test

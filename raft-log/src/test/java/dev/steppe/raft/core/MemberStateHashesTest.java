@@ -104,7 +104,7 @@ class MemberStateHashesTest {
         for (int i = 1; i <= 70; i++) {
             history.note(i * MARK, i);
         }
-        assertEquals(70 * MARK, history.newestIndex());
+        assertEquals(70, history.hashAt(70 * MARK));
         assertTrue(history.has(7 * MARK));
         assertFalse(history.has(6 * MARK));
         assertEquals(7, history.hashAt(7 * MARK));

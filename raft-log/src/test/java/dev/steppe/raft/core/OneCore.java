@@ -28,6 +28,7 @@ final class OneCore {
     static final long SNAPSHOT_BYTES = 160_000;
 
     final RaftOutput output = new RaftOutput();
+    final StoredQuarantine storedQuarantine;
     final RaftCore core;
     private final int voterCount;
     long nowNs = 10_000;
@@ -61,6 +62,7 @@ final class OneCore {
         voterCount = recovered.memberships().latest().voterCount();
         CoreSettings settings = new CoreSettings(1, DIRECTORY, INCARNATION, times, 300_000, maxClockDriftPpm);
         core = new RaftCore(settings, recovered, 5, nowNs);
+        storedQuarantine = new StoredQuarantine(recovered.quarantine());
     }
 
     /** A group of three with an empty log, other time-outs and leases. */
@@ -99,6 +101,7 @@ final class OneCore {
 
     OneCore step(RaftInput input) {
         core.step(input, nowNs, output);
+        storedQuarantine.follow(output);
         return this;
     }
 

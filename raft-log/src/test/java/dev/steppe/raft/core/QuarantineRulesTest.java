@@ -70,11 +70,11 @@ class QuarantineRulesTest {
     @Test
     void endsOnceTheLogOfASettledLeaderIsForcedUpToTheFloor() {
         OneCore server = outlives(damaged(3)).receives(refill(OneCore.INCARNATION, true));
-        assertFalse(server.output.isHealing(), "nothing is forced");
+        assertFalse(server.storedQuarantine.hasJustEnded(), "nothing is forced");
         server.forces(1);
-        assertFalse(server.output.isHealing(), "below the floor");
+        assertFalse(server.storedQuarantine.hasJustEnded(), "below the floor");
         server.forces(2);
-        assertTrue(server.output.isHealing());
+        assertTrue(server.storedQuarantine.hasJustEnded());
         assertEquals(6, server.output.hardTerm());
         assertEquals(2, server.output.hardVotedFor(), "its vote in this term goes to its leader");
         assertEquals(Quarantine.NONE, server.output.hardQuarantine());
@@ -90,13 +90,13 @@ class QuarantineRulesTest {
     void doesNotEndWithALeaderThatIsNotSettledForThisIncarnation() {
         OneCore server = outlives(damaged(3));
         server.receives(refill(OneCore.INCARNATION, false)).forces(3);
-        assertFalse(server.output.isHealing());
+        assertFalse(server.storedQuarantine.hasJustEnded());
         server.receives(refill(OneCore.INCARNATION - 1, true));
-        assertFalse(server.output.isHealing());
+        assertFalse(server.storedQuarantine.hasJustEnded());
         server.receives(refill(0, true));
-        assertFalse(server.output.isHealing());
+        assertFalse(server.storedQuarantine.hasJustEnded());
         server.receives(refill(OneCore.INCARNATION, true));
-        assertTrue(server.output.isHealing());
+        assertTrue(server.storedQuarantine.hasJustEnded());
     }
 
     @Test
@@ -104,29 +104,29 @@ class QuarantineRulesTest {
         OneCore server = outlives(damaged(3)).receives(refill(OneCore.INCARNATION, true));
         server.receives(withEntries(append(3, 7, 0, 0).after(0, 0, 0), 5, 3));
         server.forces(3);
-        assertFalse(server.output.isHealing(), "the next leader has named none");
+        assertFalse(server.storedQuarantine.hasJustEnded(), "the next leader has named none");
         server.receives(append(3, 7, 3, 5).after(3, 5, 3).to(OneCore.INCARNATION, true));
-        assertTrue(server.output.isHealing());
+        assertTrue(server.storedQuarantine.hasJustEnded());
         assertEquals(3, server.output.hardVotedFor());
     }
 
     @Test
     void lastsUntilEveryVoteOfAnEarlierIncarnationHasExpired() {
         OneCore first = damaged(3).receives(refill(OneCore.INCARNATION, true)).forces(3);
-        assertFalse(first.output.isHealing());
-        assertTrue(outlives(first).output.isHealing());
+        assertFalse(first.storedQuarantine.hasJustEnded());
+        assertTrue(outlives(first).storedQuarantine.hasJustEnded());
         OneCore second = doubtful(3).receives(append(2, 6, 2, 4).after(2, 4, 2).to(OneCore.INCARNATION, true));
-        assertTrue(second.output.isHealing(), "one that has its vote need not wait");
+        assertTrue(second.storedQuarantine.hasJustEnded(), "one that has its vote need not wait");
     }
 
     @Test
     void keepsTheEndOfTheQuarantineThroughALaterTerm() {
         OneCore server =
                 outlives(damaged(3)).receives(refill(OneCore.INCARNATION, true)).forces(3);
-        assertTrue(server.output.isHealing());
+        assertTrue(server.storedQuarantine.hasJustEnded());
         server.receives(append(3, 7, 3, 5).round(4));
         assertEquals(Quarantine.NONE, server.output.hardQuarantine());
-        assertFalse(server.output.isHealing(), "reported once");
+        assertFalse(server.storedQuarantine.hasJustEnded(), "reported once");
         assertFalse(server.messageTo(3, AppendReply.class).counts());
         server.forcesHardState();
         assertTrue(server.messageTo(3, AppendReply.class).counts());
@@ -137,7 +137,7 @@ class QuarantineRulesTest {
         OneCore first = doubtful(3).waits(2 * MAX_NS - 1);
         assertTrue(first.core.isQuarantined());
         first.waits(1);
-        assertTrue(first.output.isHealing());
+        assertTrue(first.storedQuarantine.hasJustEnded());
         first.forcesHardState().waits(MAX_NS);
         assertEquals(Role.PRE_CANDIDATE, first.core.role());
         OneCore second = doubtful(3);
@@ -151,7 +151,7 @@ class QuarantineRulesTest {
     @Test
     void endsAtOnceForASoleVoterInDoubt() {
         OneCore first = doubtful(1).waits(0);
-        assertTrue(first.output.isHealing());
+        assertTrue(first.storedQuarantine.hasJustEnded());
         first.forcesHardState().waits(0);
         assertEquals(Role.CANDIDATE, first.core.role());
         OneCore second = damaged(1).waits(100 * MAX_NS);

@@ -111,7 +111,7 @@ final class RaftCheckers {
         }
         long snapshotIndex = core.snapshotIndex();
         check(core.logTerms().baseIndex() <= snapshotIndex, "R12 log begins behind the snapshot", snapshotIndex);
-        healingsSeen += member.output.isHealing() ? 1 : 0;
+        healingsSeen += member.storedQuarantine.hasJustEnded() ? 1 : 0;
         for (int i = 0; i < member.output.readCount(); i++) {
             onRead(member.output.readId(i), member.output.readIndex(i));
         }

@@ -40,8 +40,6 @@ class RoundTripsTest {
             trips.replyReceived(3, round, 40 * MS);
         }
         assertEquals(Verdict.FAR, trips.verdict(3, 10 * MS));
-        trips.forget(3);
-        assertEquals(Verdict.UNKNOWN, trips.verdict(3, 10 * MS));
     }
 
     @Test

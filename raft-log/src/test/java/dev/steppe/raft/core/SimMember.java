@@ -4,7 +4,6 @@ import dev.steppe.raft.core.RaftCore.Recovered;
 import dev.steppe.raft.core.RaftOutput.AppendSource;
 import dev.steppe.raft.core.RaftOutput.MembershipVerdict;
 import dev.steppe.raft.core.RaftOutput.Outgoing;
-import dev.steppe.raft.core.RaftOutput.ProposalVerdict;
 import dev.steppe.raft.core.SimLog.Entry;
 import dev.steppe.raft.core.SimLog.Snapshot;
 import dev.steppe.raft.message.RaftMessage;
@@ -33,6 +32,7 @@ final class SimMember {
     final int id;
     final SimWorld world;
     final RaftOutput output = new RaftOutput();
+    StoredQuarantine storedQuarantine;
     RaftCore core;
     SimLog log = new SimLog();
     SimLog forcedLog = new SimLog();
@@ -109,6 +109,7 @@ final class SimMember {
         Recovered recovered = new Recovered(
                 term, vote, forcedQuarantine, log.shape(ENTRY_BYTES), recoveredMemberships(snapshot), position);
         core = new RaftCore(settings, recovered, world.random.nextLong(), localNs());
+        storedQuarantine = new StoredQuarantine(recovered.quarantine());
         world.checkers.onStart(this);
         world.wake(this);
     }
@@ -168,6 +169,7 @@ final class SimMember {
 
     void step(RaftInput input, Packet packet, long[] proposedValues) {
         core.step(input, localNs(), output);
+        storedQuarantine.follow(output);
         world.checkers.onStep(this);
         if (output.hardSequence() != 0) {
             hardStateQueue.addLast(
@@ -420,7 +422,7 @@ final class SimMember {
     /** A client proposes commands; true if this member accepted them as a leader. */
     boolean propose(long... values) {
         step(new RaftInput.Proposed().set(values.length, values.length * ENTRY_BYTES), null, values);
-        return output.proposalVerdict() == ProposalVerdict.ACCEPTED;
+        return output.appendSource() == AppendSource.PROPOSED;
     }
 
     /** An operator requests another membership; true if this member accepted it as a leader. */

@@ -11,8 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.raft.core.RaftCore.Role;
+import dev.steppe.raft.core.RaftOutput.AppendSource;
 import dev.steppe.raft.core.RaftOutput.MembershipVerdict;
-import dev.steppe.raft.core.RaftOutput.ProposalVerdict;
 import dev.steppe.raft.core.RaftOutput.TransferEnd;
 import dev.steppe.raft.core.RaftOutput.TransferVerdict;
 import dev.steppe.raft.message.RaftMessage.Sender;
@@ -99,7 +99,7 @@ class TransferRulesTest {
     @Test
     void refusesCommandsAndChangesDuringTheTransfer() {
         OneCore server = transfers(leader(), 2);
-        assertEquals(ProposalVerdict.TRANSFERRING, server.proposes(1).output.proposalVerdict());
+        assertEquals(AppendSource.NONE, server.proposes(1).output.appendSource());
         assertEquals(3, server.core.logTerms().lastIndex());
         server.changes(server.core.membership().without(3));
         assertEquals(MembershipVerdict.IN_PROGRESS, server.output.membershipVerdict());
@@ -121,7 +121,7 @@ class TransferRulesTest {
         assertEquals(TransferEnd.FAILED, server.output.transferEnd());
         assertEquals(Role.LEADER, server.core.role());
         assertEquals(0, server.core.transferTargetId());
-        assertEquals(ProposalVerdict.ACCEPTED, server.proposes(1).output.proposalVerdict());
+        assertEquals(AppendSource.PROPOSED, server.proposes(1).output.appendSource());
         assertEquals(TransferEnd.NONE, server.output.transferEnd());
     }
 
@@ -150,7 +150,7 @@ class TransferRulesTest {
         assertEquals(Role.LEADER, server.core.role());
         assertEquals(TransferEnd.NONE, server.output.transferEnd());
         assertEquals(0, server.core.transferTargetId());
-        assertEquals(ProposalVerdict.ACCEPTED, server.proposes(1).output.proposalVerdict());
+        assertEquals(AppendSource.PROPOSED, server.proposes(1).output.appendSource());
     }
 
     @Test

@@ -9,6 +9,8 @@ import dev.steppe.raft.log.RecoveryVerdict.OpenLog;
 import dev.steppe.raft.storage.PrepareVerdict;
 import dev.steppe.raft.storage.StorageDirectory;
 import dev.steppe.raft.storage.memory.MemoryDisk;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,5 +104,13 @@ final class LogFixture {
     /** A text of {@code lengthBytes} that begins with {@code mark}. */
     static String text(String mark, int lengthBytes) {
         return mark + ".".repeat(Math.max(0, lengthBytes - mark.length()));
+    }
+
+    /** Whether the file is a segment that reuses the blocks of a former segment. */
+    static boolean isRecycled(MemoryDisk disk, String name) {
+        return SegmentLayout.isName(name)
+                && SegmentLayout.previousGeneration(
+                                ByteBuffer.wrap(disk.content(name)).order(ByteOrder.LITTLE_ENDIAN))
+                        > 0;
     }
 }

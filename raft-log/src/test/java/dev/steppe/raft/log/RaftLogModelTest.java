@@ -95,8 +95,11 @@ final class RaftLogModelTest {
     private void prepare() throws OperatingFault {
         if (!log.isNextPrepared()) {
             SegmentPreparation preparation = log.nextPreparation();
-            recycledCount += preparation.isRecycling() ? 1 : 0;
+            List<String> namesBefore = List.copyOf(disk.names());
             preparation.perform();
+            recycledCount += (int) disk.names().stream()
+                    .filter(name -> !namesBefore.contains(name) && LogFixture.isRecycled(disk, name))
+                    .count();
             log.adopt(preparation);
         }
     }

@@ -111,7 +111,6 @@ final class RaftLogPrefixTest {
         fill(log, 3);
         log.truncatePrefix(2);
         SegmentPreparation preparation = log.nextPreparation();
-        assertTrue(preparation.isRecycling());
         preparation.perform();
         log.adopt(preparation);
         assertFalse(disk.names().contains(SegmentLayout.nameOf(1)));
@@ -193,7 +192,7 @@ final class RaftLogPrefixTest {
         for (int i = 0; i < 11; i++) {
             List<String> before = entries(log);
             for (String name : disk.names()) {
-                recycledCount += isRecycled(name) ? 1 : 0;
+                recycledCount += LogFixture.isRecycled(disk, name) ? 1 : 0;
             }
             disk.losePower(PowerLossModel.LOSE_ALL);
             open = clean(recover(disk, snapshot));
@@ -205,13 +204,6 @@ final class RaftLogPrefixTest {
         assertTrue(recycledCount > 11, "recycled segments seen: " + recycledCount);
     }
 
-    private boolean isRecycled(String name) {
-        return SegmentLayout.isName(name)
-                && SegmentLayout.previousGeneration(
-                                ByteBuffer.wrap(disk.content(name)).order(ByteOrder.LITTLE_ENDIAN))
-                        > 0;
-    }
-
     @Test
     void isQuarantinedAfterAnUnexplainedTailOfARecycledSegment() throws OperatingFault {
         OpenLog open = openClean(disk);
@@ -221,7 +213,7 @@ final class RaftLogPrefixTest {
         LogPosition snapshot = position(log, 2);
         log.truncatePrefix(2);
         writeForced(log, 1, text("x", 8_000));
-        assertTrue(isRecycled(SegmentLayout.nameOf(4)));
+        assertTrue(LogFixture.isRecycled(disk, SegmentLayout.nameOf(4)));
         int tail = SegmentLayout.FRAMES_OFFSET + 56 + 24 + 8_000;
         write(log, 1, text("y", 1_000));
         disk.losePower(PowerLossModel.KEEP_ALL);

@@ -51,18 +51,17 @@ class MemoryNetworkTest {
     }
 
     @Test
-    void losesAndCountsAFrameForWhichTheReceiverHasNoSpace() throws OperatingFault {
+    void losesAFrameForWhichTheReceiverHasNoSpace() throws OperatingFault {
         Party first = new Party(1);
         Party second = new Party(2);
         connect(first, second);
         second.full = true;
         first.send("a");
         network.deliverAll(LIMIT_COUNT);
-        assertEquals(1, network.untakenCount());
         second.full = false;
         first.send("b");
         network.deliverAll(LIMIT_COUNT);
-        assertEquals(1, network.untakenCount());
+        assertEquals(1, trace.stream().filter("2<1 a"::equals).count(), "it is not offered again");
         assertTrue(trace.contains("2<1 b"));
     }
 

@@ -2,7 +2,6 @@ package dev.steppe.transport.memory;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -15,14 +14,6 @@ class OwnerGuardTest {
         assertDoesNotThrow(guard::check);
         Throwable refused = checkElsewhere(guard);
         assertEquals("the core is owned by another thread than the calling one: stranger", refused.getMessage());
-    }
-
-    @Test
-    void acceptsANewOwnerAfterRelease() throws Exception {
-        OwnerGuard guard = new OwnerGuard("the core");
-        guard.check();
-        guard.release();
-        assertNull(checkElsewhere(guard));
     }
 
     private static Throwable checkElsewhere(OwnerGuard guard) throws InterruptedException {

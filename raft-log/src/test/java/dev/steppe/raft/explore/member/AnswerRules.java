@@ -5,7 +5,6 @@ import static dev.steppe.raft.explore.message.RuleBroken.check;
 import dev.steppe.raft.core.RaftCore;
 import dev.steppe.raft.core.RaftCore.Role;
 import dev.steppe.raft.core.RaftOutput.MembershipVerdict;
-import dev.steppe.raft.core.RaftOutput.ProposalVerdict;
 import dev.steppe.raft.core.RaftOutput.TransferEnd;
 import dev.steppe.raft.core.RaftOutput.TransferVerdict;
 import dev.steppe.raft.explore.message.LogTree;
@@ -118,10 +117,11 @@ final class AnswerRules {
     private void checkClients() {
         boolean led = was.role() == Role.LEADER;
         boolean isOpen = CoreFields.transferTarget(was) != 0;
-        ProposalVerdict free = isOpen ? ProposalVerdict.TRANSFERRING : ProposalVerdict.ACCEPTED;
         if (Event.of(event) == Event.PROPOSE) {
-            ProposalVerdict right = led ? free : ProposalVerdict.NOT_LEADER;
-            check(after.responses.proposal == right, "FU9 a proposal is not taken as it should be in term", was.term());
+            check(
+                    after.responses.isAccepted == (led && !isOpen),
+                    "FU9 a proposal is not taken as it should be in term",
+                    was.term());
         }
         boolean changes = after.responses.change == MembershipVerdict.ACCEPTED;
         boolean mayChange = led && hasCommittedOfTerm(was) && openChangeCount() == 1;

@@ -4,7 +4,6 @@ import dev.steppe.raft.core.CoreSettings;
 import dev.steppe.raft.core.RaftCore;
 import dev.steppe.raft.core.RaftCore.Role;
 import dev.steppe.raft.core.RaftOutput.MembershipVerdict;
-import dev.steppe.raft.core.RaftOutput.ProposalVerdict;
 import dev.steppe.raft.core.RaftOutput.TransferEnd;
 import dev.steppe.raft.explore.message.LogTree;
 import dev.steppe.raft.message.RaftMessage;
@@ -44,6 +43,9 @@ final class MarkSpotter {
             case COMPACT -> spotter.mark(true, Mark.COMPACTED);
             case DOUBT_ENDS -> spotter.mark(!after.core.isQuarantined(), Mark.DOUBT_ENDED);
             case READ -> spotter.onRead();
+            case PROPOSE ->
+                spotter.mark(
+                        spotter.was.role() == Role.LEADER && !after.responses.isAccepted, Mark.NO_PROPOSAL_MEANWHILE);
             default -> {}
         }
         boolean isHealed = Event.of(event) != Event.DOUBT_ENDS && before.core().isQuarantined();
@@ -215,7 +217,6 @@ final class MarkSpotter {
         mark(responses.change == MembershipVerdict.NOT_CAUGHT_UP, Mark.NOT_CAUGHT_UP);
         mark(responses.transferEnd == TransferEnd.HANDED_OVER, Mark.HANDED_OVER);
         mark(responses.transferEnd == TransferEnd.FAILED, Mark.TRANSFER_FAILED);
-        mark(responses.proposal == ProposalVerdict.TRANSFERRING, Mark.NO_PROPOSAL_MEANWHILE);
     }
 
     private void onCrash() {

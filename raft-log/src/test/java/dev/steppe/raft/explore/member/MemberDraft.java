@@ -9,7 +9,6 @@ import dev.steppe.raft.core.RaftOutput;
 import dev.steppe.raft.core.RaftOutput.AppendSource;
 import dev.steppe.raft.core.RaftOutput.MembershipVerdict;
 import dev.steppe.raft.core.RaftOutput.Outgoing;
-import dev.steppe.raft.core.RaftOutput.ProposalVerdict;
 import dev.steppe.raft.core.RaftOutput.TransferEnd;
 import dev.steppe.raft.core.RaftOutput.TransferVerdict;
 import dev.steppe.raft.core.StoredSnapshot;
@@ -63,7 +62,6 @@ final class MemberDraft {
         MembershipVerdict change;
         TransferVerdict transfer;
         TransferEnd transferEnd;
-        ProposalVerdict proposal;
         long marks;
 
         void clear() {
@@ -75,7 +73,6 @@ final class MemberDraft {
             change = MembershipVerdict.NONE;
             transfer = TransferVerdict.NONE;
             transferEnd = TransferEnd.NONE;
-            proposal = ProposalVerdict.NONE;
             marks = 0;
         }
     }
@@ -131,13 +128,10 @@ final class MemberDraft {
     }
 
     private void note() {
-        responses.isAccepted |= output.proposalVerdict() == ProposalVerdict.ACCEPTED;
+        responses.isAccepted |= output.appendSource() == AppendSource.PROPOSED;
         if (output.readCount() > 0) {
             responses.readId = (int) output.readId(0);
             responses.readIndex = output.readIndex(0);
-        }
-        if (output.proposalVerdict() != ProposalVerdict.NONE) {
-            responses.proposal = output.proposalVerdict();
         }
         if (output.membershipVerdict() != MembershipVerdict.NONE) {
             responses.change = output.membershipVerdict();

@@ -59,7 +59,6 @@ final class FieldPlan {
             "Election.unableCount",
             "RaftCore.emittedChangeCount",
             "LeaderState.replication",
-            "LeaderState.invalidReplyCount",
             "LeaderState.lowestElectionMinNs",
             "Followers.ownId",
             "Progress.restoredIndex",
