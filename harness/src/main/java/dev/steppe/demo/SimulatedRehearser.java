@@ -1,7 +1,7 @@
 package dev.steppe.demo;
 
 import dev.steppe.agent.object.ApiRehearsal;
-import dev.steppe.agent.routes.Rehearser;
+import dev.steppe.agent.routes.job.Rehearser;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.model.job.Job;
 import dev.steppe.sim.region.Rehearsal;

@@ -3,7 +3,7 @@ package dev.steppe.load;
 import dev.steppe.agent.config.ServerDefaults;
 import dev.steppe.agent.process.ServerAccess;
 import dev.steppe.agent.remote.AgentClient;
-import dev.steppe.agent.routes.ApiServer;
+import dev.steppe.agent.serving.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.base.OperatingFault;

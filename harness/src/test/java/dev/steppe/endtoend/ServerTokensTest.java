@@ -12,7 +12,7 @@ import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.dev.ApiClient.Reply;
 import dev.steppe.agent.process.ServerAccess;
 import dev.steppe.agent.routes.ApiOptions;
-import dev.steppe.agent.routes.ApiServer;
+import dev.steppe.agent.serving.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.base.OperatingFault;

@@ -5,7 +5,7 @@ import dev.steppe.agent.config.ServerDefaults;
 import dev.steppe.agent.process.ServerAccess;
 import dev.steppe.agent.process.ViewRelay;
 import dev.steppe.agent.routes.ApiOptions;
-import dev.steppe.agent.routes.ApiServer;
+import dev.steppe.agent.serving.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.variable.TaskVariableReader;
 import dev.steppe.agent.variable.VariableKeys;

@@ -1,7 +1,7 @@
 package dev.steppe.agent.dev;
 
 import dev.steppe.agent.process.ServerAccess;
-import dev.steppe.agent.routes.ApiServer;
+import dev.steppe.agent.serving.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.base.OperatingFault;

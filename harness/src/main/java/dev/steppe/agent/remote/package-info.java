@@ -2,7 +2,7 @@
  * How does a program on any machine ask a running agent, and follow what it has begun?
  *
  * <p>Clients of the HTTP API: single requests, rows by the first digits of their ids, and blocking queries until a
- * change has ended. Not here: the server of that API ({@code agent.routes}), and how a command prints a response
+ * change has ended. Not here: the server of that API ({@code agent.serving}), and how a command prints a response
  * ({@code cli.operator}).
  */
 @NullMarked

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.agent.config.ServerDefaults;
 import dev.steppe.agent.process.ServerAccess;
-import dev.steppe.agent.routes.ApiServer;
+import dev.steppe.agent.serving.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.cluster.Federation;

@@ -5,7 +5,7 @@ import dev.steppe.agent.config.AgentConfig;
 import dev.steppe.agent.config.ConsulAdvertisement;
 import dev.steppe.agent.config.IdentityConfig;
 import dev.steppe.agent.routes.ApiOptions;
-import dev.steppe.agent.routes.ApiServer;
+import dev.steppe.agent.serving.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.tls.CertificateWatch;
 import dev.steppe.base.OperatingFault;

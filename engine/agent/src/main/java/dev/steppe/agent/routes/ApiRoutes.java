@@ -4,6 +4,24 @@ import dev.steppe.agent.health.HealthSources;
 import dev.steppe.agent.http.ApiPaths;
 import dev.steppe.agent.metrics.HttpMetrics;
 import dev.steppe.agent.object.ApiEvent;
+import dev.steppe.agent.routes.acl.AclLoginRoutes;
+import dev.steppe.agent.routes.acl.AclPolicyRoutes;
+import dev.steppe.agent.routes.acl.AclRoleRoutes;
+import dev.steppe.agent.routes.acl.AclTokenRoutes;
+import dev.steppe.agent.routes.acl.ReplicationHealth;
+import dev.steppe.agent.routes.acl.ReplicationRoutes;
+import dev.steppe.agent.routes.acl.RevocationCheck;
+import dev.steppe.agent.routes.job.DeploymentRoutes;
+import dev.steppe.agent.routes.job.JobReads;
+import dev.steppe.agent.routes.job.JobWrites;
+import dev.steppe.agent.routes.job.ParseRoute;
+import dev.steppe.agent.routes.job.RehearsalRoutes;
+import dev.steppe.agent.routes.job.Rehearser;
+import dev.steppe.agent.routes.job.RolloutRoutes;
+import dev.steppe.agent.routes.job.ScalingPolicyRoutes;
+import dev.steppe.agent.routes.job.ScalingRoutes;
+import dev.steppe.agent.routes.job.SubmissionRoutes;
+import dev.steppe.agent.routes.job.TemplateReadRoutes;
 import dev.steppe.agent.routing.OpenApi;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.RouteTable;
@@ -20,25 +38,25 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 
 /** All routes of the API. */
-final class ApiRoutes {
+public final class ApiRoutes {
     private static final Set<String> OF_AGENT =
             Set.of("/v1/agent/health", "/v1/agent/self", MetricsRoute.PATH, "/v1/openapi.json", ApiPaths.MONITOR);
 
     private ApiRoutes() {}
 
     /** Whether the route is about the agent itself, so that a client answers as well. */
-    static boolean isOfAgent(Route route) {
+    public static boolean isOfAgent(Route route) {
         return OF_AGENT.contains(route.path());
     }
 
     /** {@code feeds} follows the regions, and {@code files} reads the files of tasks. */
-    record Threads(ScheduledExecutorService feeds, ScheduledExecutorService files) {}
+    public record Threads(ScheduledExecutorService feeds, ScheduledExecutorService files) {}
 
     /** What the agent knows about itself. */
-    record Monitoring(HttpMetrics http, HealthSources health) {}
+    public record Monitoring(HttpMetrics http, HealthSources health) {}
 
     /** The routes over {@code regions}. */
-    static RouteTable table(
+    public static RouteTable table(
             Regions regions,
             Map<String, EventStreams> streams,
             Threads threads,

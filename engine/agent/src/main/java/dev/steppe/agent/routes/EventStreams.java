@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Admits requests for the event stream of one region, and passes them to its publisher. Any thread. */
-final class EventStreams {
+public final class EventStreams {
     private static final long HEARTBEAT_SECONDS = 10;
 
     /** Admits a sender that may see events of one of the topics that it names. */
@@ -58,7 +58,7 @@ final class EventStreams {
     }
 
     /** Returns the streams by region. Each executor runs one task at a time. */
-    static Map<String, EventStreams> startAll(
+    public static Map<String, EventStreams> startAll(
             Regions regions, ScheduledExecutorService recording, ScheduledExecutorService publishing) {
         Map<String, EventStreams> byRegion = new HashMap<>();
         for (String name : regions.names()) {

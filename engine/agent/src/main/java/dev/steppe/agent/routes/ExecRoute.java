@@ -37,9 +37,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** The routes that run commands beside tasks: any command, or an action of the job. */
-final class ExecRoute {
+public final class ExecRoute {
     /** The only route of a job that a client serves. */
-    static final String ACTION_PATH = "/v1/job/{job}/action";
+    public static final String ACTION_PATH = "/v1/job/{job}/action";
 
     /** Commands that may run at once. */
     private static final int COMMANDS_MAX = 256;

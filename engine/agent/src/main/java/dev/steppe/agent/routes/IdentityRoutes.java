@@ -9,6 +9,7 @@ import dev.steppe.agent.identity.IdentityService;
 import dev.steppe.agent.identity.Keyring;
 import dev.steppe.agent.identity.SigningKey;
 import dev.steppe.agent.object.ApiSigningKey;
+import dev.steppe.agent.routes.acl.AclRequests;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Route.Written;
@@ -27,9 +28,9 @@ import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 
 /** Routes of the keys that sign workload identities: for those who verify tokens, and for operators. */
-final class IdentityRoutes {
-    static final String JWKS = "/.well-known/jwks.json";
-    static final String DISCOVERY = "/.well-known/openid-configuration";
+public final class IdentityRoutes {
+    public static final String JWKS = "/.well-known/jwks.json";
+    public static final String DISCOVERY = "/.well-known/openid-configuration";
 
     private final IdentityServices services;
     private final String issuer;

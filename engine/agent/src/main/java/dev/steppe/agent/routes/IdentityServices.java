@@ -13,12 +13,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** The identity service of each region of which a server runs in this process. Any thread. */
-final class IdentityServices implements AutoCloseable {
+public final class IdentityServices implements AutoCloseable {
     /** Look-up only. */
     private final Map<String, IdentityService> byRegion = new HashMap<>();
 
     /** Connects the services to their servers; {@code timer} starts the rotation of keys. */
-    IdentityServices(
+    public IdentityServices(
             List<Region> regions, IdentityConfig config, LongSupplier wallClock, ScheduledExecutorService timer) {
         for (Region region : regions) {
             if (region.access().isServer()) {
@@ -33,7 +33,7 @@ final class IdentityServices implements AutoCloseable {
     }
 
     /** The service of a region whose server runs here. */
-    IdentityService of(Region region) {
+    public IdentityService of(Region region) {
         return Objects.requireNonNull(byRegion.get(region.name()));
     }
 

@@ -45,8 +45,8 @@ import java.util.function.Predicate;
  * The metrics of this agent, or of the server {@code server_id}. {@code scope=process} reads no rows; neither does
  * {@code scope=stages}, which has the finest buckets, for benchmarks.
  */
-final class MetricsRoute {
-    static final String PATH = "/v1/metrics";
+public final class MetricsRoute {
+    public static final String PATH = "/v1/metrics";
 
     /** Longer than a client waits for a driver, and well within the 10 s for which Prometheus waits by default. */
     private static final long CLIENT_WAIT_MS = 4_000;

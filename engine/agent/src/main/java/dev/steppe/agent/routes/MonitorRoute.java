@@ -29,7 +29,7 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /** The route that follows the log of an agent: this one, or that of a node or of another server. */
-final class MonitorRoute {
+public final class MonitorRoute {
     private static final int READERS_MAX = 32;
 
     private final ScheduledExecutorService executor;
@@ -52,7 +52,7 @@ final class MonitorRoute {
     }
 
     /** The agent of the wanted node or server; null if that is this one. */
-    static @Nullable Destination destination(Call call) {
+    public static @Nullable Destination destination(Call call) {
         String nodeId = call.query().text("node_id");
         String server = call.query().text("server_id");
         if (!server.isEmpty()) {

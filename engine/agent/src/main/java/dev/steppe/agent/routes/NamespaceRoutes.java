@@ -1,6 +1,7 @@
 package dev.steppe.agent.routes;
 
 import dev.steppe.agent.object.ApiNamespace;
+import dev.steppe.agent.routes.acl.ReplicationRoutes;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Description;
 import dev.steppe.agent.routing.Field;

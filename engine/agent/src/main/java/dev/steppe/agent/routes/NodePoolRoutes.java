@@ -2,6 +2,7 @@ package dev.steppe.agent.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.object.ApiNodePool;
+import dev.steppe.agent.routes.acl.ReplicationRoutes;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Description;
 import dev.steppe.agent.routing.Field;

@@ -8,6 +8,7 @@ import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiScalingPolicy;
 import dev.steppe.agent.object.SearchResult;
+import dev.steppe.agent.routes.job.ScalingPolicyRoutes;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Field;
 import dev.steppe.agent.routing.Prefixes;

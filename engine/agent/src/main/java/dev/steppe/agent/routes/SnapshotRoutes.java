@@ -11,6 +11,7 @@ import dev.steppe.agent.http.HttpServer.Exchange;
 import dev.steppe.agent.http.HttpServer.Response;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.rekey.EncryptedRows;
+import dev.steppe.agent.routes.acl.ReplicationRoutes;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
@@ -43,7 +44,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** Saves and restores the state of a region. Each request takes a thread of its own, so few run at a time. */
-final class SnapshotRoutes {
+public final class SnapshotRoutes {
     private static final int SAVES_MAX = 4;
     /** Bounds the temporary file. An image repeats texts that its rows share on the heap. */
     private static final long STATE_MAX_BYTES = 4 * Runtime.getRuntime().maxMemory();
@@ -155,7 +156,7 @@ final class SnapshotRoutes {
     }
 
     /** The backup that needs neither a leader nor a state. Only a caller who may save snapshots learns the path. */
-    static String backupAdvice(Call call) {
+    public static String backupAdvice(Call call) {
         Path directory = call.region().access().directory();
         String path = directory != null && call.rights().allows(Capability.SNAPSHOT_SAVE)
                 ? directory.toAbsolutePath().toString()

@@ -41,7 +41,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /** Requests to the client of an allocation's node: logs, signals, restarts and checks. */
-final class TaskRoutes {
+public final class TaskRoutes {
     private final ScheduledExecutorService executor;
 
     /** {@code executor} sends logs piece by piece. */
@@ -144,7 +144,7 @@ final class TaskRoutes {
     }
 
     /** The agent of the client that must serve the call; null if that is this one, or there is none. */
-    static @Nullable Destination destination(Call call) {
+    public static @Nullable Destination destination(Call call) {
         AllocationId id = call.region().ids().allocation(call.path("id"));
         Allocation row = id == null ? null : call.region().access().view().allocation(id);
         if (row == null || call.region().access().client(row.nodeId()) != null) {

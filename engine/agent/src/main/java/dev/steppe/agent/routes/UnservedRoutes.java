@@ -15,7 +15,7 @@ import java.util.Map;
  * The routes of Nomad's API that Steppe does not serve. They stand in the table of routes, behind those that are
  * served, so that none is mistaken for a job with a slash in its id or for a wrong method.
  */
-final class UnservedRoutes {
+public final class UnservedRoutes {
     /** Paths with a common beginning, and the feature behind those of them that have no route. */
     private record Family(String prefix, String feature) {}
 
@@ -62,12 +62,12 @@ final class UnservedRoutes {
     }
 
     /** The response for one of {@link #routes}. */
-    static HttpServer.Response response(Route route) {
+    public static HttpServer.Response response(Route route) {
         return notServed(route.summary());
     }
 
     /** The response for a path that has no route at all. */
-    static HttpServer.Response response(String path) {
+    public static HttpServer.Response response(String path) {
         for (Family family : FAMILIES) {
             if (path.startsWith(family.prefix())) {
                 return notServed(family.feature());

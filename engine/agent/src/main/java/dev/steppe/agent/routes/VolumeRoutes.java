@@ -10,6 +10,7 @@ import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiAllocation;
 import dev.steppe.agent.object.ApiVolume;
 import dev.steppe.agent.object.Indexes;
+import dev.steppe.agent.routes.job.JobWrites;
 import dev.steppe.agent.routing.Call;
 import dev.steppe.agent.routing.Description;
 import dev.steppe.agent.routing.Field;

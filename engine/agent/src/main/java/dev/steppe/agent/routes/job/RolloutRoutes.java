@@ -1,0 +1,165 @@
+package dev.steppe.agent.routes.job;
+
+import static dev.steppe.agent.http.HttpStatus.ERROR;
+import static dev.steppe.agent.http.HttpStatus.FORBIDDEN;
+
+import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiRollout;
+import dev.steppe.agent.routing.Call;
+import dev.steppe.agent.routing.Field;
+import dev.steppe.agent.routing.Route;
+import dev.steppe.agent.routing.Route.Written;
+import dev.steppe.agent.state.Region;
+import dev.steppe.fsm.TokenRules;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.keyvalue.JobSource;
+import dev.steppe.model.acl.Capability;
+import dev.steppe.model.acl.Rights;
+import dev.steppe.model.job.Interpolation;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.model.rollout.StagedSpec;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Routes of rollouts over regions. Any region answers for all of them. */
+public final class RolloutRoutes {
+    private final LongSupplier wallClock;
+
+    /** @param wallClock Unix milliseconds */
+    public RolloutRoutes(LongSupplier wallClock) {
+        this.wallClock = wallClock;
+    }
+
+    public List<Route> routes() {
+        List<Route> routes = new ArrayList<>();
+        routes.add(Route.fetch(
+                        "/v1/rollout/{job}",
+                        "shows the newest rollout of a job in all regions",
+                        ApiRollout.class,
+                        call -> command(call, "status"))
+                .needs(Capability.READ_JOB));
+        Map<String, String> verbs = new TreeMap<>();
+        verbs.put("hold", "pauses a rollout, whatever its regions wait for");
+        verbs.put("resume", "resumes a rollout");
+        verbs.put("release", "ends the wait for approvals, time or other regions");
+        verbs.put("abort", "fails a rollout in all regions that have not completed it");
+        verbs.forEach((verb, summary) -> routes.add(Route.write(
+                        "PUT",
+                        "/v1/rollout/{job}/" + verb,
+                        summary,
+                        ApiRollout.class,
+                        call -> command(call, verb).thenApply(rollout -> new Written(0, rollout)))
+                .needs(TokenRules.capabilityOf(verb))
+                .reading(Field.text("Region"))));
+        routes.add(Route.write(
+                        "PUT",
+                        "/v1/rollout/{job}/retry",
+                        "rolls the newest version out again in all regions",
+                        ApiJob.Changed.class,
+                        this::retry)
+                .needs(Capability.REGISTER_JOB));
+        return routes;
+    }
+
+    /** Refuses a request that has consequences in other regions, unless its token is global. */
+    static void requireGlobal(Rights rights) {
+        if (!TokenRules.isGlobal(rights)) {
+            throw new RequestRefused(
+                    FORBIDDEN, Refusal.of(RefusalCode.GLOBAL_TOKEN_REQUIRED).message());
+        }
+    }
+
+    private static CompletionStage<ApiRollout> command(Call call, String verb) {
+        TreeMap<String, String> arguments = new TreeMap<>();
+        String region = call.optionalJson().path("Region").asText("");
+        if (!region.isEmpty()) {
+            arguments.put("region", region);
+        }
+        return call.region()
+                .read(
+                        requestId -> GatewayMessage.WithToken.of(
+                                call.rights(),
+                                new GatewayMessage.CommandRollout(requestId, call.job(), verb, arguments)),
+                        GatewayMessage.Rollout.class)
+                .thenApply(rollout -> ApiRollout.of(rollout.report(), rollout.problem()));
+    }
+
+    /** The version of the newest rollout. A region that never started it does not keep it; the first one does. */
+    private CompletionStage<Written> retry(Call call) {
+        Deployment newest = null;
+        for (Deployment deployment : call.region().feed().state().view().deploymentsOfJob(call.job())) {
+            newest = deployment.membership() == null ? newest : deployment;
+        }
+        RolloutMembership rollout = newest == null ? null : newest.membership();
+        if (newest == null || rollout == null) {
+            throw new RequestRefused(ERROR, "job " + call.job().id() + " has no rollout");
+        }
+        long version = newest.version().jobVersion();
+        Region region = call.region();
+        Job copy = copy(region, call.job(), version);
+        if (copy == null && !region.name().equals(rollout.regions().get(0))) {
+            region = call.regions().named(rollout.regions().get(0));
+            copy = copy(region, call.job(), version);
+        }
+        return submit(call, region, copy, version);
+    }
+
+    private static @Nullable Job copy(Region region, JobKey key, long version) {
+        StateView view = region.feed().state().view();
+        JobVersion row = view.jobVersion(key, version);
+        for (StagedSpec staged = view.staged(key); row == null && staged != null; staged = staged.covered()) {
+            if (staged.version() == version) {
+                return staged.spec();
+            }
+        }
+        return row == null ? null : row.spec();
+    }
+
+    /** Submits an earlier version again, in all regions that it had. */
+    CompletionStage<Written> revert(Call call, long version) {
+        return submit(call, call.region(), copy(call.region(), call.job(), version), version);
+    }
+
+    private CompletionStage<Written> submit(Call call, Region region, @Nullable Job copy, long version) {
+        JobKey key = call.job();
+        Job submission = copy == null ? null : Interpolation.submissionOf(copy);
+        if (submission == null) {
+            String reason = copy == null
+                    ? "is not kept in region " + region.name()
+                    : "was submitted for one region, or before submissions were stored";
+            throw new RequestRefused(
+                    ERROR, "version " + version + " of job " + key.id() + " " + reason + ": submit its job file");
+        }
+        Rights rights = call.rightsIn(region);
+        KeyValue stored = JobSource.storedFor(region.feed().state().view(), key, version);
+        return JobWrites.register(
+                region,
+                submission,
+                (requestId, source) -> GatewayMessage.WithToken.of(
+                        rights,
+                        new GatewayMessage.SubmitRollout(
+                                requestId,
+                                submission,
+                                Collections.emptySortedMap(),
+                                true,
+                                wallClock.getAsLong(),
+                                source)),
+                stored == null ? Opaque.NONE : stored.value());
+    }
+}
