@@ -4,7 +4,7 @@
  *
  * <p>The archive agent writes collected rows in the order of the log; any thread may look them up, and snapshots
  * contain them. The files are only a copy: if they were not closed cleanly, they are rebuilt from snapshot and log. Not
- * here: which rows are collected ({@code leader}).
+ * here: which rows are collected ({@code leader.retention}).
  */
 @NullMarked
 package dev.steppe.archive;

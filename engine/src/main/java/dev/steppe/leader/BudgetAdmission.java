@@ -3,6 +3,8 @@ package dev.steppe.leader;
 import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.leader.retention.Growth;
+import dev.steppe.leader.retention.StateBudget;
 import dev.steppe.metrics.StateUsage;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;

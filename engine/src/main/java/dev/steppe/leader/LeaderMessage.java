@@ -5,6 +5,7 @@ import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.LinkEvent;
+import dev.steppe.leader.broker.Lease;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.planner.Claims;
 import dev.steppe.planner.Shortfall;

@@ -1,6 +1,13 @@
 package dev.steppe.leader;
 
 import dev.steppe.command.Command;
+import dev.steppe.leader.job.DependencyWatcher;
+import dev.steppe.leader.job.DeploymentWatcher;
+import dev.steppe.leader.job.PeriodicJobs;
+import dev.steppe.leader.node.HeartbeatMonitor;
+import dev.steppe.leader.node.NodeDrainer;
+import dev.steppe.leader.retention.GarbageCollector;
+import dev.steppe.leader.retention.StateBudget;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.retention.Retention;

@@ -1,5 +1,6 @@
 package dev.steppe.leader;
 
+import dev.steppe.leader.broker.Lease;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**

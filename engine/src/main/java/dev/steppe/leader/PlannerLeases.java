@@ -1,6 +1,7 @@
 package dev.steppe.leader;
 
 import dev.steppe.base.Invariant;
+import dev.steppe.leader.broker.Lease;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -7,6 +7,7 @@ import dev.steppe.command.Command;
 import dev.steppe.fsm.CommandRules;
 import dev.steppe.fsm.CommandTable;
 import dev.steppe.fsm.ValidationContext;
+import dev.steppe.leader.node.PendingRegistrations;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TemplateCache;
 import dev.steppe.model.job.ValidJobs;

@@ -24,7 +24,7 @@ import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.gateway.GatewayMessage.MemberChange;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Quota;
-import dev.steppe.leader.PendingRegistrations;
+import dev.steppe.leader.node.PendingRegistrations;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.acl.Rights;
 import dev.steppe.model.config.ApplyRule;

@@ -4,7 +4,7 @@ import dev.steppe.archive.Archive;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.leader.FederationTasks;
 import dev.steppe.leader.LeaderAgent;
-import dev.steppe.leader.PendingRegistrations;
+import dev.steppe.leader.node.PendingRegistrations;
 import dev.steppe.metrics.ServerMeter;
 import dev.steppe.planner.Planner;
 import dev.steppe.raft.node.RaftNode;

@@ -3,7 +3,7 @@ package dev.steppe.server;
 import dev.steppe.api.EngineEnvironment;
 import dev.steppe.base.Internal;
 import dev.steppe.keyvalue.AclTables;
-import dev.steppe.leader.HeartbeatConfig;
+import dev.steppe.leader.node.HeartbeatConfig;
 import dev.steppe.planner.PlannerConfig;
 import dev.steppe.raft.storage.memory.MemoryDisk;
 import java.util.function.UnaryOperator;

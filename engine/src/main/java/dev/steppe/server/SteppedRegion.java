@@ -12,7 +12,7 @@ import dev.steppe.command.CommandOutcome;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Ask;
-import dev.steppe.leader.HeartbeatConfig;
+import dev.steppe.leader.node.HeartbeatConfig;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.placement.Plan;

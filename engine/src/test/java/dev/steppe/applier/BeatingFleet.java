@@ -2,8 +2,8 @@ package dev.steppe.applier;
 
 import dev.steppe.cases.CaseLine;
 import dev.steppe.command.Command;
-import dev.steppe.leader.HeartbeatConfig;
-import dev.steppe.leader.HeartbeatMonitor;
+import dev.steppe.leader.node.HeartbeatConfig;
+import dev.steppe.leader.node.HeartbeatMonitor;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;

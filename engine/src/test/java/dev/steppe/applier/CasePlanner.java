@@ -1,6 +1,6 @@
 package dev.steppe.applier;
 
-import dev.steppe.leader.Lease;
+import dev.steppe.leader.broker.Lease;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Plan;

@@ -3,7 +3,7 @@ package dev.steppe.applier;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.steppe.leader.HeartbeatConfig;
+import dev.steppe.leader.node.HeartbeatConfig;
 import java.util.List;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;

@@ -11,6 +11,7 @@ import dev.steppe.gateway.GatewayMessage.ReadSpec;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Spec;
 import dev.steppe.gateway.GatewayMessage.Watch;
+import dev.steppe.leader.node.Assignments;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.node.NodeRow.Eligibility;
 import dev.steppe.model.node.NodeStatus;

@@ -1,7 +1,7 @@
 package dev.steppe.multiregion;
 
 import dev.steppe.command.Command;
-import dev.steppe.leader.DeploymentWatcher;
+import dev.steppe.leader.job.DeploymentWatcher;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;

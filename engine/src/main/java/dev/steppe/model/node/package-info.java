@@ -1,7 +1,7 @@
 /**
  * Nodes as their clients registered them, and the stored row of a node.
  *
- * <p>Not here: free capacity ({@code capacity}, {@code state}) and heartbeats ({@code leader}).
+ * <p>Not here: free capacity ({@code capacity}, {@code state}) and heartbeats ({@code leader.node}).
  */
 @Api
 @NullMarked

@@ -2,7 +2,7 @@
  * Deployments: the progress of a job version in one region, and that region's part in a multi-region rollout.
  *
  * <p>{@link dev.steppe.model.rollout.RolloutLattice} has the allowed transitions, which apply, the federation and the
- * plugin share. Not here: what moves a deployment ({@code leader}, {@code region}, {@code multiregion}) and its
+ * plugin share. Not here: what moves a deployment ({@code leader.job}, {@code region}, {@code multiregion}) and its
  * allocations ({@code model.placement}).
  */
 @Api

@@ -1,7 +1,7 @@
 /**
  * Cron expressions in a time zone, and their next time after a given instant.
  *
- * <p>Not here: a clock, and launching periodic jobs ({@code leader}).
+ * <p>Not here: a clock, and launching periodic jobs ({@code leader.job}).
  */
 @NullMarked
 package dev.steppe.model.timetable;

@@ -2,7 +2,7 @@ package dev.steppe.applier.explore;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.leader.Lease;
+import dev.steppe.leader.broker.Lease;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.EvaluationRun.Step;
 import dev.steppe.state.StateStore;

@@ -1,6 +1,6 @@
 package dev.steppe.applier.explore;
 
-import dev.steppe.leader.Lease;
+import dev.steppe.leader.broker.Lease;
 import dev.steppe.planner.EvaluationRun;
 import dev.steppe.planner.EvaluationRun.PlanOutcome;
 import dev.steppe.planner.EvaluationRun.Step;

@@ -1,7 +1,7 @@
 package dev.steppe.applier.explore;
 
 import dev.steppe.applier.ApplierOutput;
-import dev.steppe.leader.BrokerOutput;
+import dev.steppe.leader.broker.BrokerOutput;
 import dev.steppe.planner.Planner;
 import dev.steppe.state.StateView;
 import java.lang.reflect.Array;

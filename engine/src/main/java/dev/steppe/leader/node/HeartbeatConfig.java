@@ -1,0 +1,93 @@
+package dev.steppe.leader.node;
+
+/**
+ * How long nodes may be silent. The times that are not set are multiples of the interval, so that a region with short
+ * heartbeats is quick in everything ({@code engine/docs/operate/nodes.md#heartbeats}).
+ *
+ * @param intervalMs the shortest time between two heartbeats of a node that a client is asked for
+ * @param spacingNs with many nodes the time between heartbeats grows to this much for each node
+ * @param graceMs how much later a heartbeat is still accepted
+ * @param failoverMinMs how long a new leader waits at least for the first heartbeat of each node
+ */
+public record HeartbeatConfig(long intervalMs, long spacingNs, long graceMs, long failoverMinMs) {
+    private static final int BEATS_PER_SECOND = 50;
+    /** A hundred years: longer intervals mean the same, and would overflow. */
+    private static final long INTERVAL_MAX_MS = 100L * 365 * 24 * 3_600_000;
+
+    private static final int FAILOVER_INTERVALS = 30;
+    private static final int HOLD_INTERVALS = 12;
+    private static final int HOLD_MAX_INTERVALS = 60;
+    private static final int STEADY_INTERVALS = 6;
+    private static final int STEADY_MAX_INTERVALS = 360;
+    private static final int SYNC_INTERVALS = 6;
+
+    /** Refuses numbers below 1. */
+    public HeartbeatConfig {
+        if (intervalMs < 1 || spacingNs < 1 || graceMs < 1 || failoverMinMs < 1) {
+            throw new IllegalArgumentException("the times of heartbeats must be positive: " + intervalMs + " ms, "
+                    + spacingNs + " ns, " + graceMs + " ms, " + failoverMinMs + " ms");
+        }
+        intervalMs = Math.min(intervalMs, INTERVAL_MAX_MS);
+        graceMs = Math.min(graceMs, INTERVAL_MAX_MS);
+    }
+
+    /** With a grace of one interval, and 30 intervals after a failover. */
+    public HeartbeatConfig(long intervalMs, int beatsPerSecond) {
+        this(
+                intervalMs,
+                1_000_000_000L / beatsPerSecond,
+                intervalMs,
+                FAILOVER_INTERVALS * Math.min(intervalMs, INTERVAL_MAX_MS));
+    }
+
+    /** With at most 50 heartbeats a second. */
+    public static HeartbeatConfig every(long intervalMs) {
+        return new HeartbeatConfig(intervalMs, BEATS_PER_SECOND);
+    }
+
+    /** The longest time between two heartbeats of a node in a region of {@code nodeCount} nodes. */
+    public long ttlMs(int nodeCount) {
+        return Math.max(intervalMs, nodeCount * spacingNs / 1_000_000);
+    }
+
+    /**
+     * How long a new leader waits for the first heartbeat of each node: longer than any interval that the leader before
+     * it may have told a client.
+     */
+    long failoverMs(int nodeCount) {
+        return Math.max(failoverMinMs, 2 * ttlMs(nodeCount) + graceMs());
+    }
+
+    /** How long a node that fell silent with many others is waited for at least. */
+    long holdMs() {
+        return HOLD_INTERVALS * intervalMs;
+    }
+
+    /** How long it is waited for at most. */
+    long holdMaxMs() {
+        return HOLD_MAX_INTERVALS * intervalMs;
+    }
+
+    /**
+     * How long a node that comes back must be heard before it is ready again, if it was lost {@code lossCount} times.
+     */
+    long steadyMs(int lossCount) {
+        int doublings = Math.min(lossCount - 2, 30);
+        return doublings < 0 ? 0 : Math.min((long) STEADY_INTERVALS << doublings, STEADY_MAX_INTERVALS) * intervalMs;
+    }
+
+    /** After this long without a loss, a node counts as lost half as often. */
+    long forgivingMs() {
+        return STEADY_MAX_INTERVALS * intervalMs;
+    }
+
+    /** How long a node that comes back with allocations is waited for to report on them. */
+    long syncMs() {
+        return SYNC_INTERVALS * intervalMs;
+    }
+
+    /** What a pause of the leader agent may last without being added to the time of every node. */
+    public long pauseMs() {
+        return graceMs() / 2;
+    }
+}

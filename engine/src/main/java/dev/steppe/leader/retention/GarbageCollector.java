@@ -1,0 +1,382 @@
+package dev.steppe.leader.retention;
+
+import dev.steppe.base.Invariant;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.fsm.GarbageCollectionRules;
+import dev.steppe.keyvalue.AclTables;
+import dev.steppe.keyvalue.Receipts;
+import dev.steppe.keyvalue.Tables;
+import dev.steppe.leader.node.EphemeralDisks;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.retention.Cutoffs;
+import dev.steppe.model.retention.Past;
+import dev.steppe.model.retention.Retention;
+import dev.steppe.model.rollout.Deployment;
+import dev.steppe.state.AllocationCursor;
+import dev.steppe.state.StateContent;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds rows that nothing depends on any more, and proposes their removal; see
+ * {@code engine/docs/operate/garbage-collection.md}. Owned by the leader agent. Time is log time.
+ *
+ * <p>A pass scans one table after the other, a few rows in each duty cycle, and continues where it stopped. It proposes
+ * one bounded command at a time and waits until a view shows it, so that a long backlog never fills the log. A new
+ * leader starts an unfinished pass again: collected rows are gone, and a pass has no other state.
+ */
+public final class GarbageCollector {
+    /** Rows scanned in one duty cycle. */
+    static final int LOOKS_MAX_COUNT = 512;
+    /** Rows of one command. */
+    static final int BATCH_MAX_COUNT = 1_024;
+    /** A command that no view shows after this long is lost. */
+    private static final long WAIT_MAX_MS = 5_000;
+
+    /** An agent that restores a snapshot sends each chunk as soon as the one before is committed. */
+    private static final long UPLOAD_PAUSE_MAX_MS = 240_000;
+
+    private static final Cutoffs NOTHING = new Cutoffs(0, 0, 0, 0, 0);
+
+    private final Retention retention;
+    private final EarlyCollection early;
+    private final Batch batch = new Batch();
+    private @Nullable StateView view;
+    private long expiredTokenMs = AclTables.EXPIRED_TOKEN_AGE_MS;
+    private Stage stage = Stage.RESTING;
+    private Cutoffs cutoffs = NOTHING;
+    /** Null unless the current pass is early. */
+    private EarlyCollection.@Nullable Pass earlyPass;
+    /** When the next pass by retention is due. */
+    private long regularMs = Long.MAX_VALUE;
+
+    private boolean isForced;
+    private boolean isPassForced;
+    private long forcedIndex;
+    private boolean hasProposed;
+    private int nextOrdinal;
+    private String lastKey = "";
+    /** Index of the view at which a command was proposed that no view shows yet; 0 = none. */
+    private long awaitedSinceIndex;
+
+    private long awaitedUntilMs;
+    private long nextMs = Long.MAX_VALUE;
+
+    /** The table being scanned. The remains of a job are scanned after it, and evaluations after their allocations. */
+    private enum Stage {
+        RESTING,
+        JOBS,
+        ALLOCATIONS,
+        EVALUATIONS,
+        DEPLOYMENTS,
+        /** Scanned backwards: a removed node gives its ordinal to the last node. */
+        NODES,
+        /** Scanned by their keys, after the rows that own them. */
+        KEY_VALUES
+    }
+
+    /** The rows that the next command names. */
+    private static final class Batch {
+        private final List<AllocationId> allocations = new ArrayList<>();
+        private final List<Long> evaluations = new ArrayList<>();
+        private final List<Long> deployments = new ArrayList<>();
+        private final List<JobKey> jobs = new ArrayList<>();
+        private final List<String> nodes = new ArrayList<>();
+
+        int rowCount() {
+            return allocations.size() + evaluations.size() + deployments.size() + jobs.size() + nodes.size();
+        }
+
+        void clear() {
+            List.of(allocations, evaluations, deployments, jobs, nodes).forEach(List::clear);
+        }
+    }
+
+    /** A collector of a state without a budget. */
+    GarbageCollector(Retention retention) {
+        this(retention, () -> StateBudget.UNLIMITED);
+    }
+
+    /** A collector that does not lead yet. */
+    public GarbageCollector(Retention retention, LongSupplier budgetBytes) {
+        this.retention = retention;
+        early = new EarlyCollection(budgetBytes);
+    }
+
+    /** Sets for how long an expired token is reported as expired rather than unknown. */
+    public void keepExpiredTokens(long retentionMs) {
+        expiredTokenMs = retentionMs;
+    }
+
+    /** This server leads: the next pass is due when it would have been under the leader before. */
+    public void start(StateView newView, long nowMs) {
+        stop();
+        view = newView;
+        boolean isPeriodic = retention.intervalMs() > 0;
+        nextMs = isPeriodic ? Math.max(nowMs, lastMark(newView).logTimeMs() + retention.intervalMs()) : Long.MAX_VALUE;
+        regularMs = nextMs;
+        early.start(newView, nowMs);
+    }
+
+    /** This server no longer leads: forgets everything. */
+    public void stop() {
+        view = null;
+        stage = Stage.RESTING;
+        isForced = false;
+        awaitedSinceIndex = 0;
+        batch.clear();
+        nextMs = Long.MAX_VALUE;
+    }
+
+    /** A new view was published; some views may be missing. */
+    public void published(StateView newView) {
+        if (view != null) {
+            view = newView;
+        }
+    }
+
+    /**
+     * Starts a pass that collects every row that nothing depends on, regardless of its age; after the current pass, if
+     * any.
+     */
+    public void force(long nowMs) {
+        isForced = view != null;
+        nextMs = isForced ? Math.min(nextMs, nowMs) : nextMs;
+    }
+
+    /** A job is being purged. */
+    public void onPurge(long nowMs) {
+        if (view != null) {
+            early.onPurge(view, nowMs);
+        }
+    }
+
+    /** Called in every duty cycle: begins an early pass if one is due. A retention without interval keeps all rows. */
+    public void onCycle(long nowMs) {
+        StateView current = view;
+        if (current == null || retention.intervalMs() == 0) {
+            return;
+        }
+        early.onTime(current, nowMs);
+        EarlyCollection.Pass pass = stage == Stage.RESTING && nowMs < nextMs ? early.begin(current, nowMs) : null;
+        if (pass != null) {
+            begin(current, nowMs);
+            earlyPass = pass;
+            long index = pass.cutoffIndex();
+            cutoffs = new Cutoffs(index, index, pass.isOfPurgedJobs() ? 0 : index, index, 0);
+        }
+    }
+
+    /** A number that grows when a forced pass ends: at least the index of the view at its end. 0 before the first. */
+    public long forcedIndex() {
+        return forcedIndex;
+    }
+
+    /** Log time of the next call to {@link #onTime}; {@code Long.MAX_VALUE} = none. */
+    public long nextDeadlineMs() {
+        return nextMs;
+    }
+
+    /** Does the work of one duty cycle; called when the time of {@link #nextDeadlineMs()} has come. */
+    public void onTime(long nowMs, Consumer<Command> proposals) {
+        StateView current = view;
+        if (current == null || nowMs < nextMs || isAwaited(current, nowMs)) {
+            return;
+        }
+        if (stage == Stage.RESTING) {
+            begin(current, nowMs);
+        }
+        boolean isTableDone =
+                stage == Stage.KEY_VALUES ? scanKeyValues(current, nowMs, proposals) : scan(current, nowMs);
+        if (batch.rowCount() > 0 && (isTableDone || batch.rowCount() >= BATCH_MAX_COUNT)) {
+            propose(current, nowMs, proposals);
+        }
+        if (isTableDone) {
+            advance(current, nowMs, proposals);
+        }
+    }
+
+    /** Whether a command is in flight. The next pass finds the rows of a lost command again. */
+    private boolean isAwaited(StateView current, long nowMs) {
+        boolean isInFlight =
+                awaitedSinceIndex > 0 && lastMark(current).index() <= awaitedSinceIndex && nowMs < awaitedUntilMs;
+        awaitedSinceIndex = isInFlight ? awaitedSinceIndex : 0;
+        return isInFlight;
+    }
+
+    private void begin(StateView current, long nowMs) {
+        Retention rule = isForced ? retention.forced() : retention;
+        cutoffs = rule.cutoffs(current.past(), current.index(), current.logTimeMs(), nowMs);
+        earlyPass = null;
+        isPassForced = isForced;
+        isForced = false;
+        hasProposed = false;
+        stage = Stage.JOBS;
+        nextOrdinal = 0;
+        nextMs = nowMs;
+    }
+
+    /** Every command records the time of its entry. */
+    private void propose(StateView current, long nowMs, Consumer<Command> proposals) {
+        proposals.accept(new Command.Collect(
+                cutoffs, batch.jobs, batch.allocations, batch.evaluations, batch.deployments, batch.nodes));
+        batch.clear();
+        hasProposed = true;
+        awaitedSinceIndex = current.index();
+        awaitedUntilMs = nowMs + WAIT_MAX_MS;
+    }
+
+    private void advance(StateView current, long nowMs, Consumer<Command> proposals) {
+        if (stage != Stage.KEY_VALUES) {
+            stage = after(stage);
+            nextOrdinal = stage == Stage.NODES ? current.nodeCount() - 1 : 0;
+            return;
+        }
+        if (earlyPass != null) {
+            early.end(nowMs);
+        } else {
+            regularMs = retention.intervalMs() > 0 ? nowMs + retention.intervalMs() : Long.MAX_VALUE;
+            if (!hasProposed && lastMark(current).index() < current.index()) {
+                propose(current, nowMs, proposals); // An empty command still records the time, by which rows age.
+            }
+        }
+        stage = Stage.RESTING;
+        forcedIndex = isPassForced ? Math.max(forcedIndex + 1, current.index()) : forcedIndex;
+        nextMs = isForced ? nowMs : regularMs;
+    }
+
+    private static Stage after(Stage stage) {
+        return switch (stage) {
+            case RESTING, KEY_VALUES -> Stage.JOBS;
+            case JOBS -> Stage.ALLOCATIONS;
+            case ALLOCATIONS -> Stage.EVALUATIONS;
+            case EVALUATIONS -> Stage.DEPLOYMENTS;
+            case DEPLOYMENTS -> Stage.NODES;
+            case NODES -> Stage.KEY_VALUES;
+        };
+    }
+
+    /** Scans the next rows of the table; returns whether it is finished. */
+    private boolean scan(StateView current, long nowMs) {
+        GarbageCollectionRules rules = new GarbageCollectionRules(current, cutoffs, nowMs);
+        StateContent rows = current.content();
+        int ordinal = nextOrdinal;
+        for (int i = 0; i < LOOKS_MAX_COUNT && batch.rowCount() < BATCH_MAX_COUNT; i++) {
+            ordinal = from(rows, ordinal);
+            if (ordinal == StateContent.NONE) {
+                return true;
+            }
+            scan(current, rows, ordinal, rules);
+            ordinal += stage == Stage.NODES ? -1 : 1;
+        }
+        nextOrdinal = ordinal;
+        return false;
+    }
+
+    /** Deletes the rows of typed tables whose owner is gone, and those that have expired; true when all was scanned. */
+    private boolean scanKeyValues(StateView current, long nowMs, Consumer<Command> proposals) {
+        long wallMs = current.timeline().confirmedWallMs(nowMs);
+        long expiredBeforeMs = wallMs - (isPassForced ? 0 : expiredTokenMs);
+        List<KeyValue> page = current.keyValues("", lastKey, LOOKS_MAX_COUNT);
+        List<Write> deletions = new ArrayList<>();
+        for (KeyValue row : page) {
+            if (Tables.isOrphan(current, row)
+                    || isAbandonedUpload(row, current, nowMs)
+                    || AclTables.isExpired(row, expiredBeforeMs)
+                    || Receipts.isExpired(row, wallMs)) {
+                // A row that is written meanwhile has an owner again; the next pass then finds the others.
+                deletions.add(Write.delete(row.key(), row.modifyIndex()));
+            }
+        }
+        if (!deletions.isEmpty()) {
+            proposals.accept(new Command.WriteKeyValues(deletions));
+        }
+        lastKey = page.isEmpty() ? "" : page.get(page.size() - 1).key();
+        return page.isEmpty();
+    }
+
+    private int from(StateContent rows, int ordinal) {
+        return switch (stage) {
+            case RESTING, KEY_VALUES -> StateContent.NONE;
+            case JOBS -> rows.jobFrom(ordinal);
+            case ALLOCATIONS -> rows.allocationFrom(ordinal);
+            case EVALUATIONS -> rows.evaluationFrom(ordinal);
+            case DEPLOYMENTS -> rows.deploymentFrom(ordinal);
+            case NODES -> Math.min(ordinal, rows.nodeCount() - 1);
+        };
+    }
+
+    private void scan(StateView current, StateContent rows, int ordinal, GarbageCollectionRules rules) {
+        switch (stage) {
+            case RESTING, KEY_VALUES -> throw Invariant.broken("a row is scanned between two passes: ordinal", ordinal);
+            case JOBS -> {
+                List<JobVersion> versions = rows.jobVersionsAt(ordinal);
+                if (!versions.isEmpty() && rules.isCollectable(versions.get(0))) {
+                    batch.jobs.add(rows.jobKeyAt(ordinal));
+                }
+            }
+            case ALLOCATIONS -> {
+                AllocationCursor stored = rows.allocationCursorAt(ordinal);
+                if (!rules.mayBeDue(stored) || isSpared(stored.job(), current)) {
+                    return;
+                }
+                Allocation row = stored.record();
+                if ((rules.isCollectable(row)
+                                && !rules.isCountedFailure(row)
+                                && !EphemeralDisks.isAwaited(row, current))
+                        || rules.hasEndedInSilence(row)) {
+                    batch.allocations.add(row.id());
+                }
+            }
+            case EVALUATIONS -> {
+                Evaluation row = rows.evaluationAt(ordinal);
+                if (rules.isCollectable(row) && !isSpared(row.job(), current)) {
+                    batch.evaluations.add(row.id());
+                }
+            }
+            case DEPLOYMENTS -> {
+                Deployment row = rows.deploymentAt(ordinal);
+                if (rules.isCollectable(row) && !isSpared(row.job(), current)) {
+                    batch.deployments.add(row.id());
+                }
+            }
+            case NODES -> {
+                NodeRow row = rows.nodeAt(ordinal);
+                if (rules.isCollectable(row)) {
+                    batch.nodes.add(row.node().id());
+                }
+            }
+        }
+    }
+
+    private boolean isSpared(JobKey job, StateView current) {
+        return earlyPass != null && earlyPass.isOfPurgedJobs() && current.job(job) != null;
+    }
+
+    /** Whether the row is a chunk of a snapshot whose upload has stood still for long. */
+    private static boolean isAbandonedUpload(KeyValue row, StateView current, long nowMs) {
+        if (!row.key().startsWith(Command.StageSnapshot.KEY_PREFIX)) {
+            return false;
+        }
+        long oldIndex = current.past().indexAt(nowMs - UPLOAD_PAUSE_MAX_MS, lastMark(current));
+        return row.modifyIndex() <= oldIndex
+                && current.keyValues(Command.StageSnapshot.KEY_PREFIX, row.key(), Integer.MAX_VALUE).stream()
+                        .allMatch(later -> later.modifyIndex() <= oldIndex);
+    }
+
+    private static Past.Mark lastMark(StateView view) {
+        List<Past.Mark> marks = view.past().marks();
+        return marks.isEmpty() ? new Past.Mark(0, 0) : marks.get(marks.size() - 1);
+    }
+}

@@ -1,0 +1,312 @@
+package dev.steppe.leader.retention;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.fsm.EngineFsm;
+import dev.steppe.keyvalue.AclTables;
+import dev.steppe.keyvalue.JobSource;
+import dev.steppe.keyvalue.NamespacedName;
+import dev.steppe.keyvalue.NodePoolDetails;
+import dev.steppe.keyvalue.Receipts;
+import dev.steppe.keyvalue.ScalingHistory;
+import dev.steppe.keyvalue.Tables;
+import dev.steppe.keyvalue.VariableLock;
+import dev.steppe.keyvalue.VolumeDetails;
+import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.acl.Secrets;
+import dev.steppe.model.config.NodePool;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.keyvalue.KeyValue;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.model.retention.Retention;
+import dev.steppe.planner.PlanAttempt;
+import dev.steppe.planner.Planner;
+import dev.steppe.planner.PlannerConfig;
+import dev.steppe.raft.api.machine.EntryPosition;
+import dev.steppe.state.StateSamples;
+import dev.steppe.state.StateStore;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The collector and the state machine to which it proposes, over hours of log time. */
+final class GarbageCollectorTest {
+    private static final long TERM = 1;
+    private static final long HOUR_MS = 3_600_000;
+    private static final int COUNT = 3_000;
+
+    private final GarbageCollector collector = new GarbageCollector(Retention.DEFAULT);
+    private final EngineFsm fsm = new EngineFsm(newer -> view = newer);
+    private final EntryPosition at = new EntryPosition();
+    private final List<Command.Collect> collected = new ArrayList<>();
+    private StateView view = new StateStore().view();
+    private long index;
+    private long nowMs;
+    private long planCount;
+
+    @Test
+    void emptiesAStateInBoundedCommandsOnceRowsAreOld() {
+        Job job = runAndStop();
+        collector.start(view, nowMs);
+        passUntil(HOUR_MS / 2);
+        assertEquals(COUNT, view.allocationsOfJob(job.key()).size());
+        passUntil(3 * HOUR_MS / 2);
+        assertEquals(List.of(), view.allocationsOfJob(job.key()));
+        assertNotNull(view.job(job.key()), "a job is kept for longer than what ran");
+        passUntil(6 * HOUR_MS);
+        assertNull(view.job(job.key()));
+        assertTrue(collected.stream()
+                .allMatch(collect -> collect.allocations().size() <= GarbageCollector.BATCH_MAX_COUNT));
+        assertEquals(
+                COUNT,
+                collected.stream()
+                        .mapToInt(collect -> collect.allocations().size())
+                        .sum());
+        passUntil(30 * HOUR_MS);
+        assertEquals(1, view.nodeCount(), "a node that is there stays");
+        apply(new Command.SetNodeStatus(List.of("a"), NodeStatus.DOWN));
+        passUntil(60 * HOUR_MS);
+        assertEquals(0, view.nodeCount());
+        assertEquals(0, view.content().evaluationCount() + view.content().deploymentCount());
+    }
+
+    @Test
+    void goesOnWhereACommandWasLost() {
+        Job job = runAndStop();
+        collector.start(view, nowMs);
+        nowMs += 2 * HOUR_MS;
+        for (int i = 0; i < 100 && collected.isEmpty(); i++) {
+            collector.onTime(nowMs, command -> collected.add((Command.Collect) command)); // the command is lost
+        }
+        assertEquals(1, collected.size());
+        collected.clear();
+        passUntil(nowMs + 2 * HOUR_MS);
+        assertEquals(List.of(), view.allocationsOfJob(job.key()));
+    }
+
+    @Test
+    void takesYoungRowsWhenForcedTo() {
+        Job job = runAndStop();
+        collector.start(view, nowMs);
+        collector.force(nowMs);
+        passUntil(nowMs + 1_000);
+        assertEquals(List.of(), view.allocationsOfJob(job.key()));
+        assertNull(view.job(job.key()));
+    }
+
+    @Test
+    void deletesTheChunksOfARestoreOnlyOnceItHasStoodStill() {
+        collector.start(view, nowMs);
+        for (int number = 0; number < 30; number++) {
+            apply(new Command.StageSnapshot(1, number, Opaque.of("chunk")));
+            collector.published(view);
+            passUntil(nowMs + 60_000);
+        }
+        assertEquals(
+                30, view.keyValues(Command.StageSnapshot.KEY_PREFIX, "", 100).size());
+
+        passUntil(nowMs + HOUR_MS / 4);
+        assertEquals(List.of(), view.keyValues(Command.StageSnapshot.KEY_PREFIX, "", 100));
+    }
+
+    @Test
+    void givesNoIdTwiceAfterTheLastRowIsGone() {
+        runAndStop();
+        collector.start(view, nowMs);
+        collector.force(nowMs);
+        passUntil(nowMs + 1_000);
+        assertEquals(AllocationId.of(TERM, 1, COUNT - 1), view.past().lastAllocation());
+    }
+
+    @Test
+    void deletesTheStatesOfTasksWhoseAllocationIsGone() {
+        apply(new Command.RaiseLevel(1));
+        Job job = runAndStop();
+        List<AllocationId> ids =
+                view.allocationsOfJob(job.key()).stream().map(Allocation::id).toList();
+        apply(new Command.WriteKeyValues(List.of(
+                Write.put(TaskStateKeys.of(ids.get(0)), Opaque.of("failed"), Command.ANY_INDEX),
+                Write.put("namespace/web", Opaque.of("stays"), Command.ANY_INDEX))));
+        collector.start(view, nowMs);
+        passUntil(HOUR_MS / 2);
+        assertNotNull(view.keyValue(TaskStateKeys.of(ids.get(0))));
+        passUntil(3 * HOUR_MS / 2);
+        assertNull(view.keyValue(TaskStateKeys.of(ids.get(0))));
+        assertNotNull(view.keyValue("namespace/web"));
+    }
+
+    @Test
+    void deletesATokenByAClockThatHasJumpedAheadOnlyIfItStaysThere() {
+        apply(new Command.BeginEpoch(1_000 * HOUR_MS, 1));
+        String id = "2b778dd9-f5f1-6f29-b4b4-9a5fa948757a";
+        AclToken token =
+                new AclToken(id, Secrets.hash("s"), AclToken.Spec.management(""), 1_000 * HOUR_MS, 1_010 * HOUR_MS);
+        apply(new Command.WriteKeyValues(List.of(AclTables.TOKENS.put(id, token, 0))));
+        apply(new Command.BeginEpoch(2_000 * HOUR_MS, 2));
+        collector.start(view, nowMs);
+        collector.force(nowMs);
+        passUntil(HOUR_MS / 2);
+        assertNotNull(AclTables.TOKENS.stored(view, id));
+        passUntil(2 * HOUR_MS);
+        assertNull(AclTables.TOKENS.stored(view, id));
+    }
+
+    @Test
+    void keepsAnExpiredTokenForTheRetentionThatWasSet() {
+        apply(new Command.BeginEpoch(1_000 * HOUR_MS, 1));
+        String id = "2b778dd9-f5f1-6f29-b4b4-9a5fa948757a";
+        AclToken token =
+                new AclToken(id, Secrets.hash("s"), AclToken.Spec.management(""), 1_000 * HOUR_MS, 1_001 * HOUR_MS);
+        apply(new Command.WriteKeyValues(List.of(AclTables.TOKENS.put(id, token, 0))));
+        collector.keepExpiredTokens(4 * HOUR_MS);
+        collector.start(view, nowMs);
+
+        passUntil(4 * HOUR_MS);
+        assertNotNull(AclTables.TOKENS.stored(view, id));
+        passUntil(6 * HOUR_MS);
+        assertNull(AclTables.TOKENS.stored(view, id));
+    }
+
+    @Test
+    void keepsAReceiptWhileItsWriteCanBeRepeatedEvenWhenForced() {
+        apply(new Command.RaiseLevel(1));
+        apply(new Command.BeginEpoch(1_000 * HOUR_MS, 1));
+        String key = view.timeline().wallMs(nowMs) + "/hash";
+        apply(new Command.WriteKeyValues(List.of(Receipts.TABLE.put(key, Opaque.of("claim"), 0))));
+        collector.start(view, nowMs);
+        passUntil(Receipts.VALID_MS);
+        collector.force(nowMs);
+        passUntil(Receipts.KEPT_MS);
+        assertNotNull(Receipts.TABLE.stored(view, key));
+        passUntil(HOUR_MS);
+        assertNull(Receipts.TABLE.stored(view, key));
+    }
+
+    @Test
+    void deletesTheRowsOfEveryTableWhoseOwnerIsGone() {
+        Job job = StateSamples.job("shop", 0, 100);
+        apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+        apply(new Command.PutNodePool(NodePool.of("gpu")));
+        JobSource source = new JobSource("job {}", "hcl2", new TreeMap<>(), "");
+        NamespacedName held = new NamespacedName("default", "held");
+        NamespacedName ended = new NamespacedName("default", "ended");
+        List<Write> owned = List.of(
+                JobSource.TABLE.put(new JobSource.Key(job.key(), 0), source, 0),
+                ScalingHistory.TABLE.put(job.key(), ScalingHistory.EMPTY, 0),
+                NodePoolDetails.TABLE.put("gpu", NodePoolDetails.NONE, 0),
+                Tables.VARIABLES.put(held, Opaque.of("x"), 0),
+                Tables.VARIABLES.put(ended, Opaque.of("x"), 0),
+                VariableLock.TABLE.put(held, new VariableLock("id", HOUR_MS, 0, 0), 0),
+                Write.put("of/an/embedder", Opaque.of("x"), 0));
+        apply(new Command.WriteKeyValues(owned));
+        apply(new Command.WriteKeyValues(List.of(
+                JobSource.TABLE.put(new JobSource.Key(job.key(), 1), source, 0),
+                JobSource.TABLE.put(new JobSource.Key(JobKey.of("purged"), 0), source, 0),
+                ScalingHistory.TABLE.put(JobKey.of("purged"), ScalingHistory.EMPTY, 0),
+                NodePoolDetails.TABLE.put("dropped", NodePoolDetails.NONE, 0),
+                VolumeDetails.TABLE.put(new NamespacedName("default", "dropped"), VolumeDetails.NONE, 0),
+                VariableLock.TABLE.put(ended, new VariableLock("id", 10_000, 15_000, 0), 0))));
+        collector.start(view, nowMs);
+        passUntil(HOUR_MS / 2);
+        assertEquals(
+                owned.stream().map(Write::key).sorted().toList(),
+                view.keyValues("", "", 100).stream().map(KeyValue::key).toList());
+    }
+
+    /** The end of an allocation is waited for a day. */
+    @Test
+    void endsWhatASilentClientWasToStop() {
+        Job job = runAndStop(ClientStatus.RUNNING);
+        collector.start(view, nowMs);
+        passUntil(24 * HOUR_MS);
+        assertEquals(COUNT, view.shuttingDownOn(0).size());
+        passUntil(24 * HOUR_MS + HOUR_MS / 2);
+        assertEquals(0, view.shuttingDownOn(0).size());
+        assertEquals(
+                COUNT,
+                view.allocationsOfJob(job.key()).stream()
+                        .filter(row -> row.status().client() == ClientStatus.COMPLETE)
+                        .count());
+        passUntil(27 * HOUR_MS);
+        assertEquals(List.of(), view.allocationsOfJob(job.key()));
+    }
+
+    /** Advances the time in steps of a minute, with as many calls as the collector requests. */
+    private void passUntil(long untilMs) {
+        while (nowMs < untilMs) {
+            nowMs = Math.min(untilMs, nowMs + 60_000);
+            collector.published(view);
+            for (int i = 0; i < 200 && collector.nextDeadlineMs() <= nowMs; i++) {
+                collector.onTime(nowMs, command -> {
+                    if (command instanceof Command.Collect collect) {
+                        collected.add(collect);
+                    }
+                    apply(command);
+                });
+                collector.published(view);
+            }
+        }
+    }
+
+    /** Runs a job and stops it again. */
+    private Job runAndStop() {
+        return runAndStop(ClientStatus.PENDING);
+    }
+
+    /** The same after the client has reported this status of all allocations. */
+    private Job runAndStop(ClientStatus client) {
+        apply(new Command.RegisterNodes(
+                List.of(StateSamples.node("a", "dc1", new Resources(20 * COUNT, 20 * COUNT, 400 * COUNT)))));
+        Job job = StateSamples.job("j", COUNT, 10);
+        apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0));
+        respond();
+        assertEquals(COUNT, view.liveAllocationsOn(0).size());
+        apply(new Command.ReportAllocations(
+                "a",
+                view.liveAllocationsOn(0).stream()
+                        .map(row -> new Command.ReportAllocations.Report(row.id(), client, Health.UNKNOWN))
+                        .toList()));
+        apply(new Command.StopJob(job.key()));
+        respond();
+        assertEquals(0, view.liveAllocationsOn(0).size());
+        return job;
+    }
+
+    private void respond() {
+        List<Evaluation> open = new ArrayList<>();
+        view.forEachOpenEvaluation(open::add);
+        Evaluation evaluation = open.get(0);
+        PlanAttempt attempt = new Planner(PlannerConfig.DEFAULT).attempt(evaluation, view);
+        planCount++;
+        apply(new Command.CommitPlans(TERM, List.of(new Command.CommitPlans.Numbered(planCount, attempt.plan()))));
+        apply(new Command.ConcludeEvaluations(
+                TERM,
+                List.of(new Command.ConcludeEvaluations.Conclusion(
+                        evaluation.id(), attempt.conclusion(), attempt.snapshotIndex(), attempt.failures()))));
+    }
+
+    private void apply(Command command) {
+        index++;
+        CommandOutcome outcome = fsm.apply(at.at(index, TERM, nowMs), command);
+        assertFalse(outcome instanceof CommandOutcome.Refused, outcome::toString);
+        fsm.applied(index, nowMs);
+    }
+}

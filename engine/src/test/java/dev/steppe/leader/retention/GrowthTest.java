@@ -1,0 +1,66 @@
+package dev.steppe.leader.retention;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.ChangeVariable.Operation;
+import dev.steppe.keyvalue.Tables;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Preservation;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.state.StateStore;
+import org.junit.jupiter.api.Test;
+
+/** The commands whose effect depends on stored values. */
+final class GrowthTest {
+    private static final String KEY = Tables.VARIABLES.prefix() + "default/a";
+
+    private final StateStore store = new StateStore();
+
+    @Test
+    void aNewVariableIsNewWorkUnlessItIsLocked() {
+        assertTrue(ofVariable(Operation.PUT, 100).isNewWork());
+        assertFalse(ofVariable(Operation.ACQUIRE_AND_PUT, 100).isNewWork());
+    }
+
+    @Test
+    void aStoredVariableCountsOnlyWhatItGains() {
+        store.tx().putKeyValue(KEY, Opaque.of("x".repeat(800)), 1);
+        store.commit(1, 1);
+
+        assertEquals(new Growth(800, false), ofVariable(Operation.PUT, 1_600));
+        assertEquals(Growth.NONE, ofVariable(Operation.PUT, 800));
+        assertEquals(Growth.NONE, ofVariable(Operation.ACQUIRE, 1_600));
+        assertEquals(Growth.NONE, ofVariable(Operation.RENEW, 0));
+        assertEquals(Growth.NONE, ofVariable(Operation.DELETE, 0));
+    }
+
+    @Test
+    void aPreservedCountRequestsNoAllocations() {
+        store.tx().putJob(new JobVersion(job(1), 0, 0, 0, false, false, 0, new JobVersion.Indexes(1, 1, 1, 0)));
+        store.commit(1, 1);
+
+        assertFalse(ofSubmission(new Preservation(true, false)).isNewWork());
+        assertTrue(ofSubmission(new Preservation(false, true)).isNewWork());
+    }
+
+    private Growth ofVariable(Operation operation, int valueBytes) {
+        Opaque value = Opaque.of("x".repeat(valueBytes));
+        return Growth.of(
+                new Command.ChangeVariable(KEY, operation, value, Command.ANY_INDEX, "", Opaque.NONE), store.view());
+    }
+
+    private Growth ofSubmission(Preservation preservation) {
+        var submission = new Command.SubmitWithSource(new Command.SubmitJob(job(9), Command.ANY_INDEX, 1), Opaque.NONE);
+        return Growth.of(new Command.SubmitPreserving(submission, preservation, 0), store.view());
+    }
+
+    private static Job job(int count) {
+        return Job.of("web", TaskGroup.of("g", count, Task.of("t", "exec", 100, 100)));
+    }
+}
