@@ -7,7 +7,7 @@
 
   <groupId>dev.steppe</groupId>
   <artifactId>steppe</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <packaging>pom</packaging>
 
   <name>Steppe</name>
@@ -55,7 +55,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
-    <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-31T00:00:00Z</project.build.outputTimestamp>
     <steppe.root>${maven.multiModuleProjectDirectory}</steppe.root>
     <!-- What the POMs of installed artifacts name as their source. Whoever publishes sets the public address. -->
     <steppe.repository>file://${steppe.root}</steppe.repository>
@@ -489,6 +489,11 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.1.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
           <version>3.21.0</version>
         </plugin>
@@ -531,7 +536,7 @@
             <!-- Not every member needs a comment; every comment must be right. -->
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
-            <excludePackageNames>*.sbe</excludePackageNames>
+            <excludePackageNames>*.sbe:*.jmh_generated</excludePackageNames>
             <notimestamp>true</notimestamp>
             <quiet>true</quiet>
             <additionalJOptions>
@@ -1102,6 +1107,22 @@
             </plugin>
           </plugins>
         </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- For .ci/release: sources and Javadoc of the programs too, which have no API. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <profile>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.steppe</groupId>
     <artifactId>steppe</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
   </parent>
 
   <artifactId>harness</artifactId>
@@ -23,6 +23,8 @@
     <nomad-sdk.version>0.11.3.0</nomad-sdk.version>
     <!-- The SDK uses members of Jackson that were removed since; its test loads this version beside ours. -->
     <nomad-sdk.jackson.version>2.10.3</nomad-sdk.jackson.version>
+    <!-- Whether the packages contain what the JVM learns in a run, which is different every time. -->
+    <steppe.dist.trained>true</steppe.dist.trained>
   </properties>
 
   <dependencyManagement>
@@ -337,7 +339,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
-            <version>3.1.0</version>
             <executions>
               <execution>
                 <id>tree</id>
@@ -387,7 +388,12 @@
                     <exec executable="src/dist/prepare-archive" failonerror="true">
                       <arg value="${steppe.dist.root}"/>
                       <arg value="${java.home}"/>
+                      <arg value="${steppe.dist.trained}"/>
                     </exec>
+                    <touch datetime="${project.build.outputTimestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX">
+                      <fileset dir="${steppe.dist.root}"/>
+                      <dirset dir="${steppe.dist.root}"/>
+                    </touch>
                     <tar destfile="${project.build.directory}/${steppe.dist.name}.tar.gz" compression="gzip" longfile="gnu">
                       <tarfileset dir="${steppe.dist.root}" prefix="${steppe.dist.name}" filemode="755" includes="${steppe.dist.programs}"/>
                       <tarfileset dir="${steppe.dist.root}" prefix="${steppe.dist.name}" excludes="${steppe.dist.programs}"/>
@@ -453,6 +459,37 @@
                       <dst>/etc/default/steppe</dst>
                     </data>
                   </dataSet>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- For .ci/release: packages that are equal in every build, and the list of the libraries in them. -->
+      <id>release</id>
+      <properties>
+        <steppe.dist.trained>false</steppe.dist.trained>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.1</version>
+            <executions>
+              <execution>
+                <id>libraries</id>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <outputFormat>json</outputFormat>
+                  <outputName>steppe-${project.version}.cdx</outputName>
+                  <skipAttach>true</skipAttach>
                 </configuration>
               </execution>
             </executions>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.steppe</groupId>
     <artifactId>steppe</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>1.0.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -15,6 +15,11 @@
   <packaging>pom</packaging>
   <name>Steppe: versions</name>
   <description>The versions that belong together, to import into dependencyManagement.</description>
+
+  <properties>
+    <!-- The repository that receives the POMs of relocations.xml. -->
+    <steppe.relocations>${settings.localRepository}</steppe.relocations>
+  </properties>
 
   <dependencyManagement>
     <dependencies>
@@ -113,6 +118,27 @@
             <properties>remove</properties>
           </pomElements>
         </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>relocations</id>
+            <phase>install</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant antfile="relocations.xml">
+                  <property name="repository" value="${steppe.relocations}"/>
+                  <property name="version" value="${project.version}"/>
+                </ant>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -1,5 +1,10 @@
 name: test
-on: [pull_request, merge_group]
+on:
+  pull_request:
+  merge_group:
+  workflow_call:
+    inputs:
+      options: { type: string }
 permissions: { contents: read }
 jobs:
   test:
@@ -11,4 +16,4 @@ jobs:
       - uses: actions/setup-java@v4
         with: { distribution: temurin, java-version: 17 }
       # The tests of isolation, networks and disks need root.
-      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run ${{ inputs.options }}

@@ -11,7 +11,7 @@
     <dependency>
       <groupId>dev.steppe</groupId>
       <artifactId>engine</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>1.0.0</version>
     </dependency>
   </dependencies>
   <build>
@@ -21,4 +21,14 @@
       <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- In the folder of a release, Steppe's jars are beside the examples. -->
+      <id>release-folder</id>
+      <activation><file><exists>${basedir}/../../repository/dev/steppe</exists></file></activation>
+      <repositories>
+        <repository><id>steppe</id><url>${project.baseUri}../../repository</url></repository>
+      </repositories>
+    </profile>
+  </profiles>
 </project>

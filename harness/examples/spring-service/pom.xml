@@ -17,7 +17,7 @@
     <dependency>
       <groupId>dev.steppe</groupId>
       <artifactId>engine</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>1.0.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -33,4 +33,14 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <!-- In the folder of a release, Steppe's jars are beside the examples. -->
+      <id>release-folder</id>
+      <activation><file><exists>${basedir}/../../repository/dev/steppe</exists></file></activation>
+      <repositories>
+        <repository><id>steppe</id><url>${project.baseUri}../../repository</url></repository>
+      </repositories>
+    </profile>
+  </profiles>
 </project>

@@ -18,7 +18,7 @@ public final class OwnBuild {
 
     private OwnBuild() {}
 
-    /** The version and the {@link #digest}, such as {@code 0.1.0+9f86d081}, as far as either is known. */
+    /** The version and the {@link #digest}, such as {@code 1.0.0+9f86d081}, as far as either is known. */
     public static String name() {
         String version = OwnBuild.class.getPackage().getImplementationVersion();
         // The manifest may be that of an embedder's jar, with any text.
