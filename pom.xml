@@ -537,6 +537,8 @@
             <doclint>all,-missing</doclint>
             <failOnWarnings>true</failOnWarnings>
             <excludePackageNames>*.sbe:*.jmh_generated</excludePackageNames>
+            <!-- On the class path, as the compiler has it. -->
+            <legacyMode>true</legacyMode>
             <notimestamp>true</notimestamp>
             <quiet>true</quiet>
             <additionalJOptions>

@@ -11,7 +11,10 @@ public sealed interface MembershipChange {
      */
     record AddLearner(Membership.Server server) implements MembershipChange {}
 
-    /** Makes a learner that has caught up a voter. */
+    /**
+     * Makes a learner that has caught up a voter. It has caught up when it confirms a heartbeat within the election
+     * time-out, and has all that was committed before that heartbeat.
+     */
     record Promote(int memberId) implements MembershipChange {}
 
     /** Makes a voter a learner. */
