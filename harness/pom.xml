@@ -467,11 +467,8 @@
       </build>
     </profile>
     <profile>
-      <!-- For .ci/release: packages that are equal in every build, and the list of the libraries in them. -->
-      <id>release</id>
-      <properties>
-        <steppe.dist.trained>false</steppe.dist.trained>
-      </properties>
+      <!-- For .ci/release: the CycloneDX list of the libraries in steppe.jar. -->
+      <id>libraries</id>
       <build>
         <plugins>
           <plugin>
@@ -481,6 +478,8 @@
             <executions>
               <execution>
                 <id>libraries</id>
+                <!-- The plugin resolves the jars of other modules' tests, which only this phase makes known. -->
+                <phase>test-compile</phase>
                 <goals>
                   <goal>makeBom</goal>
                 </goals>
