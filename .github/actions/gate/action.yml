@@ -2,10 +2,12 @@ name: Steppe's gate
 description: Fails a pull request whose JMH benchmarks or loads became worse, and says why in a comment.
 inputs:
   build:
-    description: The command that builds the benchmarks. It runs in the workspace, and in a checkout of the base.
+    description: The command that builds the benchmarks. It runs in the workspace, and in a worktree of the base with its submodules.
     required: true
   benchmarks:
-    description: The jar or class path that the command makes, relative to the checkout.
+    description: >-
+      The jar or class path that the command makes, relative to the checkout. Both builds share the elements of a class
+      path that lie outside it.
     required: true
   options:
     description: Further options of the gate, with quotes as in a shell.
@@ -17,7 +19,8 @@ inputs:
     default: ""
   base:
     description: >-
-      The commit to compare with. By default, the commit without the change of the pull request, merge group or push.
+      The commit to compare with. By default, the commit without the change of the pull request, merge group or push:
+      the first parent of a pull request's merge, or the commit where its branch began if you check out the branch.
       If it is empty or absent, as in a first push or another event, the base is missing.
     default: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha || github.event.before }}
   require-base:
@@ -30,7 +33,10 @@ inputs:
     description: Whether a gate that cannot tell fails the job.
     default: "true"
   token:
-    description: "A token with pull-requests: write for the comment. Empty: no comment."
+    description: >-
+      A token with pull-requests: write for the comment; empty for no comment. Only a comment of its owner is replaced.
+      The comment names the head's commit. If it would be too long, it keeps the reasons, the regressions and the
+      methods that grew.
     default: ${{ github.token }}
 runs:
   using: composite

@@ -17,7 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The JMH benchmarks that a jar selects for the report, each entry as a part, and the figures in JMH's results. */
+/**
+ * The JMH benchmarks that a jar selects for the report, each entry as a part, and the figures in JMH's results.
+ *
+ * <p>An entry of the jar's {@code published.json} has a {@code name}, a {@code title}, a {@code description} and JMH's
+ * {@code arguments}. A figure names the parameters that the entry sets, and those that vary.
+ */
 final class PublishedBenchmarks {
     private static final String SELECTION = "published.json";
 

@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Drives a {@link ServerGroup} as {@code steppe load --profile mixed --address} does: once when it is new, and again
  * after a warm-up. Owned by one thread.
+ *
+ * <p>The warm-up lasts a fixed time. Each run has new nodes, and removes its nodes and jobs. The servers' processor
+ * time is that of their whole processes, until the nodes have reported. Nomad runs without a client, Consul and update
+ * checks.
  */
 final class RegionMeasurement implements RemoteSession.Listener {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(120);

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 /**
  * A full fleet with a queue of jobs of one allocation. An operation: a node reports that a job has ended, and a waiting
  * job is placed instead. Before each round the queue gets as many new jobs as the round will start.
+ *
+ * <p>Four jobs fill each node. A round has 100 operations, followed by 20 ms without a new entry. Each report is
+ * followed until its consequence is committed; otherwise the run fails.
  */
 final class BacklogScenario implements Scenario {
     private static final int JOBS_PER_NODE = 4;

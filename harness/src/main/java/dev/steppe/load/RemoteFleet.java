@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Simulated nodes in a running region. They register and send heartbeats like an agent's client, over one link to each
  * server. Owned by the thread that opens it.
+ *
+ * <p>Unlike real clients, they share those links, and register 250 at a time.
  */
 final class RemoteFleet implements AutoCloseable {
     /** That of all agents. */

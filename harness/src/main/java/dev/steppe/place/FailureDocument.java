@@ -11,9 +11,7 @@ import dev.steppe.model.placement.GroupFailure;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.place.world.World;
 
-/**
- * Failed groups and deployments in the JSON format of {@code steppe place}; see {@code engine/docs/measure/place.md}.
- */
+/** Failed groups and deployments in the JSON format that {@link PlaceDocument} describes. */
 final class FailureDocument {
     private final World world;
 

@@ -24,10 +24,8 @@ final class BuildOptions {
     @Option(
             names = "--base",
             paramLabel = "BUILD",
-            description = {
-                "The build before the change: a jar or class path with benchmarks.",
-                "With --load: steppe.jar, or the launcher of a package."
-            })
+            description = "The build before the change: a jar with benchmarks, or a class path such as"
+                    + " target/classes:lib/*. With --load: steppe.jar, or the launcher of a package.")
     private @Nullable String base;
 
     @Option(names = "--head", paramLabel = "BUILD", description = "The build with the change, in the same way.")

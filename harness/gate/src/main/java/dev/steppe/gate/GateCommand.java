@@ -58,16 +58,16 @@ public final class GateCommand implements Callable<Integer> {
             names = "--include",
             paramLabel = "REGEX",
             description =
-                    "The benchmarks to run, as for JMH. Default: those that the jar names for a gate, or else all.")
+                    "The benchmarks to run, as for JMH. Default: the Gate-Include of the manifest, or else" + " all.")
     private @Nullable String include;
 
     @Option(
             names = "--load",
             paramLabel = "PROFILE",
-            description = {
-                "Run steppe load in place of benchmarks: a profile and its options,",
-                "such as \"single --jobs 2000\". May be repeated."
-            })
+            description = "Run steppe load in place of benchmarks: a profile and its options, such as \"single"
+                    + " --jobs 2000\". May be repeated. The seed is 1 unless you name another. A run that does"
+                    + " not exit with 0 has failed, but a missed --slo fails only a timed run of the head. Jars"
+                    + " get their JVM flags from JAVA_TOOL_OPTIONS.")
     private List<String> loads = List.of();
 
     @Option(
@@ -96,7 +96,10 @@ public final class GateCommand implements Callable<Integer> {
                     "If the head build passes, append its counts to the history, under a label such as its commit.")
     private @Nullable String label;
 
-    @Option(names = "--strict", description = "Exit with 4 instead of 0 if something could not be judged.")
+    @Option(
+            names = "--strict",
+            description = "Exit with 4 instead of 0 if something could not be judged; the first line of the result"
+                    + " names it.")
     private boolean isStrict;
 
     @Option(names = "--out", paramLabel = "DIR", description = "A directory for the results in several formats.")
@@ -106,8 +109,9 @@ public final class GateCommand implements Callable<Integer> {
             names = "--java",
             paramLabel = "FILE",
             converter = ReadableFile.class,
-            description =
-                    "The java program that runs jars, of release 11 or later; default: the one that runs this command.")
+            description = "The java program that runs jars, of release 11 or later. Default: the one that runs this"
+                    + " command; if that lacks a module, as the runtime of Steppe's packages may, the one of"
+                    + " JAVA_HOME or the PATH.")
     private @Nullable Path java;
 
     @Mixin

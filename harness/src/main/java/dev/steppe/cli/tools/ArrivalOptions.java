@@ -31,11 +31,18 @@ final class ArrivalOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
-    @Option(names = "--rate", paramLabel = "N", description = "Submit jobs at this rate, in placements per second.")
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            description = "Submit jobs at this rate, in placements per second; in the profile mixed, in jobs per"
+                    + " second.")
     @Range(from = 0, isAbove = true, to = RATE_MAX)
     private @Nullable Double rate;
 
-    @Option(names = "--closed", paramLabel = "N", description = "Keep this number of jobs not fully placed.")
+    @Option(
+            names = "--closed",
+            paramLabel = "N",
+            description = "Keep this number of jobs not fully placed; 64 by default in the profile mixed.")
     @Range
     private @Nullable Integer closed;
 
@@ -59,20 +66,18 @@ final class ArrivalOptions {
             names = "--ramp",
             paramLabel = "FROM:TO",
             converter = RampRange.class,
-            description = {
-                "Raise the rate from FROM to TO, in placements per second, each in a region of its own,",
-                "and find the highest rate that keeps --slo."
-            })
+            description = "Find the highest rate of the profile steady that keeps --slo, from FROM to TO placements"
+                    + " per second. The rate rises by half until a run misses, and is then narrowed down to a"
+                    + " tenth. Each rate has a new region. A full fleet counts as a miss, so give high rates"
+                    + " more --nodes. The other results are of the run at that rate.")
     private @Nullable RampRange ramp;
 
     @Option(
             names = "--slo",
             paramLabel = "pN=TIME",
             converter = ObjectiveText.class,
-            description = {
-                "The latency that jobs must keep, such as p99.9=20ms; a miss ends with exit code 3.",
-                "Without it, --ramp searches for p99=50ms."
-            })
+            description = "The total latency that jobs must keep, such as p99.9=20ms; a miss ends with exit code 3."
+                    + " Not for the profiles backlog and services. Without it, --ramp searches for p99=50ms.")
     private @Nullable Objective objective;
 
     @Option(

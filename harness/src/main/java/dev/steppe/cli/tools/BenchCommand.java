@@ -37,7 +37,7 @@ import picocli.CommandLine.TypeConversionException;
         name = "bench",
         description = {
             "Runs the benchmark suite on this machine, and writes one report.",
-            "Writes its data to a new directory below --dir, and removes it."
+            "Measures the disk of --dir, which must not be in memory, in a new directory that it removes."
         },
         mixinStandardHelpOptions = true,
         exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
@@ -61,7 +61,7 @@ public final class BenchCommand implements Callable<Integer> {
     @Mixin
     private SeedOption seed = new SeedOption(3L);
 
-    @Option(names = "--quick", description = "Smaller sizes and one run: about four minutes on two cores.")
+    @Option(names = "--quick", description = "Smaller sizes and one run: about five minutes on two cores.")
     private boolean isQuick;
 
     @Option(
@@ -72,11 +72,18 @@ public final class BenchCommand implements Callable<Integer> {
             description = "Run only these parts: " + PARTS + ".")
     private List<Part> parts = List.of();
 
-    @Option(names = "--runs", paramLabel = "N", description = "Runs of each part; default: 3, or 1 with --quick.")
+    @Option(
+            names = "--runs",
+            paramLabel = "N",
+            description = "Runs of each part; the parts take turns. Default: 3, or 1 with --quick.")
     @Range(to = 100)
     private @Nullable Integer runCount;
 
-    @Option(names = "--label", paramLabel = "TEXT", description = "A name for the build, such as its commit.")
+    @Option(
+            names = "--label",
+            paramLabel = "TEXT",
+            description = "A name for the build, such as its commit, beside its version and the start of its jar's"
+                    + " SHA-256.")
     private String label = "";
 
     @Option(
@@ -88,14 +95,17 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(
             names = "--jmh",
             paramLabel = "JAR",
-            description =
-                    "Also run the published JMH benchmarks of this jar, such as benchmarks/target/benchmarks.jar.")
+            description = "Also run the JMH benchmarks that this jar lists in its published.json, whatever --quick"
+                    + " and --only say. The error beside a score is half the width of JMH's 99.9 percent"
+                    + " confidence interval.")
     private @Nullable Path jmhJar;
 
     @Option(
             names = "--nomad",
             paramLabel = "FILE",
-            description = "Also drive servers of this nomad program in the part region.")
+            description = "In the part region, also compare with three servers of this nomad program. Simulated"
+                    + " nodes cannot join Nomad, so both systems get the jobs without nodes: the figures"
+                    + " steppe.* and nomad.* count accepted and evaluated jobs, and say nothing about placing.")
     private @Nullable Path nomad;
 
     @Option(names = "--page", paramLabel = "FILE", description = "Also write the report's Markdown to this file.")

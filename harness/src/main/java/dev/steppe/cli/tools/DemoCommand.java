@@ -67,7 +67,8 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--job",
             paramLabel = "FILE",
             converter = ReadableFile.class,
-            description = "A job file in HCL or JSON; default: the example job over four regions.")
+            description = "A job file in HCL or JSON; default: the example job over four regions. Version 1 differs"
+                    + " from it in one environment variable.")
     private @Nullable Path jobFile;
 
     @Mixin

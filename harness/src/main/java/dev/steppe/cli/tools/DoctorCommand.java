@@ -46,10 +46,10 @@ public final class DoctorCommand implements Callable<Integer> {
     @Option(
             names = "--pid",
             paramLabel = "PID",
-            description = {
-                "Judge the JVM and the limits of this running agent;",
-                "default: those that an agent started from here would have."
-            })
+            description = "Judge the control group, command line, JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS of this"
+                    + " running agent, as its user or as root. Flags in an @ file are not seen, and the heap is"
+                    + " known only from -Xmx or -XX:MaxHeapSize. Default: those that an agent started from here"
+                    + " would have, with STEPPE_JAVA_OPTIONS.")
     @Range
     private @Nullable Long pid;
 

@@ -111,7 +111,8 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(
             names = "--via",
             paramLabel = "WORD",
-            description = "Whether jobs are submitted in the servers' protocol or to the HTTP API.")
+            description = "Whether jobs are submitted in the servers' protocol, or to the leader's HTTP API on up"
+                    + " to 64 connections, with idempotency tokens for dispatches.")
     private LoadOptions.Via via = LoadOptions.Via.PROTOCOL;
 
     @Option(names = "--durability", paramLabel = "WORD", description = "Whether the servers force their logs to disk.")
@@ -120,7 +121,10 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(
             names = "--layout",
             paramLabel = "WORD",
-            description = "How the servers distribute their work over threads; default: by the number of processors.")
+            description = "How the servers distribute their work over threads. Default: shared, with two busy"
+                    + " threads a server, on up to four processors; else dedicated, with a thread for each"
+                    + " planner and component. Processor times include polling while idle; invoked with"
+                    + " --replicas 1 counts only work.")
     private ThreadLayout layout = ServerDefaults.layout();
 
     @Option(
@@ -140,7 +144,11 @@ public final class LoadCommand implements Callable<Integer> {
     @Range(from = 0)
     private @Nullable Integer warmUpJobs;
 
-    @Option(names = "--clients", description = "Simulate clients that start the allocations and report their status.")
+    @Option(
+            names = "--clients",
+            description = "Simulate clients that read each allocation, store the states of its tasks and report its"
+                    + " status, over real links. Without this or --heartbeats, nodes are silent, except in the"
+                    + " profile mixed.")
     private boolean clients;
 
     @Option(names = "--heartbeats", description = "Simulate clients that only send heartbeats. Part of --clients.")
@@ -151,10 +159,8 @@ public final class LoadCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "S",
             fallbackValue = "120",
-            description = {
-                "Repeat the warm-up until the JIT compiler is quiet, for at most S seconds.",
-                "Without S: 120."
-            })
+            description = "Repeat the warm-up, doubling its jobs up to the measured number, until the JIT compiler"
+                    + " is quiet, for at most S seconds. Without S: 120.")
     @Range
     private @Nullable Double warmSeconds;
 

@@ -48,13 +48,15 @@ final class LoadFiles {
     @Option(
             names = "--hlog",
             paramLabel = "FILE",
-            description = "A file for the histograms of the stages, in the log format of HdrHistogram.")
+            description = "A file for each second's histograms of the stages, in the log format of HdrHistogram."
+                    + " Flight Recorder gets a dev.steppe.load.Stage event for each plan and stage.")
     private @Nullable Path hlog;
 
     @Option(
             names = "--report",
             paramLabel = "DIR",
-            description = "A directory for a page with charts, report.html, and the same as Markdown and JSON.")
+            description = "A directory for a self-contained page with charts, report.html, and for report.md,"
+                    + " report.json, load.json and load.hlog.")
     private @Nullable Path directory;
 
     LoadFiles() {}

@@ -45,7 +45,9 @@ final class LoadTargetOptions {
     @Option(
             names = {"--address", "-address"},
             paramLabel = "URL",
-            description = "Drive the running region of this agent, instead of servers in this process.")
+            description = "Drive the running region of this agent on up to 64 connections, instead of servers in"
+                    + " this process. Never taken from the environment. Not with the profiles backlog and"
+                    + " services, --prefill, --warm, --hlog, or options about the command's own servers.")
     private @Nullable String address;
 
     @Option(
@@ -84,7 +86,11 @@ final class LoadTargetOptions {
     @Option(names = "--submit-only", description = "Register no nodes, and measure submissions. Works with Nomad, too.")
     private boolean isSubmitOnly;
 
-    @Option(names = "--allow-busy", description = "Run although the region has other jobs, which the load may delay.")
+    @Option(
+            names = "--allow-busy",
+            description = "Run although the region has other jobs, which the load may delay. Also needed if the"
+                    + " region may have real nodes and the token is no management token, since it may not see"
+                    + " all jobs.")
     private boolean allowsBusy;
 
     @Option(names = "--clean", description = "Run nothing, and remove the jobs and nodes that killed runs have left.")

@@ -60,8 +60,8 @@ public final class RehearseCommand implements Callable<Integer> {
     @Option(
             names = "--fail",
             paramLabel = "REGION@STATE",
-            description = "From this state on the new version is unhealthy in the region: "
-                    + "pending, running, blocked or unblocking.")
+            description = "From this state on the new version is unhealthy in the region: pending, running, blocked"
+                    + " or unblocking. May be repeated, like --cut and --kill-leader.")
     private List<String> failing = new ArrayList<>();
 
     @Option(

@@ -83,7 +83,8 @@ final class ReplayOpenbCommand implements Callable<Integer> {
     @Option(
             names = "--arrived",
             paramLabel = "PERCENT",
-            description = "GPUs to request in total, in percent of all GPUs.")
+            description =
+                    "GPUs to request in total, in percent of all GPUs; pods arrive in random order until" + " then.")
     @Range(to = 1_000)
     private int arrivedPct = 130;
 

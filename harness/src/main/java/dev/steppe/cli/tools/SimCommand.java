@@ -88,7 +88,9 @@ public final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--workload",
             paramLabel = "WORD",
-            description = "The nodes and jobs of the world engine. By default mixed, and basic with --mutant.")
+            description = "The nodes and jobs of the world engine. mixed, the default, is the mixed workload on 6"
+                    + " to 17 small nodes. basic, the default with --mutant, has services, batch and system jobs"
+                    + " in one namespace and pool, on up to 300 nodes.")
     private @Nullable Workload workload;
 
     @Option(
@@ -109,7 +111,8 @@ public final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--mutant",
             paramLabel = "ID",
-            description = "Simulate with this known bug from steppe-mutants.jar.")
+            description = "Simulate with this known bug from steppe-mutants.jar, which must lie beside steppe.jar."
+                    + " mvn package -DskipTests builds both; the profile program does not.")
     private @Nullable String mutant;
 
     @Option(names = "--trace", paramLabel = "FILE", description = "A file that receives a line for each event.")

@@ -38,7 +38,7 @@ public final class ViewRelay implements EntryViewListener {
     }
 
     /** For a server that runs already; {@code views} registers the receiver of its views. */
-    static ViewRelay ofRunning(String region, RegionServer server, Consumer<Consumer<StateView>> views) {
+    public static ViewRelay ofRunning(String region, RegionServer server, Consumer<Consumer<StateView>> views) {
         ViewRelay relay = new ViewRelay(region, server.view(), EventConfig.DEFAULT, false, System::currentTimeMillis);
         views.accept(relay::onView);
         return relay;

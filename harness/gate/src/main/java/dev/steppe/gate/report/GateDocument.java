@@ -6,7 +6,21 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.gate.compare.GateReport;
 
-/** A report as a JSON document; see {@code engine/docs/measure/gate.md}. */
+/**
+ * A report as the JSON document {@code gate.json}.
+ *
+ * <ul>
+ *   <li>The run has a {@code verdict} ({@code pass}, {@code regression} or {@code unclear}), its {@code reasons}, its
+ *       {@code limits}, what is {@code unjudged}, and {@code rounds}, which is 2 if suspects were measured again. A dry
+ *       run adds its {@code proposal}.
+ *   <li>Each of {@code metrics} has its {@code verdict}, {@code name}, {@code unit}, {@code measure},
+ *       {@code threshold}, number of {@code pairs}, and whether {@code lower} or {@code higher} is {@code better}.
+ *       {@code base} and {@code head} are medians. {@code ratio}, {@code ciLow} and {@code ciHigh} are head over base,
+ *       or null for a base of 0.
+ *   <li>{@code failures} have a {@code name} and a {@code reason}. {@code methods} have the {@code benchmark}, the
+ *       {@code method}, and its bytecodes in {@code base} and {@code head}.
+ * </ul>
+ */
 public final class GateDocument {
     private GateDocument() {}
 

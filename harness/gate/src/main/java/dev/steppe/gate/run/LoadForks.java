@@ -30,6 +30,9 @@ import java.util.TreeMap;
 /**
  * Runs {@code steppe load} of two builds, each run in a process of its own. The forces of files are counted where the
  * JDK makes them, since the report of a build counts only the forces that the build knows of.
+ *
+ * <p>{@code fsyncs} covers the channels and mapped buffers of all servers, start-up included. {@code p50} and
+ * {@code p99} are those of the stage {@code total}.
  */
 public final class LoadForks implements ForkRunner {
     private static final String JVM_OPTIONS = "JAVA_TOOL_OPTIONS";

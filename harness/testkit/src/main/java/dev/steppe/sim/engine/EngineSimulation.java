@@ -16,6 +16,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The world of one region's engine, for {@link Simulation}. Its {@link #run} plays the basic workload, whose histories
  * the regression seeds depend on.
+ *
+ * <p>It has two workloads:
+ *
+ * <ul>
+ *   <li>The mixed workload runs on 6 to 17 nodes, which are shrunk until jobs contend for them. Jobs run for seconds,
+ *       and periodic jobs launch every six. The operator also changes quotas, weights, reservations and single-writer
+ *       volumes, and lets large and small jobs contend for one node. Clients send task states before their reports. Two
+ *       in five seeds also have amounts, limits and dependencies, and hold jobs, shrink nodes and rebalance.
+ *   <li>Only the basic workload has reserved cores, and regions that begin at an older apply level. The regression
+ *       seeds play it.
+ * </ul>
+ *
+ * <p>A run that does not come to rest within 15 million events violates {@code LIVENESS}.
  */
 public final class EngineSimulation {
     /** A run takes far longer than one of rollouts, so fewer are tried. */

@@ -1,0 +1,159 @@
+package dev.steppe.docs;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.cli.CommandRun;
+import dev.steppe.cli.SteppeMain;
+import dev.steppe.gate.StandInJmh;
+import dev.steppe.gate.compare.GateConfigFile;
+import dev.steppe.processes.StartsProcesses;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/** Every command on the pages about measuring is understood, and the first example of each page runs. */
+@StartsProcesses
+final class MeasurePagesTest {
+    private static final Path PAGES = Path.of("../engine/docs/measure");
+    private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|\\S+");
+
+    @TempDir
+    private Path directory;
+
+    private List<List<String>> commands(String page) throws IOException {
+        return PageShell.blocks(PAGES.resolve(page)).stream()
+                .flatMap(String::lines)
+                .map(line -> line.replace("java -jar steppe-gate.jar", "steppe gate"))
+                .map(line -> WORD.matcher(line)
+                        .results()
+                        .skip(1)
+                        .map(word -> word.group(1) == null ? located(word.group()) : word.group(1))
+                        .toList())
+                .toList();
+    }
+
+    /** The file of the test for a file that a page names; any other word as it is. */
+    private String located(String word) {
+        return switch (word) {
+            case "nodes.csv" -> "src/test/resources/traces/small-machines.csv";
+            case "pods.csv" -> "src/test/resources/traces/small-pods.csv";
+            case "/var/lib/steppe" -> directory.toString();
+            case "base.jar", "head.jar", "load-report" ->
+                directory.resolve(word).toString();
+            default -> word.startsWith("harness/") ? "../" + word : word;
+        };
+    }
+
+    private Path block(String page, String language) throws IOException {
+        String text = Files.readString(PAGES.resolve(page)).split("```" + language + "\n", -1)[1];
+        return Files.writeString(directory.resolve("block." + language), text.substring(0, text.indexOf("```")));
+    }
+
+    @Test
+    void everyCommandIsUnderstood() throws IOException {
+        CommandLine line = SteppeMain.commandLine();
+        try (Stream<Path> files = Files.list(PAGES)) {
+            for (Path file : files.toList()) {
+                String page = file.getFileName().toString();
+                if (page.endsWith(".md") && !page.equals("world-file.md")) {
+                    assertFalse(commands(page).isEmpty(), page);
+                    for (List<String> words : commands(page)) {
+                        assertDoesNotThrow(() -> line.parseArgs(words.toArray(String[]::new)), page + ": " + words);
+                    }
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @Tag("campaign")
+    @CsvSource({
+        "demo.md,     0, --speed 200 --servers 1",
+        "demo.md,     1, --seed 1",
+        "replay.md,   0, --rounds 1",
+        "sim.md,      0, --seed 1 --seconds 1",
+        "workload.md, 0, --seed 1 --replicas 1 --warm-up 0"
+    })
+    void exampleRuns(String page, int position, String added) throws IOException {
+        CommandRun.of(commands(page).get(position), added.split(" ", -1)).endedWith(0);
+    }
+
+    @Test
+    @Tag("campaign")
+    void loadWritesCharts() throws IOException {
+        JsonNode result = CommandRun.of(commands("load.md").get(0), "--json").document(0);
+        assertEquals(20_000, result.path("placed").asInt());
+        assertTrue(
+                Files.readString(directory.resolve("load-report/report.html")).contains("<svg"));
+    }
+
+    @Test
+    @Tag("campaign")
+    void gateFailsASlowerBuild() throws Exception {
+        StandInJmh.jar(directory.resolve("base.jar"), Map.of("a.B.copy", "1000"));
+        StandInJmh.jar(directory.resolve("head.jar"), Map.of("a.B.copy", "1100"));
+        // Processor time alone, since the machine that runs this test may be busy.
+        Path config = Files.writeString(
+                directory.resolve("config.json"), "{\"measure\": \"times\", \"clock\": \"cpu\", \"pairs\": 2}");
+        List<String> words = commands("gate.md").get(0);
+        int last = words.size() - 1;
+        Path out = directory.resolve(words.get(last));
+        CommandRun.of(words.subList(0, last), out, "--config", config).endedWith(3);
+        assertTrue(Files.readString(out.resolve("summary.md")).contains("a.B.copy"));
+    }
+
+    @Test
+    void gateReadsTheConfiguration() {
+        assertDoesNotThrow(() -> GateConfigFile.read(block("gate.md", "json")));
+    }
+
+    @Test
+    void placeSuggestsARemedy() throws IOException {
+        CommandRun run = CommandRun.of(commands("place.md").get(0)).endedWith(2);
+        assertTrue(run.out().contains("404 MiB"), run.out());
+    }
+
+    @Test
+    void worldIsUpdatedInPlaceAndGrows() throws IOException {
+        JsonNode result = CommandRun.of("place", "--json", "--world", block("world-file.md", "json"))
+                .document(0);
+        assertEquals(2, result.path("inPlace").size());
+        assertEquals(1, result.path("placements").size());
+        assertEquals("shop.web[2]", result.at("/placements/0/name").asText());
+    }
+
+    @Test
+    @Tag("extended")
+    void scriptMeetsItsExpectations() throws IOException {
+        CommandRun.of("demo", "--script", block("demo.md", "text")).endedWith(0);
+    }
+
+    @Test
+    @Tag("extended")
+    void doctorJudgesTheMachine() throws IOException {
+        JsonNode result = CommandRun.of(commands("doctor.md").get(0), "--json").document(0);
+        assertFalse(result.path("checks").isEmpty());
+    }
+
+    @Test
+    @Tag("extended")
+    void benchWritesAReport() throws IOException {
+        CommandRun.of(commands("bench.md").get(0), "--only", "log", "--report", directory)
+                .endedWith(0);
+        assertTrue(Files.readString(directory.resolve("report.html")).contains("Replicated log"));
+    }
+}
