@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Two maps in files: rows by id, pages of ids by position. The only class that uses the library. One thread writes, any
  * thread reads; the library locks the affected part of a map. After the store is closed, readers find nothing.
+ *
+ * <p>The apply agent passes rows through a mailbox, and waits if that is full. Other threads read the maps directly,
+ * under the library's locks, for which no scheduling decision waits. The maps of {@code steppe agent} have one segment
+ * and no further tiers, so that they never grow.
  */
 final class HistoryStore implements AutoCloseable {
     /** Ids share entries, so that a search for the beginning of an id reads few. An empty position has zeros. */

@@ -6,7 +6,11 @@ import dev.steppe.pattern.PatternLimits;
 
 /**
  * A RE2 pattern that may match anywhere in a text, in time proportional to the length of the text
- * ({@code engine/docs/jobs/constraints.md#patterns}). A pattern that {@link PatternLimits} rejects never matches.
+ * ({@code engine/docs/jobs/constraints.md#patterns}).
+ *
+ * <p>A pattern that {@link PatternLimits} rejects is refused at submission, and matches nothing if it is already
+ * stored. Neither does a search that throws, or a search in a text so long that it would take seconds. RE2/J 1.8 also
+ * folded the case of letters beyond U+1044F; otherwise it gave the same results as 1.9.
  *
  * @param effortMax limit for the characters of a text times the instructions of the pattern
  */

@@ -16,6 +16,9 @@ import dev.steppe.verify.SinglePlacementCheck;
  * The shortcut for the first plan of a job with one allocation, where the fixed cost of a plan is all of its cost.
  * Verifies and writes it in one pass over its columns, with the result of {@code PlanVerifier} and {@link PlanEffect}.
  * Owned by the apply agent.
+ *
+ * <p>It leaves every plan that is not certain to be accepted to {@code PlanVerifier}.
+ * {@code EngineFsm.withoutShortcuts} gives the results to compare with.
  */
 final class SinglePlacements {
     private final SinglePlacementCheck check = new SinglePlacementCheck();

@@ -19,6 +19,9 @@ import java.util.Locale;
 /**
  * Replaces the state by an operator's snapshot ({@code engine/docs/internals/snapshots.md}). Its image arrives in
  * chunks, which wait in the key-value table, so that a server that restarts or joins meanwhile has them too.
+ *
+ * <p>The chunks are stored under {@code snapshot-upload/}, and from apply level 3 on form one zlib stream. The first
+ * chunk removes every other upload. The garbage collector removes an upload that has stood still for four minutes.
  */
 final class SnapshotCommands {
     private static final String CHUNKS = Command.StageSnapshot.KEY_PREFIX;

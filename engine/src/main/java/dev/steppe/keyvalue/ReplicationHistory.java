@@ -8,6 +8,10 @@ import java.util.List;
  * the objects, and the next version begins a new epoch. So a version that the restore has undone is never part of the
  * history again, whatever indexes the log reaches.
  *
+ * <p>An epoch is a run of versions by one leader, with a random ID. A follower whose version is not in the history has
+ * diverged. So has one that was away for more than 128 epochs. A follower that has a history was authoritative: it
+ * marks all its objects as copies, deletes the history, and has diverged too.
+ *
  * @param epochs the last version of each epoch, oldest first; at least one
  * @param hash of the objects in the newest version
  */

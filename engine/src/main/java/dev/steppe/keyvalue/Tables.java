@@ -7,7 +7,51 @@ import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.state.StateReads;
 import java.util.List;
 
-/** All tables. A table whose values are a record is defined in that record. */
+/**
+ * All tables. A table whose values are a record is defined in that record. The keys and their values:
+ *
+ * <ul>
+ *   <li>{@code namespace/NAME}: {@code Namespace}.
+ *   <li>{@code quota/spec/NAME}: {@code Quota}.
+ *   <li>{@code quota/namespace/NAME}: name of the namespace's quota.
+ *   <li>{@code queue/region}: {@code ReservationConfig}.
+ *   <li>{@code queue/pool/NAME}: {@code ReservationConfig}. Owned by the pool.
+ *   <li>{@code queue/weight/NAME}: the namespace's weight in the queue.
+ *   <li>{@code node-pool/NAME}: {@code NodePoolDetails}. Owned by the pool.
+ *   <li>{@code volume/NAMESPACE/ID}: {@code VolumeDetails}. Owned by the volume.
+ *   <li>{@code variable/NAMESPACE/PATH}: variable, encrypted by the agent.
+ *   <li>{@code signing-key/ID}: a key that signs workload identities, its private part encrypted by the agent. Deleted
+ *       by the leader's agent.
+ *   <li>{@code lock/NAMESPACE/PATH}: {@code VariableLock}. Deleted when it has ended.
+ *   <li>{@code submission/NAMESPACE/JOB/VERSION}: {@code JobSource}. Owned by the version.
+ *   <li>{@code scaling-indexes/NAMESPACE/JOB/}: {@code ScalingIndexes}. Owned by the job.
+ *   <li>{@code batch-run/NAMESPACE/JOB/}: {@code BatchRun}. Owned by the job.
+ *   <li>{@code job-gate/NAMESPACE/JOB/}: {@code JobGate}: its hold, and the jobs that it still awaits. Owned by the
+ *       job.
+ *   <li>{@code limit/NAME}: the amount of a limit of the region.
+ *   <li>{@code move/ALLOCATION}: {@code StoredMove}. Owned by the allocation.
+ *   <li>{@code report-message/ALLOCATION}: the message of a worker's report. Owned by the allocation.
+ *   <li>{@code version-tag/NAMESPACE/JOB/VERSION}: {@code TagDetails}. Owned by the version.
+ *   <li>{@code scaling/NAMESPACE/JOB/}: {@code ScalingHistory}: each group's last 20 events. Owned by the job.
+ *   <li>{@code task-states/ALLOCATION}: task states, as in the HTTP API; the first task also has the allocation's
+ *       {@code Registrations}. Owned by the allocation.
+ *   <li>{@code acl/…}: see {@code AclTables}. Tokens are deleted after expiry.
+ *   <li>{@code rollout-grant/NAMESPACE/JOB/VERSION}: {@code RolloutGrant}. Owned by the version's deployment.
+ *   <li>{@code global-stop/NAMESPACE/JOB/REGION:KIND}: {@code StopIntent}. Deleted when that region confirms.
+ *   <li>{@code replication/…}: see {@link ReplicationStatus} and {@link ReplicationHistory}.
+ *   <li>{@code region/NAME}: {@code FederatedRegion}: its identity and voters, or that it has left.
+ *   <li>{@code receipt/TIME/HASH}: a forwarded write's claim, then its encrypted response. Deleted after ten minutes.
+ *   <li>{@code operator/autopilot}: {@code AutopilotConfig}.
+ *   <li>{@code operator/http/MEMBER}: a server's HTTP address. Deleted by the leader's autopilot.
+ *   <li>{@code operator/non-voting/MEMBER}: empty; the server is never promoted. Deleted by the leader's autopilot.
+ *   <li>{@code operator/state-budget/MEMBER}: the server's budget in bytes. Deleted by the leader's autopilot.
+ *   <li>{@code operator/archiving/MEMBER}: empty; the server keeps an archive. Deleted by the leader's autopilot.
+ *   <li>{@code operator/namespaces-declared}: empty; makes apply enforce namespaces.
+ *   <li>{@code operator/scheduler-configured}: empty; has the indexes of the scheduler configuration.
+ *   <li>{@code operator/strict-templates}: empty; templates read only what their tasks are granted.
+ *   <li>{@code operator/swept-since}: empty; has the index of the upgrade that began the sweep.
+ * </ul>
+ */
 public final class Tables {
     /** Variables, encrypted by the agent, whose first byte is a version. They keep their namespace from deletion. */
     public static final KeyValueTable<NamespacedName, Opaque> VARIABLES =

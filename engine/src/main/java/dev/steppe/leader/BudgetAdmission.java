@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Admits commands while the state has room for them ({@code engine/docs/operate/memory.md}). Besides the committed
  * rows, it counts what admitted work is about to add: the commands in flight, and for each evaluation that awaits a
  * planner the row that it leaves if no node is found. Owned by the leader agent.
+ *
+ * <p>{@code RowSize} and {@code JobSizes} estimate the rows, {@code Growth} classifies a command, and
+ * {@code EarlyCollection} frees room.
  */
 final class BudgetAdmission {
     private final StateBudget budget;

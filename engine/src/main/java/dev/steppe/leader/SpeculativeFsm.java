@@ -26,6 +26,14 @@ import org.jspecify.annotations.Nullable;
  * Runs the {@link EngineFsm} of a server ahead of the commit index. Each view is published twice: as an
  * {@link AppendedView} at once, and as a plain view when its entries are committed. Until then, hash, snapshots and
  * history stay those of the last committed view. Owned by the apply agent.
+ *
+ * <p>Apply runs at most 1,024 entries ahead, and waits for the commit at any entry that is not a command. The log does
+ * not wait for a plan, so a job and its plan share a force only under load.
+ *
+ * <p>A former leader keeps its uncommitted views, as its successor mostly commits them. Only if an entry is replaced
+ * does it rebuild its state from the last committed view: tables append in place to arrays that planners may still
+ * read. That takes as long as loading a snapshot, and memory for a second state. Meanwhile the server leaves elections
+ * to the others. It replicates and votes, unless all its agents share one thread.
  */
 final class SpeculativeFsm implements SpeculativeStateMachine<CommandOutcome> {
     private final Consumer<AppendedView> onAppended;

@@ -20,6 +20,8 @@ import java.util.function.Consumer;
  * Jobs that are about to be proposed: submitted ones, with or without their sources, and dispatched ones. While several
  * entries with jobs are on their way, those that arrive wait, and go together in the next one: many jobs then cost few
  * entries, and a single one waits for nobody. Owned by the leader agent.
+ *
+ * <p>An unnamed dispatch needs its own entry, after which its child is named; the HTTP API therefore generates a name.
  */
 final class SubmissionQueue {
     /** Jobs of one entry. */

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A plan is removed when a view is as new as its log entry, or has another placement index of its job than the plan
  * was based on: then the view contains the plan, or the plan will be refused.
+ *
+ * <p>A planner holds up to 256 leases. A result that more capacity would change waits for a view that contains all its
+ * plans.
  */
 final class PlansInFlight {
     private final List<Submitted> plans = new ArrayList<>();

@@ -17,7 +17,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Classifies the allocations of one group by the state of their nodes, and finds the group specification and policies
- * that apply to them; see {@code engine/docs/internals/reconciliation.md}, Allocation states.
+ * that apply to them.
+ *
+ * <ul>
+ *   <li>Untainted: its node is connected, even if draining. This includes an allocation that ended by itself, until
+ *       rescheduling decides about it.
+ *   <li>Migrating: it is marked to leave its node.
+ *   <li>Lost: its node is down or gone, or {@code lost_after} has expired. It is stopped, and replaced up to the count.
+ *   <li>Disconnecting: its node has just disconnected. It becomes {@code unknown} and may be replaced.
+ *   <li>Reconnecting: its node has returned.
+ * </ul>
+ *
+ * <p>An allocation that was stopped does not count. If its node has reported it and goes down before its end, it
+ * becomes {@code lost} but is not replaced again.
  */
 final class AllocationClassifier {
     /** How early a follow-up may come, as follow-ups that are due within this time are combined. */

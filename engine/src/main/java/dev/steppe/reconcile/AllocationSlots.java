@@ -6,6 +6,11 @@ import org.agrona.collections.Int2IntCounterMap;
 /**
  * The name ordinals of one group and their number of holders; see {@code engine/docs/internals/reconciliation.md},
  * Names. A canary may have the same name as the allocation that it will replace.
+ *
+ * <p>If two allocations of a service still run under one name, the younger is replaced under a free name. This is a
+ * destructive update by the group's {@code update} block, but without canaries. It waits while a deployment is paused,
+ * has failed or awaits promotion, and while unreplaced {@code unknown} allocations hold all other names. With manual
+ * health or several regions, it waits for the next deployment.
  */
 final class AllocationSlots {
     private final int count;

@@ -15,9 +15,33 @@ import org.agrona.collections.IntHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ended allocations of a batch job that need no further decision, reduced to the names that they keep; see
- * {@code engine/docs/internals/reconciliation.md}, Batch jobs. Empty for other jobs. It may be used again while the job
- * and these allocations are unchanged and keep their positions, which spares reading them. Used by one thread.
+ * The ended allocations of a batch job that need no further decision, reduced to the names that they keep. Empty for
+ * other jobs. It may be used again while the job and these allocations are unchanged and keep their positions, which
+ * spares reading them. Used by one thread.
+ *
+ * <p>A batch job runs each name below its count once in each run. Apply stores the version that began the run
+ * ({@code BatchRun}). An ended allocation keeps its name if it:
+ *
+ * <ul>
+ *   <li>completed in this run without having been stopped;
+ *   <li>has failed for good, or was stopped by a drain, under the current version.
+ * </ul>
+ *
+ * <p>Live allocations beyond the count are stopped. Ended ones are left as they are, and count again if the count
+ * rises.
+ *
+ * <p>A job has no stored run until it gets a second version at apply level 3. Until then all its versions are one run,
+ * and any name counts, as in earlier releases. An upgrade therefore starts no work that they regarded as done.
+ *
+ * <p>The plan for a freed slot depends on the job's live allocations, not on its missing or ended ones:
+ *
+ * <ul>
+ *   <li>Consecutive missing names are one placement with a count.
+ *   <li>{@code EndedAllocations} reduces ended allocations to a bit for each name. A planner keeps that for the 256
+ *       large jobs that it planned last, and rereads only the pages of the allocation table that were written since. It
+ *       reads the whole job again after a new version, a collection, or a change to an ended allocation.
+ *   <li>Scoring and verification skip ended allocations by the page ({@code AllocationCursor.nextLive}).
+ * </ul>
  */
 public final class EndedAllocations {
     final long firstOfRun;

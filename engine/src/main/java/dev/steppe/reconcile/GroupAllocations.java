@@ -24,6 +24,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The allocations of one group, sorted by what happens to them; see {@code engine/docs/internals/reconciliation.md},
  * Steps. Also stops lost and surplus allocations. Used once.
+ *
+ * <p>A group above its count stops, in this order and highest index first:
+ *
+ * <ol>
+ *   <li>outdated allocations whose canary was promoted;
+ *   <li>migrating allocations, which must move anyway;
+ *   <li>failed allocations, and others that are due for rescheduling;
+ *   <li>second holders of a name;
+ *   <li>all others.
+ * </ol>
+ *
+ * <p>{@code unknown} allocations count only under the first rule, so that no successor takes a promoted canary's name.
+ * An {@code unknown} allocation beyond the count is not updated, and one that has a replacement does not count at all.
  */
 final class GroupAllocations extends GroupStep {
     static final Comparator<Allocation> BY_ORDINAL = Comparator.comparingInt(

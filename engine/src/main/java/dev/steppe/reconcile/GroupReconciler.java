@@ -28,7 +28,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what one group with a count above 0 places, updates and migrates; see
- * {@code engine/docs/internals/reconciliation.md}, Steps. Used once.
+ * {@code engine/docs/internals/reconciliation.md#steps}. Used once.
+ *
+ * <p>Up to the group's count, the reconciler places due replacements for failed allocations, then replacements for lost
+ * allocations, then new allocations. A replacement that found no node remains a replacement in later passes, also that
+ * of a migrating or {@code unknown} allocation. A canary is the predecessor only of a canary. A lost allocation that
+ * its client may still run keeps its name and its share of the count, and delays no other placement. If its follow-up
+ * ran early or was deleted, the next evaluation schedules another.
+ *
+ * <p>While a deployment is paused, has failed or awaits promotion, only lost, migrating and failed allocations are
+ * replaced, and the current version gets no new allocations. The failed allocations of a failed deployment are not
+ * replaced.
+ *
+ * <p>A failed allocation is not updated in place. It is replaced if the deployment cannot otherwise reach its goal, or
+ * if the current version would reschedule it and its own does not.
  */
 final class GroupReconciler extends GroupStep {
     private final BitSet positions;

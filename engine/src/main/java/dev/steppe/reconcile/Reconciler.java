@@ -14,8 +14,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the desired state of a service or batch job with its allocations; see
- * {@code engine/docs/internals/reconciliation.md}, Service and batch jobs.
+ * Compares the desired state of a service or batch job with its allocations;
+ * {@code engine/docs/internals/reconciliation.md} has the overview. A job without allocations or deployments skips the
+ * steps of {@link GroupReconciler}: all its allocations are missing.
+ *
+ * <p>An evaluation ends at a fixed point: a further pass would want exactly what found no node or was delayed. Mostly
+ * one pass reaches it. A step of an update changes the grounds of its own decisions, such as the policies of
+ * allocations and the room for an update in place, and so does a stop among the replacements of a disconnected
+ * allocation. The planner then repeats the pass until it changes nothing. {@code FixedPointTest} and
+ * {@code DenseHistoryTest} check this on random histories.
  */
 public final class Reconciler {
     private final ReconcileInput input;

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the objects of the authoritative region into the own log, one entry at a time. Each entry also writes the
  * {@link ReplicationStatus}, on condition that nobody else has. Owned by {@link Follower}.
+ *
+ * <p>It writes only what belongs to a whole version. What apply refuses is tried again, at least every 15 seconds.
  */
 final class Copier {
     private static final int BATCH_OBJECTS_MAX = 256;

@@ -20,6 +20,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leader of a region that is not authoritative: pulls the objects into memory, one page at a time, and passes each
  * whole version to its {@link Copier}.
+ *
+ * <p>The authoritative leader keeps its objects in the order of their last change. A follower's leader pulls the
+ * changes after an index, in pages of about 128 KiB and at most ten times a second. If its hash of all objects is
+ * current, the response waits up to a second for a change. If the hash is wrong after the last page, it has missed a
+ * deletion, and starts again.
+ *
+ * <p>Each pull waits for a linearizable read, because the history of a deposed leader would look restored.
  */
 public final class Follower implements Replicator {
     /** The least time between two pulls. */

@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps deleted global tokens deleted. A region that deletes its copy keeps a tombstone, and reports the token for as
  * long as the authoritative region has it, be it because of an outage or of a restore. Stateless, any thread.
+ *
+ * <p>A follower keeps a tombstone for each deleted copy of a token, until the token would have expired. Apply refuses
+ * to store that token again. While the authoritative region has the token, each pull requests its deletion. The first
+ * copy after a divergence leaves no tombstones, since a missing token may have been lost rather than deleted.
  */
 final class Revocations {
     private static final int PER_PULL_MAX = 256;

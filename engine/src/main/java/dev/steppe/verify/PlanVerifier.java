@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The quality of a plan is not verified: the score of a place within its range, which of several allocations are
  * stopped, and how much is left for later plans. See {@code engine/docs/reference/evaluations.md}, Plan verification.
+ *
+ * <p>A plan that loses a race is in the log too. Below apply level 2, a planner also verifies its own plan, only to see
+ * whether that throws: servers of earlier releases would stop at it.
  */
 public final class PlanVerifier implements Verifier {
     private final NodeFreeCapacity capacity = new NodeFreeCapacity();

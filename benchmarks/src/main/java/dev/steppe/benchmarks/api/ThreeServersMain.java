@@ -16,7 +16,12 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures distinct jobs that arrive through HTTP at the leader of three processes, for several programs in turn. */
+/**
+ * Measures distinct jobs that arrive through HTTP at the leader of three processes, for several programs in turn.
+ *
+ * <p>It measures them cold, warm, in bulk, and beside subscribers and filters, with the heap of the servers and the
+ * rate that would fill the busiest thread.
+ */
 @Command(
         description = {
             "Submits distinct jobs through HTTP to three servers that it starts for each program in turn. Each figure"

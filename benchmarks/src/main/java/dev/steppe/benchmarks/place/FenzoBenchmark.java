@@ -31,6 +31,12 @@ import org.openjdk.jmh.annotations.Warmup;
 /**
  * Netflix Fenzo as a peer of {@link DecisionBenchmark}, with the same fleet and jobs. An operation schedules one job in
  * one call, on the last view. Fenzo uses all processors, so compare processor times. Needs {@code peers.classpath}.
+ *
+ * <pre>
+ * java -cp benchmarks/target/benchmarks.jar:$(cat benchmarks/target/peers.classpath) \
+ *     dev.steppe.benchmarks.fixture.BenchmarkMain \
+ *     FenzoBenchmark DecisionBenchmark -prof dev.steppe.gate.fork.OperationProfiler
+ * </pre>
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)

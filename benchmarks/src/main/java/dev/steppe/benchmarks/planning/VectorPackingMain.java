@@ -16,7 +16,11 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The nodes that {@link Planning} needs for public instances of vector bin packing. */
+/**
+ * The nodes that {@link Planning} needs for public instances of vector bin packing.
+ *
+ * <p>They are from "Classification and evaluation of the algorithms for vector bin packing".
+ */
 @Command(
         description = "Packs every instance in a directory, checks the result, and prints the nodes used.",
         footer = {

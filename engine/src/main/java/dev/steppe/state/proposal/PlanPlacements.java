@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The placements of one plan, as columns. A placement is written once: the plan takes its {@link #places}, and each
  * {@link ProposedState} refers to the rows until a view contains the plan. Owned by one planner.
+ *
+ * <p>A placement becomes an {@code Allocation} only for a {@code Scorer}, preemption or volumes.
  */
 public final class PlanPlacements {
     /** In place of an ordinal: the node was removed after the placement. */

@@ -19,6 +19,22 @@ import org.jspecify.annotations.Nullable;
  * differences, so that most are 0 or fit 32 bits; every value of a record can be stored.
  *
  * <p>The numbers of the columns are part of the state's hash.
+ *
+ * <p>The parts of a row:
+ *
+ * <ul>
+ *   <li>ID, 8 bytes: the sequence; a page shares the term.
+ *   <li>The shared shape, 4 bytes: job, group, origin, resources, status, creation, devices, rare history. It is hashed
+ *       once.
+ *   <li>Place, 12 bytes: node, ordinal, score.
+ *   <li>Change, 8 bytes: modify index and time.
+ *   <li>Tasks, 4 bytes each: running since, finished at.
+ *   <li>Replacement, 4 to 12 bytes each: previous, next.
+ *   <li>Ports, 8 to 12 bytes: address, up to four numbers.
+ * </ul>
+ *
+ * <p>A column takes no memory in a chunk of 32 rows where it is 0. Placements stay columns ({@code PlaceColumns}) from
+ * the planner through the log to the page; consecutive ones on one node are verified and written as a run.
  */
 public class AllocationRow extends RowCursor<AllocationShape> {
     // Numbers

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * {@link #split} writes a row, and an instance reads it.
  *
  * <p>The numbers of the version's columns are part of the state's hash.
+ *
+ * <p>A plain job has ranges of at most 16 allocations, evaluations and deployments. A row has the same hash in either
+ * form.
  */
 public final class JobRow extends RowCursor<Object> {
     // The version

@@ -1,8 +1,8 @@
 package dev.steppe.agent.dev;
 
 import dev.steppe.agent.process.ServerAccess;
-import dev.steppe.agent.serving.ApiServer;
 import dev.steppe.agent.process.ViewRelay;
+import dev.steppe.agent.serving.ApiServer;
 import dev.steppe.agent.state.RegionAccess;
 import dev.steppe.agent.variable.VariableKeys;
 import dev.steppe.base.OperatingFault;

@@ -6,12 +6,28 @@ import java.util.Arrays;
 import org.agrona.collections.LongHashSet;
 
 /**
- * Checks the rules for clients (C1 to C4) and for the state (H1, H2) in {@code engine/docs/internals/checks.md}.
+ * Checks the rules for clients (C1 to C4) and for the state (H1, H2); other checkers have H3 to H7.
  *
  * <p>Clients append to a single list, each command with a unique id, and the state's hash after a command identifies
  * the whole list up to it. Therefore one comparison per response shows whether the response belongs to the common
  * history. A response must also be no older than {@link #floor}, the highest index reported to any client when the
  * request was sent. This technique is known from append-only registers (ScyllaDB).
+ *
+ * <ul>
+ *   <li>C1: Commands and reads are linearizable. Tests with real servers verify this on the recorded history of all
+ *       clients: {@code CampaignTest} for the log, and {@code ServerHistoryTest} for the HTTP API and its events.
+ *   <li>C2: A command is applied at most once, however often a client repeats it.
+ *   <li>C3: An acknowledged command is never lost, and a command reported as lost is never applied.
+ *   <li>C4: If clocks drift more than configured, a read may be stale, but shows a state that existed.
+ *   <li>H1: All servers have the same state after the same entry. Real servers also compare hashes, and a server that
+ *       differs from the majority stops.
+ *   <li>H2: A snapshot contains the state that applying the log yields.
+ *   <li>H3: The state and its hash do not depend on the JVM, locale, time zone or the order of hash tables.
+ *   <li>H4: The same seed gives the same simulation; every 50th seed runs twice.
+ *   <li>H5: Reads by ID, job and node agree, and journals name every changed row.
+ *   <li>H6: A published view never changes.
+ *   <li>H7: A leader applies only its own commands early, and rolls them back only if they were replaced.
+ * </ul>
  */
 public final class ClientChecker {
     private static final int ENTRY_COUNT = 1 << 9;

@@ -15,9 +15,28 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the rules for the replicated log (R1 to R14) in {@code engine/docs/internals/checks.md} in a simulated group.
- * Called at every start, stop and agent turn of a member; checks only the member concerned. {@link #tap} checks the
- * frames.
+ * Checks the rules for the replicated log in a simulated group. Called at every start, stop and agent turn of a member;
+ * checks only the member concerned. {@link #tap} checks the frames.
+ *
+ * <ul>
+ *   <li>R1: A term has at most one leader.
+ *   <li>R2: A leader never truncates its own log.
+ *   <li>R3: Two logs with the same term at an index are equal up to that index.
+ *   <li>R4: A new leader has every committed entry, and commits entries of earlier terms only together with an entry of
+ *       its own.
+ *   <li>R5: All servers commit the same entry at each index.
+ *   <li>R6: A server's term, commit index and applied index never decrease.
+ *   <li>R7: A server votes for one candidate in a term, also across restarts.
+ *   <li>R8: A committed entry has been forced by a majority, and is never truncated.
+ *   <li>R9: Every majority that could elect a leader includes a server with each committed entry.
+ *   <li>R10: A leader never believes that a follower has more than the follower has forced.
+ *   <li>R11: At most one membership change is uncommitted. It changes one voter and follows a committed entry of the
+ *       leader's term.
+ *   <li>R12: A log begins no later than its snapshot ends. A snapshot contains only committed entries, and no leader
+ *       installs a snapshot.
+ *   <li>R13: No vote, term or acknowledgement leaves a server before it is forced.
+ *   <li>R14: A server that may have lost data neither votes nor counts until a leader has restored it.
+ * </ul>
  */
 public final class RaftChecker {
     private final CommitHistory commits = new CommitHistory();

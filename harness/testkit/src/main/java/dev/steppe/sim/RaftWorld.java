@@ -35,6 +35,19 @@ import org.jspecify.annotations.Nullable;
  * Simulates one group and its environment, event by event: duty cycles, arriving packets and scheduled events. The next
  * of several possible events is drawn at random; if there is none, time advances to the next one. Each duty cycle and
  * disk operation takes a random time, so that machines run out of step.
+ *
+ * <p>The simulation of the log never damages so many disks that a committed entry is lost for good. The following rules
+ * have the ID of their fault, which {@code steppe sim --world raft} prints without the {@code F}:
+ *
+ * <ul>
+ *   <li>FS2: A server finds no damage on an undamaged disk.
+ *   <li>FS12: A server starts again after any crash.
+ *   <li>FS18: A snapshot is restored as it was written, or not at all.
+ *   <li>FN5: No frame with flipped bits is accepted.
+ *   <li>FU9: A server campaigns against a live leader only after that leader has started a transfer to it.
+ *   <li>FP7: No server stops unless its disk has failed.
+ *   <li>LIVENESS: Once a majority is healthy and connected, it commits new commands and converges.
+ * </ul>
  */
 final class RaftWorld {
     static final long CLUSTER_ID = 77;

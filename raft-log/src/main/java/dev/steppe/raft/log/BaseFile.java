@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where the log begins: the first segment that is kept, and the entry before it. Forced before earlier segments are
  * removed, so they are obsolete whether their files exist or not. Owned by the thread that writes the log.
+ *
+ * <p>Compaction waits if a later truncation mark discards the first remaining segment's first entry together with
+ * entries of an earlier segment.
  */
 public final class BaseFile implements AutoCloseable {
     /** Name of the file. */

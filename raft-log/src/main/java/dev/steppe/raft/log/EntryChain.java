@@ -10,6 +10,9 @@ import java.nio.ByteOrder;
  * if they agree on all entries up to it (except for collisions), and the checksum of a new record takes a single call.
  *
  * <p>Owned by one thread; allocates nothing after construction.
+ *
+ * <p>A leader verifies the chain before it sends records, so that rot in its log stops only this server. A follower
+ * verifies the chain too, and drops records that do not continue its log.
  */
 public final class EntryChain {
     /** Replaces the checksum of the entry before the first. */

@@ -25,6 +25,16 @@ import org.jspecify.annotations.Nullable;
  * again, because after a failed force the page cache may contain data that the disk does not have. If a newer snapshot
  * is ahead of the log, an empty log is created after it.
  *
+ * <p>To create a file, the server writes its first bytes and zeros up to its length, forces it, renames it from
+ * {@code *.preparing}, and syncs the folder. A file with its final name is therefore complete, and no mapped page is a
+ * hole. {@code identity} is created last. It counts as lost if it is missing beside a snapshot, a segment with frames,
+ * a {@code vault} or {@code base} in use, or {@code identity-unfinished}.
+ *
+ * <p>For a torn tail, {@code vault} first records the quarantine {@code doubtful}; then the tail is zeroed up to its
+ * last non-zero byte and gets a new tail mark. A final truncation mark is rewritten too. If the last segment has no
+ * frame, so are frames of earlier segments, since rot can make a segment look begun. The log also restarts after the
+ * snapshot if it has the snapshot's last entry with another term.
+ *
  * <p>Source: Rebello et al., Can Applications Recover from fsync Failures, ATC 2020, about the page cache.
  */
 public final class LogRecovery {

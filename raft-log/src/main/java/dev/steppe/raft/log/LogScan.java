@@ -21,6 +21,24 @@ import org.jspecify.annotations.Nullable;
  * later segment, because a segment is forced before the next is used. If one of them refers to more than is present,
  * the log is damaged. Otherwise the bytes after the last valid frame are a torn tail.
  *
+ * <ol>
+ *   <li>{@code identity}, {@code vault} and {@code base} must be readable, and every segment from the generation in
+ *       {@code base} on must exist with a valid header and the right length; older segments are ignored. Otherwise the
+ *       directory is damaged. It is foreign if it belongs to another member.
+ *   <li>The server scans the frames, starting after the entry in {@code base}. A frame is valid if its header belongs
+ *       to this member, generation and offset; it continues index, term, chain and truncation count; its records
+ *       continue the chain up to the value in its header; and the term at its watermark matches the log. The scan moves
+ *       to the next segment with frames if nothing was written after the current tail, or if that segment's first frame
+ *       continues the log.
+ *   <li>The log ends where the scan ends. It is damaged, and nothing is changed, if there is evidence of entries that
+ *       neither log nor snapshot contains. Evidence is anything in a later segment, or a watermark with a higher
+ *       truncation count, or with the same count and a later index or another term. Watermarks are read from the
+ *       {@code watermark} file and from valid headers at any later multiple of 8. The log is also damaged if
+ *       {@code base} lies after the snapshot, or if the log has the snapshot's last entry with another chain CRC.
+ *   <li>The tail is clean if only zeros follow it, or its tail mark followed only by zeros (new segment) or by no
+ *       header of this generation (recycled segment). Otherwise it is torn.
+ * </ol>
+ *
  * <p>Source: Alagappan et al., Protocol-Aware Recovery for Consensus-Based Storage, FAST 2018.
  */
 final class LogScan {

@@ -12,6 +12,8 @@ import java.nio.ByteBuffer;
  * or the same state; if one is damaged later, the other is intact. So a single bad slot never brings back an older
  * state. Alternating between the slots with one force each would: damage of the newest slot would look like a torn
  * write.
+ *
+ * <p>If a reader finds that the two differ, it rewrites both, the newest first.
  */
 final class SlotPair {
     static final int FILE_BYTES = 2 * Slot.PAGE_BYTES;

@@ -16,6 +16,14 @@ import org.jspecify.annotations.Nullable;
  * reserve and two segments is free, only the newest verified snapshot and the log after it are kept. If that is not
  * enough, a new snapshot is taken; where nothing else is free, the log gives up its prepared segment for it. A snapshot
  * that ran out of space is retried once more is free than it had written; until then the log may use the reserve.
+ *
+ * <p>Before the first snapshot, the expected size is one segment. The new snapshot is taken at once if the log is
+ * longer than the expected snapshot, and otherwise when the log would have to stop. Nothing is deleted before its
+ * snapshot has been forced and read back. Files are allocated in advance, so a full disk is met only while a file is
+ * prepared; a leader then tries once to transfer its leadership.
+ *
+ * <p>{@code RaftStatus.disk()}, the events {@code dev.steppe.raft.DiskShort} and {@code dev.steppe.raft.Snapshot}, and
+ * the logger {@code dev.steppe} (each message at most once in ten minutes) report these states.
  */
 final class DiskPressure {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);

@@ -9,6 +9,9 @@ import java.util.Optional;
  * The file {@value #FILE_NAME}: the hash that the state machine had before its first entry when the directory was last
  * opened. A release whose empty state has another hash computes hashes differently, whether it declares that or not,
  * and cannot be compared with the hashes in existing snapshots.
+ *
+ * <p>If the state machine no longer supports a snapshot's {@code hashVersion}, or this file reveals an undeclared
+ * change of its hash, the server verifies only the snapshot's checksums and logs that.
  */
 public final class EmptyHashFile {
     /** Name of the file; without the file, the hash was 0. */

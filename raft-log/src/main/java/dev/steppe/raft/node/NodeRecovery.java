@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  * Recovers a member from its directory: the newest valid snapshot, the log after it, term and vote. A damaged log is
  * moved aside and replaced from the other members; a member that is the only voter by the latest membership left in its
  * directory refuses to start with a damaged log. Used once, by the thread that opens the node.
+ *
+ * <p>Before the files of a damaged log move, {@code vault} records the quarantine, in a new file if necessary. An empty
+ * log then begins after the newest snapshot, in an unused generation. {@code base} is created last; until then the
+ * directory remains damaged.
  */
 final class NodeRecovery {
     private final RaftConfig config;

@@ -17,9 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets the members compare their states: each reports the hash of its state at every mark to its leader, the leader
  * informs any member that differs from the majority, and that member halts; see
- * {@code engine/docs/internals/checks.md#state}. The messages bypass the core: they decide nothing in Raft, and the
- * next mark makes up for a lost one. Members whose releases compute hashes differently are compared once all use the
- * same way.
+ * {@code engine/docs/internals/checks.md}. The messages bypass the core: they decide nothing in Raft, and the next mark
+ * makes up for a lost one. Members whose releases compute hashes differently are compared once all use the same way.
  *
  * <p>Where commands were skipped, another member may have applied them, and the next mark may be days away. So while
  * there is a member that has skipped any, the states are compared at rest as well: every second it reports the hash at

@@ -27,6 +27,11 @@ import java.util.List;
  *
  * <p>The new group begins as if this member had just been elected in an unused term, and had committed a membership of
  * itself alone, in the new directory.
+ *
+ * <p>Each entry keeps its index, term, time, kind and payload. Memberships become entries of kind 0, because their
+ * servers do not belong to the new group. The snapshot and one final entry contain a membership of this member alone.
+ * That entry's term is higher than any term that the member knew, and {@code vault} has the member's own vote in it.
+ * {@code identity-unfinished} is written first, and renamed after {@code rescues} has its line.
  */
 public final class ForceNewCluster {
     private final StorageDirectory source;

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * before it are removed. So after a crash at any point, and after damage to any one file, there is a snapshot with the
  * whole log behind it. An invalid file stays until there are two newer valid ones, for diagnosis; nothing depends on
  * it.
+ *
+ * <p>Older files, valid or not, are deleted oldest first, with a sync of the folder after each. A leader also keeps a
+ * snapshot that it is sending, in ranges that are independent of its chunks.
  */
 public final class SnapshotStore {
     private static final int KEPT_COUNT = 2;

@@ -34,6 +34,8 @@ import java.util.Set;
  * <p>Host names are ignored: an address states where a member is, the certificate who it is.
  *
  * <p>Immutable; any thread.
+ *
+ * <p>Every open link is also checked again when a certificate of its chain expires.
  */
 @SuppressWarnings("JavaUtilDate") // The platform's certificates use this type for times.
 public final class CertificateCheck {

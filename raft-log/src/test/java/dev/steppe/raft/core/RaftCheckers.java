@@ -20,9 +20,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks after every step the invariants R1 to R8 and R10 to R14 of
- * {@code engine/docs/internals/checks.md#replicated-log}, and that each read returns at least the index that was
- * committed when it was requested.
+ * Checks after every step the invariants R1 to R8 and R10 to R14 of the test kit's {@code RaftChecker}, and that each
+ * read returns at least the index that was committed when it was requested.
  */
 final class RaftCheckers {
     private final SimWorld world;

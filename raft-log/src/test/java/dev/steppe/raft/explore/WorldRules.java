@@ -14,9 +14,8 @@ import dev.steppe.raft.explore.symmetry.Groups;
 import org.agrona.collections.LongHashSet;
 
 /**
- * Rules about several members and about the history, with the names of
- * {@code engine/docs/internals/checks.md#replicated-log}: R1, R3, R4, R5, R7, R8, R9, R10, R11, R12 and C1. Rules about
- * one member are checked in its step.
+ * Rules about several members and about the history, with the names of the test kit's {@code RaftChecker}: R1, R3, R4,
+ * R5, R7, R8, R9, R10, R11, R12 and C1. Rules about one member are checked in its step.
  */
 final class WorldRules {
     private final MemberMachine machine;

@@ -16,6 +16,8 @@ import java.util.function.ObjIntConsumer;
 /**
  * Sends the buffered events of one region to its subscribers, a piece to each in turn. Its methods may be called from
  * any thread; the work is done on an executor that runs one task at a time, and only while there are subscribers.
+ *
+ * <p>Each subscriber is a position in the buffer, and events are encoded as subscribers reach them.
  */
 public final class EventPublisher {
     private static final int STREAMS_MAX = 1_000;

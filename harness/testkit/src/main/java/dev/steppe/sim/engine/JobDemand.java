@@ -30,7 +30,29 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares a job with its allocations in one view, without the reconciler's code. */
+/**
+ * Compares a job with its allocations in one view, without the reconciler's code.
+ *
+ * <p>The exemptions from PL13 are computed from the job and the rows. {@code QueueMutantTest} and
+ * {@code QueueCheckerTest} show that the mistake next to each is still found. A job may wait beside capacity:
+ *
+ * <ul>
+ *   <li>for its quota, but only if the allocation would exceed a limit.
+ *   <li>for a volume, but only while it is missing or not ready, or has one writer and another job claims it.
+ *   <li>for a reservation, but only on the nodes that a job of at least its priority holds, and as far as PL20 allows;
+ *       the mixed workload turns reservations off before its last check.
+ *   <li>as an {@code all_at_once} job, but only until its missing allocations fit together, in the order of its groups,
+ *       and no update or migration is under way; or while it stays down.
+ *   <li>for a reschedule delay or {@code stop_on_client_after}, but only with the allocations concerned, until their
+ *       time.
+ *   <li>for a deployment, but only while it has its canaries and awaits promotion; or while it is paused or has failed,
+ *       unless a group without canaries has lost an allocation of that version.
+ *   <li>after lost races, but only for a minute.
+ *   <li>as a system job, but only on a node where it has failed, until it is submitted or evaluated by hand; and during
+ *       a deployment.
+ *   <li>as a sysbatch job, but only on a node that has run its tasks, or after the run has ended.
+ * </ul>
+ */
 final class JobDemand {
     private static final long KILL_MIN_MS = 5_000;
 

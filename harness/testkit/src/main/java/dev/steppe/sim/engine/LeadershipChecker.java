@@ -18,7 +18,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Checks what leaders do and promise: LD1 to LD3, the leases of PL6, and C3. */
+/**
+ * Checks what leaders do and promise: LD1 to LD3, the leases of PL6, and C3.
+ *
+ * <ul>
+ *   <li>LD1: Plans and conclusions of an earlier term change nothing.
+ *   <li>LD2: A plan is acknowledged to its planner only after it is committed.
+ *   <li>LD3: A leader gives a node up only in its own term, after the time that it granted has expired, and then does
+ *       so.
+ *   <li>LD4: Only planning sees uncommitted entries: no view, response, hash, snapshot or archive does.
+ * </ul>
+ */
 final class LeadershipChecker {
     /** A new leader waits 30 intervals for the first heartbeat; the last one is the grace. */
     private static final int FAILOVER_INTERVALS = 29;

@@ -24,7 +24,55 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
-/** Checks the rules of placement for the nodes, allocations and jobs that an entry has changed. */
+/**
+ * Checks the rules of placement for the nodes, allocations and jobs that an entry has changed.
+ *
+ * <p>These are all the rules of placement; the other checkers of this package have some of them. They hold whatever
+ * fails, and are recomputed from the rows of the committed state.
+ *
+ * <ul>
+ *   <li>PL1: The live allocations of a node never exceed its capacity.
+ *   <li>PL2: No port of an address is assigned twice.
+ *   <li>PL3: No core or device is assigned twice, and the shares of a device never exceed it.
+ *   <li>PL4: Every missing allocation has an open or blocked evaluation.
+ *   <li>PL5: At rest, the desired number of allocations runs, or a blocked evaluation gives the reason.
+ *   <li>PL6: At most one evaluation of a job is leased. Versions only ascend, and new allocations belong to a desired
+ *       version.
+ *   <li>PL7: Nothing is placed on a node that accepts no new work.
+ *   <li>PL8: Every placement satisfies its job's constraints, as judged by an independent implementation.
+ *   <li>PL9: A job has at most one active deployment, whose counts are correct.
+ *   <li>PL10: An update or drain takes no more allocations out of service than {@code max_parallel} allows. New
+ *       allocations that are not healthy count, as do crashed allocations of a system job.
+ *   <li>PL11: Only less important allocations are evicted: on the node of a placement, under its quota, or with their
+ *       gang.
+ *   <li>PL12: An allocation has at most one live replacement, and no name runs twice, except for canaries.
+ *   <li>PL13: No evaluation remains blocked while a node has capacity for an allocation that is due, apart from the
+ *       exemptions in {@link JobDemand}.
+ *   <li>PL14: A job's blocked evaluations do not accumulate, and are not planned again and again while nothing changes.
+ *   <li>PL15: An allocation keeps its node and resources, and never becomes live again. Only ended rows are collected.
+ *   <li>PL16: No entry raises the usage of a quota above its limit.
+ *   <li>PL17: An allocation has a claim on its CSI volume, and only one job has claims on a single-writer volume.
+ *   <li>PL18: A periodic job launches only at its times, not while it is stopped, and with {@code prohibit_overlap} not
+ *       while a child runs. A sysbatch allocation that has succeeded does not run again in the same version.
+ *   <li>PL19: At rest, an evaluation of any job changes nothing. After an upgrade it may, so those runs are not judged.
+ *   <li>PL20: No capacity idles that a waiting job could use without delaying a job ahead of it. Whatever the leader
+ *       reports, a job ahead counts only if it may reserve and would fit once everything has ended that can, and only
+ *       with the amounts that it could place on the node, or needs of the quota.
+ *   <li>PL21: With reservations, waiting is bounded. If a job is first in order, may reserve and waits only for batch
+ *       allocations, later jobs do not take what it needs, on all its nodes or in its quota, three times in a row and
+ *       for longer than the job takes to plan its reservation again.
+ *   <li>PL22: No eviction is needless, and no gang is evicted in part. In the view that the planner has read, and
+ *       counting what is shutting down as free, the placements would not fit on their nodes and in their quota beside
+ *       any one victim or victim gang. If no other job waits, the last placement on the victim's node would fit on no
+ *       other node either. Plans that mount volumes are not judged.
+ *   <li>PL23: The sweep finds nothing to repair.
+ *   <li>PL24: No entry takes a limit of the region beyond its amount. At rest, no stopped allocation holds any.
+ *   <li>PL25: A job that is held, or awaits others, gets no allocation. A dependency is met only by a job that has
+ *       ended as required, and at rest none is left undecided that could be decided.
+ *   <li>PL26: Each planned move is valid after those before it. It begins only if its group can spare the allocation,
+ *       and at rest the first waiting move is one whose group cannot.
+ * </ul>
+ */
 final class PlacementChecker {
     /** A new blocked evaluation replaces the one before, which is cancelled some entries later. */
     private static final int BLOCKED_MAX = 4;

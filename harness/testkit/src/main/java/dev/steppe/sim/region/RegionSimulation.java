@@ -14,7 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The world of several regions, for {@link Simulation}. */
+/**
+ * The world of several regions, for {@link Simulation}.
+ *
+ * <p>It runs the engine's agents on a simplified log that commits in order.
+ */
 public final class RegionSimulation {
     private static final int SHRINKING_RUNS_MAX = 200;
 

@@ -6,7 +6,25 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A simulated machine with its disk, its clocks and its tasks, on which one {@link SimAgent} runs after the other. */
+/**
+ * A simulated machine with its disk, its clocks and its tasks, on which one {@link SimAgent} runs after the other.
+ *
+ * <p>It runs the production client. Only threads, clocks, the disk, the link to the servers and the driver are
+ * simulated. Templates, downloads, logs, network checks and real drivers are tested with real processes instead.
+ *
+ * <p>Faults hit the last region. Besides the rollout, it runs a service with {@code lost_after}, a service with
+ * {@code stop_on_client_after}, and a batch job with prestart, sidecar, leader and poststop tasks.
+ *
+ * <ul>
+ *   <li>The link is cut for 0.3 to 30 seconds, or a connected node is declared down.
+ *   <li>The agent is killed between events, before a write, or right after a start.
+ *   <li>The machine loses power, which loses or tears the unforced writes of the last 5 seconds, or its clock jumps an
+ *       hour.
+ *   <li>Records are damaged or deleted, with or without the node's id.
+ *   <li>The driver is slow, or its starts fail or seem to fail.
+ *   <li>A task crashes, fails its check, ignores the stop signal, or is restarted by an operator.
+ * </ul>
+ */
 final class SimNode {
     /** How long a fault lasts: unnoticed, past the heartbeats, past {@code stop_on_client_after}, past all waiting. */
     private static final List<Long> OUTAGES_MS = List.of(300L, 5_000L, 12_000L, 30_000L);

@@ -23,8 +23,21 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Checks the rules of clients ({@code engine/docs/internals/client-simulation.md}) in one region, by comparing what the
- * fake driver is told with the state of the servers. It reads nothing of the client itself.
+ * Checks the rules of clients in one region, by comparing what the fake driver is told with the state of the servers.
+ * It reads nothing of the client itself.
+ *
+ * <ul>
+ *   <li>TK1: A task never runs twice at once. After a success it runs again only if its record was lost.
+ *   <li>TK2: Once faults have ended, the servers know exactly what runs.
+ *   <li>TK3: A client stops a wanted task only for a failure, a restart, lost records or {@code stop_on_client_after}.
+ *   <li>TK4: An allocation is not lost before {@code lost_after}, never becomes pending again, and reconnects within 10
+ *       seconds of its node's return.
+ *   <li>TK5: Without servers, a task stops after {@code stop_on_client_after}, and before its replacement starts.
+ *   <li>TK6: After a reboot, only poststop tasks start before a server has responded.
+ *   <li>TK7: An allocation fails only if a task failed or its record was lost. A reboot costs no attempt.
+ *   <li>TK8: Main tasks start after the prestart tasks have succeeded. Poststop tasks always run, and run last.
+ *   <li>TK9: A failed task waits for its restart delay, whatever the wall clock shows.
+ * </ul>
  */
 final class TaskChecker {
     /** Two slow workers in a row, and a duty cycle. */

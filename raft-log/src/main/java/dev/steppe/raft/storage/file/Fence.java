@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>So the newer holder reads everything that the older one acknowledged: the older checks after its force, and finds
  * the count unchanged only if its bytes were in the file before the newer began to read. One write that the older had
- * already begun may still arrive later; see raft-log/FORMAT.md for the consequences.
+ * already begun may still arrive later; {@code raft-log/FORMAT.md#two-processes} has this and other limits.
+ *
+ * <p>The count is also checked before a file is created, renamed or deleted. It is never forced, since no process
+ * survives a power loss.
  *
  * <p>Source: fencing tokens, as in Kleppmann, Designing Data-Intensive Applications, 2017, ch. 8.
  */

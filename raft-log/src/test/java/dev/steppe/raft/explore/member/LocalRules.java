@@ -14,10 +14,7 @@ import dev.steppe.raft.message.RaftMessage.AppendReply;
 import dev.steppe.raft.message.RaftMessage.VoteReply;
 import dev.steppe.raft.message.RaftMessage.VoteRequest;
 
-/**
- * Rules about one member, with the names of {@code engine/docs/internals/checks.md#replicated-log}: R2, R6, R7, R8,
- * R10, R12, R13, R14.
- */
+/** Rules about one member, with the names of the test kit's {@code RaftChecker}: R2, R6, R7, R8, R10, R12, R13, R14. */
 final class LocalRules {
     private final MemberDraft draft;
 
