@@ -7,7 +7,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code steppe completion}: a script with which a shell completes the commands and options. */
+/** {@code steppe completion}: a script with which bash or zsh completes the commands and options. */
 @Command(
         name = "completion",
         description = {

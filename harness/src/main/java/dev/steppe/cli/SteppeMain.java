@@ -42,14 +42,34 @@ import picocli.CommandLine.Spec;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:done",
-            "1:an error, or results that could not be written",
-            "2:done, but not everything found a place",
-            "3:gate: a regression",
-            "4:gate: cannot tell",
+            "1:an error, a violated invariant, or results that could not be written",
+            "2:done, but some allocations found no node",
+            "3:gate found a regression, or load missed its --slo",
+            "4:the result of gate is unclear",
             "5:the machine is unfit (doctor --strict)",
             "64:arguments not understood",
             "130:interrupted",
             "141:whoever read the results stopped before their end, as head does"
+        },
+        footer = {
+            "%nAn error message states what is wrong, where, and what to do; --debug adds a stack trace. A"
+                    + " failed or held deployment, a region without a leader in `server members`, and a damaged log"
+                    + " give exit code 1. A job with a deployment does not give 2, because the deployment waits for its"
+                    + " allocations. `job plan`, `alloc exec` and `job action` have exit codes of their own.",
+            "%nCommands that call an agent have Nomad's names and options, with one dash or two. They never"
+                    + " prompt for confirmation. Name a job by its whole ID, and any other object by the first digits"
+                    + " of its ID. `job run`, `revert`, `scale` and `promote` wait for the deployment in all regions,"
+                    + " and `node drain` for the empty node. Ctrl-C and -detach end only the waiting.",
+            "%nWith --json, a command prints exactly one document on standard output, or nothing after an"
+                    + " error. Progress and messages go to standard error. The first field, `schema`, names the"
+                    + " document, such as `steppe/job-run/v1`. Fields may be added, but keep their meaning. A number's"
+                    + " name ends with its unit: `elapsedMs`, `p99Us`, `conflictPct`.",
+            "%nIn these documents, `job`, `allocation`, `node`, `deployment`, `evaluation`, `plan` and"
+                    + " `variable`, and lists of them, are objects of the HTTP API. The `outcome` of a change is"
+                    + " `successful`, `failed`, `unplaced`, `accepted` (with -detach), or `held`: every region is"
+                    + " complete or has failed, and the complete regions await release. `durability` is `forced` if"
+                    + " every entry was on disk before it was acknowledged. Otherwise, and always on a file system in"
+                    + " memory, it is `unforced`. `seed` reproduces the run's random choices."
         },
         exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 public final class SteppeMain implements Runnable {

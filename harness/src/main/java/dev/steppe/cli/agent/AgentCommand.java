@@ -39,6 +39,16 @@ import picocli.CommandLine.Spec;
         name = "agent",
         description =
                 "Runs a server, a client that runs tasks, or both, with the HTTP API that the nomad command uses.",
+        footer = {
+            "%nWith --dev, the agent runs a real server for each of --regions, on consecutive loopback"
+                    + " ports. This machine is a node of each region, with raw_exec enabled, unless you pass"
+                    + " --no-client. Tasks and data are removed at the end. Of the flags of nomad agent, --dev takes"
+                    + " only -acl-enabled; of the settings, only those of retention and heartbeats.",
+            "%nSimulated nodes accept every driver and run nothing. Half are in the datacenter dc1, and"
+                    + " half in REGION-1. On them, services become healthy after min_healthy_time, and batch jobs"
+                    + " succeed after a second. With simulate = \"unhealthy\" in its meta, a job, group or region"
+                    + " becomes unhealthy. Their services are listed at 127.0.0.1, where nothing listens."
+        },
         mixinStandardHelpOptions = true,
         exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 public final class AgentCommand implements Callable<Integer> {

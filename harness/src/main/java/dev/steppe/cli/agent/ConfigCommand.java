@@ -2,6 +2,7 @@ package dev.steppe.cli.agent;
 
 import dev.steppe.agent.config.AgentConfigReader;
 import dev.steppe.agent.config.Setting;
+import dev.steppe.agent.config.SettingTable;
 import dev.steppe.agent.process.StartChecks;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.console.Console;
@@ -15,6 +16,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -40,6 +42,9 @@ public final class ConfigCommand extends ParentCommand {
         @Mixin
         private AgentSettings settings = new AgentSettings();
 
+        @Option(names = "--describe", description = "Also print what each setting means, by topic.")
+        private boolean isDescribing;
+
         @Override
         public Integer call() throws OperatingFault, IOException {
             if (!settings.isGiven()) {
@@ -47,11 +52,33 @@ public final class ConfigCommand extends ParentCommand {
             }
             PrintWriter out = spec.commandLine().getOut();
             AgentConfigReader.Reading reading = settings.read(Map.of());
-            for (Setting setting : reading.settings()) {
-                out.println(setting.path() + " = " + setting.value() + "    # " + setting.source());
+            if (isDescribing) {
+                SettingTable.topics().forEach(topic -> describe(out, topic, reading.settings()));
+            } else {
+                reading.settings().forEach(setting -> out.println(line(setting)));
             }
             warn(spec, reading);
             return 0;
+        }
+
+        private static void describe(PrintWriter out, SettingTable.Topic topic, List<Setting> settings) {
+            out.println("## " + topic.title());
+            topic.notes().lines().forEach(paragraph -> out.println("# " + paragraph));
+            out.println();
+            for (SettingTable.Entry entry : topic.entries()) {
+                String computed = entry.computedDefault().isEmpty() ? "" : " Default: " + entry.computedDefault() + ".";
+                for (Setting setting : settings) {
+                    if (entry.describes(setting)) {
+                        out.println("# " + entry.meaning() + computed);
+                        out.println(line(setting));
+                        out.println();
+                    }
+                }
+            }
+        }
+
+        private static String line(Setting setting) {
+            return setting.path() + " = " + setting.value() + "    # " + setting.source();
         }
     }
 
@@ -59,6 +86,8 @@ public final class ConfigCommand extends ParentCommand {
     @Command(
             name = "validate",
             description = "Reads a configuration and its files as an agent would, and prints the problems.",
+            footer = "%nRun it on the agent's machine, as the agent's user. Like a start, it checks certificates,"
+                    + " keys, paths, addresses and plugins. It changes nothing, and does not notice a port in use.",
             mixinStandardHelpOptions = true,
             exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
     static final class Validate implements Callable<Integer> {

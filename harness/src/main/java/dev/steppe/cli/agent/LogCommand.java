@@ -29,6 +29,21 @@ import picocli.CommandLine.Parameters;
         name = "log",
         description = "Inspects, copies or repairs the data directory of a server.",
         mixinStandardHelpOptions = true,
+        footer = {
+            "%nThe data directory of an agent's server is `data_dir/server`. Except for `backup`, these"
+                    + " commands need a stopped server.",
+            "%n`inspect` and `verify` change nothing. Their `verdict` is `clean`, `torn-tail` (an interrupted"
+                    + " write, which a start truncates) or `damaged` (forced entries are lost or changed). Damage in"
+                    + " the log or in `skips` prevents a start.",
+            "%nIn their JSON, `place` (`file`, `offset`, `index`) and `reason` locate the torn tail or the"
+                    + " damage. `firstIndex` and `lastIndex` bound the log, and `watermark` is the last entry that was"
+                    + " certainly forced. `term`, `vote`, `quarantine` and `formatVersion` are the server's stored"
+                    + " values. `segments` lists the log's files with their entries, and `damagedCopies` the redundant"
+                    + " files that a start rewrites.",
+            "%nThe JSON of `recover` has `clusterId`, `oldClusterId`, `memberId`, `snapshotIndex`,"
+                    + " `lastIndex`, `lastTerm`, and `tornTail`, which is true if bytes after the last entry were left"
+                    + " behind."
+        },
         subcommands = {BackupCommand.class, RecoverCommand.class, SkipCommand.class},
         exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 public final class LogCommand extends ParentCommand {

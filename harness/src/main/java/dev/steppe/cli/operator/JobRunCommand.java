@@ -32,7 +32,8 @@ final class JobRunCommand extends ChangeCommand {
             index = "1..*",
             paramLabel = "MORE",
             converter = JobFileArgument.Name.class,
-            description = "Further job files. All jobs are submitted together, and then followed in turn.")
+            description = "Further job files. All jobs are submitted together, and then followed in turn."
+                    + " Nothing is submitted if one of them is invalid.")
     private List<String> moreFiles = new ArrayList<>();
 
     @Option(

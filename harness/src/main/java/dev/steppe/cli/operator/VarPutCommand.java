@@ -31,7 +31,8 @@ final class VarPutCommand extends VariableWrite {
             index = "1..*",
             arity = "1..*",
             paramLabel = "NAME=VALUE",
-            description = "An item. NAME=@FILE takes the text of a file, NAME=- that of standard input.")
+            description = "An item. NAME=@FILE takes the text of a file, NAME=- that of standard input. Write secrets"
+                    + " in one of these forms, so that other users cannot see them in the process list.")
     private List<String> items = new ArrayList<>();
 
     @Option(

@@ -94,7 +94,9 @@ final class ConfigSection {
 
     /** A time such as {@code 30s}, in milliseconds. */
     long timeMs(String name, long whenAbsentMs) {
-        String text = text(name, "");
+        boolean hasDefault = whenAbsentMs > 0 && whenAbsentMs < Long.MAX_VALUE;
+        String shownDefault = hasDefault ? DurationText.ofMillis(whenAbsentMs) : "";
+        String text = value(name, "", layer -> layer.text(name, ""), given -> given.isEmpty() ? shownDefault : given);
         long nanos = DurationText.nanosOf(text);
         if (nanos < 0 && !text.isEmpty()) {
             problem(name, "is " + text + "; it must be a time such as 30s or 1h30m");

@@ -58,9 +58,9 @@ final class DiskSettings {
                         .toList());
     }
 
-    /** A size such as {@code 100GB} or {@code 1.5 GiB}; 0 stands for no limit. */
-    private static long limitBytes(ConfigSection section, String name, long whenAbsent) {
-        String text = section.text(name, Long.toString(whenAbsent)).toLowerCase(Locale.ROOT);
+    /** A size such as {@code 100GB} or {@code 1.5 GiB}; 0 stands for no limit. The default is whole GiB. */
+    private static long limitBytes(ConfigSection section, String name, long whenAbsentBytes) {
+        String text = section.text(name, (whenAbsentBytes >> 30) + "GiB").toLowerCase(Locale.ROOT);
         text = text.endsWith("b") ? text.substring(0, text.length() - 1) : text;
         boolean isBinary = text.endsWith("i");
         text = isBinary ? text.substring(0, text.length() - 1) : text;

@@ -5,6 +5,7 @@ import dev.steppe.ip.IpNetwork;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the settings of the {@code client} block that concern the networks of allocations. */
@@ -18,12 +19,14 @@ final class NetworkSettings {
     private NetworkSettings() {}
 
     static NetworkConfig read(ConfigSection client) {
-        String plugins = client.text("cni_path", "");
+        String plugins = client.text(
+                "cni_path", DEFAULT.pluginPath().stream().map(Path::toString).collect(Collectors.joining(":")));
         List<Path> pluginPath = Arrays.stream(plugins.split(":", -1))
                 .filter(directory -> !directory.isEmpty())
                 .map(directory -> path(client, "cni_path", directory))
                 .toList();
-        String definitions = client.text("cni_config_dir", "");
+        String definitions =
+                client.text("cni_config_dir", DEFAULT.configDirectory().toString());
         return new NetworkConfig(
                 pluginPath.isEmpty() ? DEFAULT.pluginPath() : pluginPath,
                 definitions.isEmpty() ? DEFAULT.configDirectory() : path(client, "cni_config_dir", definitions),
@@ -49,7 +52,7 @@ final class NetworkSettings {
     }
 
     private static String bridgeName(ConfigSection client) {
-        String name = client.text("bridge_network_name", "");
+        String name = client.text("bridge_network_name", DEFAULT.bridgeName());
         if (name.isEmpty()) {
             return DEFAULT.bridgeName();
         } else if (name.length() > NAME_MAX_CHARS
@@ -64,7 +67,7 @@ final class NetworkSettings {
     }
 
     private static String bridgeSubnet(ConfigSection client) {
-        String text = client.text("bridge_network_subnet", "");
+        String text = client.text("bridge_network_subnet", DEFAULT.bridgeSubnet());
         IpNetwork subnet = IpNetwork.of(text.isEmpty() ? DEFAULT.bridgeSubnet() : text);
         if (subnet == null || !subnet.isIpv4() || subnet.hostBits() < HOST_BITS_MIN) {
             client.problem(

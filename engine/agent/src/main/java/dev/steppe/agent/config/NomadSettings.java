@@ -113,6 +113,17 @@ final class NomadSettings {
         return List.of(text.split(" ", -1));
     }
 
+    static List<SettingTable.Unused> unused() {
+        List<SettingTable.Unused> unused = new ArrayList<>();
+        for (Ignored ignored : IGNORED) {
+            String prefix = ignored.section().isEmpty() ? "" : ignored.section() + ".";
+            unused.add(new SettingTable.Unused(
+                    words(ignored.names()).stream().map(prefix::concat).toList(), ignored.reason()));
+        }
+        IGNORED_BLOCKS.forEach(block -> unused.add(new SettingTable.Unused(List.of(block.path()), block.reason())));
+        return unused;
+    }
+
     /** Judges what the files have of these settings; after the agent has read its own. */
     static void judge(ConfigSection root) {
         root.labelled("keyring").forEach((provider, keyring) -> {

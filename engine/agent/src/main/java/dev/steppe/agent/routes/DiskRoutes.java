@@ -69,7 +69,9 @@ final class DiskRoutes {
                         List.of(),
                         void.class,
                         new Route.Streaming(this::snapshot))
-                .needs(READER.or(DiskRoutes::isOfThisAgent));
+                .needs(Rule.described(
+                        "`read-fs`, or the certificate of an agent whose allocation awaits the data",
+                        READER.or(DiskRoutes::isOfThisAgent)));
         // The libraries of Nomad collect by GET.
         return List.of(node, byGet(node), allocation, byGet(allocation), snapshot);
     }

@@ -36,12 +36,14 @@ public final class EventStreams {
     private static final long HEARTBEAT_SECONDS = 10;
 
     /** Admits a sender that may see events of one of the topics that it names. */
-    static final Rule RULE = (call, view) -> topics(call).keySet().stream()
-            .anyMatch(topic ->
-                    (!topic.equals("Node") && Rule.listing(Capability.READ_JOB).allows(call, view))
+    static final Rule RULE = Rule.described(
+            "`read-job`; for the topic `Node`, `node` read",
+            (call, view) -> topics(call).keySet().stream()
+                    .anyMatch(topic -> (!topic.equals("Node")
+                                    && Rule.listing(Capability.READ_JOB).allows(call, view))
                             || ((topic.equals("Node") || topic.equals("*"))
                                     && call.rights().allows(Capability.NODE_READ))
-                            || (topic.equals("Service") && seesServices(call)));
+                            || (topic.equals("Service") && seesServices(call))));
 
     /** Null if no events are recorded. */
     private final @Nullable EventPublisher publisher;

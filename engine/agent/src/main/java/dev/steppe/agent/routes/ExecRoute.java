@@ -91,7 +91,9 @@ public final class ExecRoute {
     private static Rule rule(Function<Call, String> allocation) {
         Rule.Lookup lookup = (call, view) -> TaskRoutes.namespace(call, allocation.apply(call));
         Rule isConfined = (call, view) -> isConfined(call, allocation.apply(call));
-        return Rule.of(Capability.ALLOC_EXEC, lookup).and(isConfined.or(Rule.of(Capability.ALLOC_NODE_EXEC, lookup)));
+        return Rule.described(
+                "`alloc-exec`; for a task that is not isolated, also `alloc-node-exec`",
+                Rule.of(Capability.ALLOC_EXEC, lookup).and(isConfined.or(Rule.of(Capability.ALLOC_NODE_EXEC, lookup))));
     }
 
     /** Whether the task that the request names is confined; all tasks must be if it names none. */

@@ -52,8 +52,10 @@ final class NamespaceRoutes {
                         .needs(Rule.FILTERED)
                         .with("prefix", "filter", "per_page", "next_token", "reverse"),
                 Route.read("/v1/namespace/{name}", "shows a namespace", ApiNamespace.class, NamespaceRoutes::show)
-                        .needs((call, view) ->
-                                call.rights().allowsAnything(Capability.Scope.NAMESPACE, call.path("name"))),
+                        .needs(Rule.described(
+                                "any capability in the namespace",
+                                (call, view) ->
+                                        call.rights().allowsAnything(Capability.Scope.NAMESPACE, call.path("name")))),
                 Route.write("PUT", "/v1/namespace", "creates or changes a namespace", void.class, NamespaceRoutes::put)
                         .needs(Rule.MANAGEMENT)
                         .reading(FIELDS),

@@ -55,9 +55,11 @@ final class NodePoolRoutes {
             Field.computed("ModifyIndex"),
             Field.computed("Hash"));
 
-    private static final Rule WRITE = Rule.anywhere(Capability.NODE_POOL_WRITE)
-            .and((call, view) -> call.rights()
-                    .allows(Capability.NODE_POOL_WRITE, new Description(call.json()).name(call.path("pool"))));
+    private static final Rule WRITE = Rule.described(
+            Rule.words(Capability.NODE_POOL_WRITE),
+            Rule.anywhere(Capability.NODE_POOL_WRITE)
+                    .and((call, view) -> call.rights()
+                            .allows(Capability.NODE_POOL_WRITE, new Description(call.json()).name(call.path("pool")))));
 
     private NodePoolRoutes() {}
 

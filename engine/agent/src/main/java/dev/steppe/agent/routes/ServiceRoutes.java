@@ -49,9 +49,11 @@ final class ServiceRoutes {
     private static final int DELETE_ATTEMPTS = 5;
     private static final int COUNT_MAX_DIGITS = 18;
     /** With {@code *}, a token without any right gets an empty list, as in Nomad. */
-    private static final Rule READ = (call, view) -> call.query().namespace().equals("*")
-            ? Rule.FILTERED.allows(call, view)
-            : call.rights().allowsServices(call.query().namespace());
+    private static final Rule READ = Rule.described(
+            "`read-job`, or a workload identity of the namespace",
+            (call, view) -> call.query().namespace().equals("*")
+                    ? Rule.FILTERED.allows(call, view)
+                    : call.rights().allowsServices(call.query().namespace()));
 
     private ServiceRoutes() {}
 

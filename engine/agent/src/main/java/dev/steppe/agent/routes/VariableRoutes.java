@@ -80,8 +80,10 @@ final class VariableRoutes {
     }
 
     private static Rule rule(Capability capability) {
-        return (call, view) ->
-                call.rights().allowsVariable(capability, call.query().namespace(), call.path(PARAMETER));
+        return Rule.described(
+                Rule.words(capability) + " for the path",
+                (call, view) ->
+                        call.rights().allowsVariable(capability, call.query().namespace(), call.path(PARAMETER)));
     }
 
     /** Whether lists and searches show the variable. */

@@ -73,9 +73,11 @@ final class VolumeDirectories {
      * only, a server cannot be told from a user, and the token that it passes on must do.
      */
     private static Rule rule(Function<Call, Capability> capability) {
-        return (call, view) -> call.regions().isSecured()
-                ? call.caller().isServer()
-                : call.rights().allowsAnywhere(capability.apply(call));
+        return Rule.described(
+                "a server's certificate; without TLS, the capability to create, register or" + " delete a host volume",
+                (call, view) -> call.regions().isSecured()
+                        ? call.caller().isServer()
+                        : call.rights().allowsAnywhere(capability.apply(call)));
     }
 
     private static String path(Call call) {

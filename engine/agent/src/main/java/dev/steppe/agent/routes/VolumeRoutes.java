@@ -93,10 +93,11 @@ final class VolumeRoutes {
                     Field.computed("ModifyTime")),
             JobWrites.POLICY_OVERRIDE);
 
-    private static final Rule LIST =
+    private static final Rule LIST = Rule.described(
+            "`host-volume-read`; for CSI, `csi-list-volume`, `csi-read-volume` or `list-jobs`",
             Rule.FILTERED.and((call, view) -> !call.query().text("type").equals(words(Kind.CSI))
                     || call.query().namespace().equals("*")
-                    || isListed(call.rights(), Kind.CSI, call.query().namespace()));
+                    || isListed(call.rights(), Kind.CSI, call.query().namespace())));
 
     private VolumeRoutes() {}
 
@@ -169,13 +170,16 @@ final class VolumeRoutes {
 
     /** A client knows a directory by the id alone, so the capability is needed in every namespace that has the id. */
     private static Rule storing(Capability capability) {
-        return Rule.anywhere(capability).and((call, view) -> {
-            Description wanted = wanted(call);
-            return call.rights().allows(capability, namespace(call, wanted))
-                    && view.volumes().stream()
-                            .filter(volume -> volume.id().equals(wanted.text("ID")))
-                            .allMatch(volume -> mayReplace(call.rights(), capability, volume, wanted.text("Name")));
-        });
+        return Rule.described(
+                Rule.words(capability) + "; to rename a volume, also `mount-readwrite` for its old name",
+                Rule.anywhere(capability).and((call, view) -> {
+                    Description wanted = wanted(call);
+                    return call.rights().allows(capability, namespace(call, wanted))
+                            && view.volumes().stream()
+                                    .filter(volume -> volume.id().equals(wanted.text("ID")))
+                                    .allMatch(volume ->
+                                            mayReplace(call.rights(), capability, volume, wanted.text("Name")));
+                }));
     }
 
     /** Policies grant mounts by name, so a new name must not open data that the token may not mount. */

@@ -30,6 +30,7 @@ public final class OpenApi {
     record Document(
             @JsonProperty("openapi") String version,
             @JsonProperty("info") JsonNode info,
+            @JsonProperty("tags") JsonNode tags,
             @JsonProperty("paths") JsonNode paths,
             @JsonProperty("components") Map<String, JsonNode> components) {}
 
@@ -44,19 +45,36 @@ public final class OpenApi {
                 .objectNode()
                 .put("title", "Steppe")
                 .put("version", "1")
-                .put("description", "A part of Nomad's HTTP API. Every PUT may also be sent as POST.");
+                .put(
+                        "description",
+                        "A part of Nomad's HTTP API. Every PUT may also be sent as POST. Every route takes `region`"
+                                + " and `namespace`, and a blocking one also `index`, `wait` and `stale`. Rights"
+                                + " count only while ACLs are on, and a management token has them all. A capability"
+                                + " such as `read-job` is needed in the namespace of the object. `submit-job`"
+                                + " includes the narrower capabilities for changing jobs and deployments, such as"
+                                + " `register-job`.");
         ApiSchemas schemas = new ApiSchemas();
         ObjectNode paths = info.objectNode();
         for (Route route : routes) {
             ObjectNode path = paths.withObjectProperty(route.path());
             path.set(route.method().toLowerCase(Locale.ROOT), operation(route, schemas));
         }
-        return new Document("3.0.3", info, paths, Map.of("schemas", schemas.named()));
+        ArrayNode tags = info.arrayNode();
+        RouteNotes.TOPICS.forEach(topic -> tags.addObject().put("name", topic.name()));
+        return new Document("3.0.3", info, tags, paths, Map.of("schemas", schemas.named()));
     }
 
     private ObjectNode operation(Route route, ApiSchemas schemas) {
         ObjectNode operation = JsonNodeFactory.instance.objectNode();
         operation.put("summary", route.summary());
+        String details = RouteNotes.DETAILS.get(route.method() + " " + route.path());
+        if (details != null) {
+            operation.put("description", details);
+        }
+        ArrayNode tags = operation.putArray("tags");
+        RouteNotes.TOPICS.stream().filter(topic -> topic.has(route)).forEach(topic -> tags.add(topic.name()));
+        Rule rule = route.rule();
+        operation.put("x-rights", rule == null ? "" : rule.description());
         ArrayNode parameters = operation.putArray("parameters");
         for (String segment : route.path().split("/", -1)) {
             if (segment.startsWith("{")) {
@@ -101,6 +119,9 @@ public final class OpenApi {
 
     private static void parameter(ArrayNode parameters, String name, String place) {
         ObjectNode parameter = parameters.addObject().put("name", name).put("in", place);
+        if (place.equals("query")) {
+            parameter.put("description", RouteNotes.PARAMETERS.getOrDefault(name, ""));
+        }
         parameter.put("required", place.equals("path"));
         parameter.putObject("schema").put("type", "string");
     }

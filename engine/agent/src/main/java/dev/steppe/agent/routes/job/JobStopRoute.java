@@ -32,10 +32,12 @@ import java.util.function.LongSupplier;
 
 /** The route that stops or purges a job, in one region or in all of its regions. */
 final class JobStopRoute {
-    private static final Rule RULE = (call, view) -> call.rights()
-            .allows(
-                    call.query().flag("purge") ? Capability.PURGE_JOB : Capability.DEREGISTER_JOB,
-                    call.query().namespace());
+    private static final Rule RULE = Rule.described(
+            "`deregister-job`; with `purge`, `purge-job`",
+            (call, view) -> call.rights()
+                    .allows(
+                            call.query().flag("purge") ? Capability.PURGE_JOB : Capability.DEREGISTER_JOB,
+                            call.query().namespace()));
 
     private JobStopRoute() {}
 

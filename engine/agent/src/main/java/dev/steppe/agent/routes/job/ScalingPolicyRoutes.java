@@ -16,8 +16,11 @@ import java.util.stream.Stream;
 
 /** The routes at which autoscalers read the {@code scaling} blocks of jobs. */
 public final class ScalingPolicyRoutes {
-    private static final Rule LISTS = Rule.of(Capability.LIST_SCALING_POLICIES)
-            .or(Rule.FILTERED.and((call, view) -> call.query().namespace().equals("*")));
+    private static final Rule LISTS = Rule.described(
+            Rule.words(Capability.LIST_SCALING_POLICIES),
+            Rule.of(Capability.LIST_SCALING_POLICIES)
+                    .or(Rule.FILTERED.and(
+                            (call, view) -> call.query().namespace().equals("*"))));
 
     private ScalingPolicyRoutes() {}
 

@@ -27,6 +27,11 @@ public record SubmissionRule(Capability capability, Function<Call, JobRequest> r
         return regions.has(region) && call.rightsIn(regions.named(region)).allowsAnywhere(capability);
     }
 
+    @Override
+    public String description() {
+        return Rule.words(capability);
+    }
+
     /** The region of other agents that must check the token, as it has no use here; empty if there is none. */
     public String remoteRegion(Call call) {
         Regions regions = call.regions();
