@@ -88,9 +88,9 @@ final class LoadTargetOptions {
 
     @Option(
             names = "--allow-busy",
-            description = "Run although the region has other jobs, which the load may delay. Also needed if the"
-                    + " region may have real nodes and the token is no management token, since it may not see"
-                    + " all jobs.")
+            description = "Run although the region has other jobs, which the load may delay. With ACLs and a region"
+                    + " that may have real nodes, any token but a management token needs this too, since it may"
+                    + " not see all jobs.")
     private boolean allowsBusy;
 
     @Option(names = "--clean", description = "Run nothing, and remove the jobs and nodes that killed runs have left.")
