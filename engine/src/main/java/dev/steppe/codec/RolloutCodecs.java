@@ -5,6 +5,7 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.Deployment.Canaries;
 import dev.steppe.model.rollout.Deployment.GroupState;
 import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.model.rollout.RolloutMembership.StatusChange;
 import dev.steppe.model.rollout.RolloutReport;
 import dev.steppe.model.rollout.RolloutReport.RegionPart;
 import dev.steppe.model.rollout.StagedSpec;
@@ -50,6 +51,13 @@ public final class RolloutCodecs {
 
     private static final int HAS_FORMER_REGIONS = StrategyCodec.FIRST_PART;
     private static final int HAS_STATUS_TIME = StrategyCodec.FIRST_PART << 1;
+    private static final int HAS_HISTORY = StrategyCodec.FIRST_PART << 2;
+
+    private static final ValueCodec<List<StatusChange>> HISTORY = ValueCodec.<StatusChange>of(
+                    (change, out) -> out.constant(EnumCodec.DEPLOYMENT_STATUS, change.status())
+                            .var(change.atMs()),
+                    in -> new StatusChange(in.constant(EnumCodec.DEPLOYMENT_STATUS), in.var()))
+            .rows();
 
     static final ValueCodec<RolloutMembership> MEMBERSHIP =
             ValueCodec.of(RolloutCodecs::putMembership, RolloutCodecs::takeMembership);
@@ -146,7 +154,8 @@ public final class RolloutCodecs {
         BasicCodecs.TEXTS.put(membership.regions(), out);
         out.text(membership.rolloutId());
         int parts = (membership.formerRegions().isEmpty() ? 0 : HAS_FORMER_REGIONS)
-                | (membership.statusSinceMs() == 0 ? 0 : HAS_STATUS_TIME);
+                | (membership.statusSinceMs() == 0 ? 0 : HAS_STATUS_TIME)
+                | (membership.history().isEmpty() ? 0 : HAS_HISTORY);
         StrategyCodec.putHead(membership.strategy(), parts, out);
         out.i64(membership.sourceHash()).var(membership.stallAfterMs()).var(membership.stallByMs());
         StrategyCodec.putRest(membership.strategy(), out);
@@ -155,6 +164,9 @@ public final class RolloutCodecs {
         }
         if (membership.statusSinceMs() != 0) {
             out.var(membership.statusSinceMs());
+        }
+        if (!membership.history().isEmpty()) {
+            HISTORY.put(membership.history(), out);
         }
     }
 
@@ -165,7 +177,7 @@ public final class RolloutCodecs {
             throw new MalformedBytes("a region outside the list of its rollout before byte " + in.offset());
         }
         String rolloutId = in.text();
-        StrategyCodec.Head head = StrategyCodec.takeHead(in, HAS_FORMER_REGIONS | HAS_STATUS_TIME);
+        StrategyCodec.Head head = StrategyCodec.takeHead(in, HAS_FORMER_REGIONS | HAS_STATUS_TIME | HAS_HISTORY);
         long sourceHash = in.i64();
         long stallAfterMs = in.var();
         long stallByMs = in.var();
@@ -178,6 +190,7 @@ public final class RolloutCodecs {
                 stallAfterMs,
                 stallByMs,
                 head.has(HAS_FORMER_REGIONS) ? BasicCodecs.TEXTS.take(in) : List.of(),
-                head.has(HAS_STATUS_TIME) ? in.var() : 0);
+                head.has(HAS_STATUS_TIME) ? in.var() : 0,
+                head.has(HAS_HISTORY) ? HISTORY.take(in) : List.of());
     }
 }

@@ -179,7 +179,12 @@ final class DeploymentCommands {
         RolloutMembership membership = deployment.membership();
         if (membership != null && membership.isHeld() != held) {
             long stallByMs = held ? RolloutMembership.HELD_MS : entry.afterMs(membership.stallAfterMs());
-            entry.state().putDeployment(deployment.withMembership(membership.withStallByMs(stallByMs), entry.index()));
+            RolloutMembership next = membership.withStallByMs(stallByMs);
+            if (entry.state().follows(ApplyRule.ROLLOUTS_KEEP_HISTORY)) {
+                next = DeploymentTransitions.sinceNow(
+                        entry, next, held ? DeploymentStatus.PAUSED : deployment.status());
+            }
+            entry.state().putDeployment(deployment.withMembership(next, entry.index()));
         }
     }
 

@@ -165,7 +165,7 @@ final class DeploymentTransitions {
                 entry,
                 deployment
                         .withStatus(DeploymentStatus.BLOCKED, StatusReason.NONE, "", entry.index())
-                        .withMembership(sinceNow(entry, stalling), entry.index()));
+                        .withMembership(sinceNow(entry, stalling, DeploymentStatus.BLOCKED), entry.index()));
     }
 
     private static Deployment stored(EntryTx entry, Deployment deployment) {
@@ -173,10 +173,15 @@ final class DeploymentTransitions {
         return deployment;
     }
 
-    private static RolloutMembership sinceNow(EntryTx entry, RolloutMembership membership) {
-        return entry.state().follows(ApplyRule.ROLLOUTS_HAVE_STRATEGIES)
-                ? membership.withStatusSinceMs(entry.nowMs())
-                : membership;
+    /** The membership of a deployment that gets {@code status} in this entry. */
+    static RolloutMembership sinceNow(EntryTx entry, RolloutMembership membership, DeploymentStatus status) {
+        if (!entry.state().follows(ApplyRule.ROLLOUTS_HAVE_STRATEGIES)) {
+            return membership;
+        }
+        RolloutMembership dated = membership.withStatusSinceMs(entry.nowMs());
+        return entry.state().follows(ApplyRule.ROLLOUTS_KEEP_HISTORY)
+                ? dated.withChange(new RolloutMembership.StatusChange(status, entry.nowMs()))
+                : dated;
     }
 
     /** Marks a deployment as successful and its version as stable. */
@@ -293,7 +298,8 @@ final class DeploymentTransitions {
         RolloutMembership membership = deployment.membership();
         if (membership != null) {
             RolloutMembership next = membership.withStallByMs(0);
-            moved = moved.withMembership(deployment.status() == status ? next : sinceNow(entry, next), entry.index());
+            moved = moved.withMembership(
+                    deployment.status() == status ? next : sinceNow(entry, next, status), entry.index());
         }
         entry.state().putDeployment(moved);
         return moved;

@@ -54,7 +54,8 @@ final class RolloutCommands {
         JobVersion current = entry.state().job(spec.key());
         RolloutMembership membership = command.membership();
         if (spec.multiregion() != null && entry.state().follows(ApplyRule.ROLLOUTS_HAVE_STRATEGIES)) {
-            membership = membership.withStrategyOf(spec.multiregion()).withStatusSinceMs(entry.nowMs());
+            membership = DeploymentTransitions.sinceNow(
+                    entry, membership.withStrategyOf(spec.multiregion()), DeploymentStatus.PENDING);
         }
         Deployment pending = DeploymentTransitions.create(
                 entry,

@@ -130,7 +130,8 @@ public sealed interface GatewayMessage {
      *
      * @param verb {@code status}, {@code hold}, {@code resume}, {@code release} or {@code abort}, or what else the
      *     watcher knows
-     * @param arguments {@code region} names a single one
+     * @param arguments {@code region} names a single region; with {@code rollout}, the command is refused unless the
+     *     newest rollout has this ID
      */
     record CommandRollout(long requestId, JobKey job, String verb, SortedMap<String, String> arguments)
             implements Federated {

@@ -61,9 +61,9 @@ final class MultiregionWatcher implements RolloutWatcher {
         if (event instanceof Submitted submitted) {
             submitted(submitted);
         } else if (event instanceof RolloutEvent.Commanded commanded) {
-            OperatorCommand command = new OperatorCommand(intentOutbox, commanded, federated, seen);
+            OperatorCommand command = new OperatorCommand(settings, intentOutbox, commanded, federated, seen);
             commands.add(command);
-            command.begin(nowMs - settings.tickMs(), nowMs);
+            command.begin(nowMs);
         } else if (event instanceof RolloutEvent.Changed changed) {
             seen.changed(changed.view().job());
             changed(changed.view(), nowMs);

@@ -34,6 +34,7 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
      */
     private record Newest(Deployment deployment, RolloutMembership rollout, Map<String, Seen> regions) {}
 
+    private final WatcherSettings settings;
     private final IntentOutbox intentOutbox;
     private final Commanded command;
     private final List<String> federated;
@@ -46,7 +47,13 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
     private boolean isOver;
 
     /** @param federated all regions that this one knows */
-    OperatorCommand(IntentOutbox intentOutbox, Commanded command, List<String> federated, SeenRollouts seen) {
+    OperatorCommand(
+            WatcherSettings settings,
+            IntentOutbox intentOutbox,
+            Commanded command,
+            List<String> federated,
+            SeenRollouts seen) {
+        this.settings = settings;
         this.intentOutbox = intentOutbox;
         this.command = command;
         this.federated = federated;
@@ -58,11 +65,13 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
         return isOver;
     }
 
-    /** Answers at once if only the status is wanted, and it was read after {@code freshMs}. */
-    void begin(long freshMs, long nowMs) {
+    /** Answers at once if only the status is wanted, and it was read during the last tick. */
+    void begin(long nowMs) {
         if (!VERBS.contains(command.verb())) {
             refuse("a rollout takes no command " + command.verb() + "; there are " + String.join(", ", VERBS));
-        } else if (command.verb().equals("status") && seen.isFresh(command.job(), freshMs)) {
+        } else if (command.verb().equals("status")
+                && command.rolloutId().isEmpty()
+                && seen.isFresh(command.job(), nowMs - settings.tickMs())) {
             newest().ifPresent(newest -> report(newest, nowMs));
         } else {
             look();
@@ -70,7 +79,7 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
     }
 
     private void look() {
-        intentOutbox.request(this, id -> new RolloutIntent.Look(id, command.job(), command.rolloutId(), federated));
+        intentOutbox.request(this, id -> new RolloutIntent.Look(id, command.job(), "", federated));
     }
 
     @Override
@@ -83,13 +92,19 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
         }
     }
 
-    /** The newest rollout of the job; refuses the command if there is none. */
+    /** The newest rollout of the job; refuses the command if there is none, or the command is meant for another. */
     private Optional<Newest> newest() {
         Map<String, Seen> regions = seen.regions(command.job());
         Deployment deployment = regions == null ? null : RolloutReports.newest(regions);
         RolloutMembership rollout = deployment == null ? null : deployment.membership();
         if (regions == null || deployment == null || rollout == null) {
             refuse("job " + command.job() + " has no rollout");
+            return Optional.empty();
+        }
+        if (!isMoved && !command.rolloutId().isEmpty() && !command.rolloutId().equals(rollout.rolloutId())) {
+            refuse("the newest rollout of job " + command.job() + " is " + rollout.rolloutId() + " (version "
+                    + deployment.version().jobVersion() + "), not " + command.rolloutId()
+                    + "; nothing was changed: look at the newest rollout first");
             return Optional.empty();
         }
         return Optional.of(new Newest(deployment, rollout, regions));
@@ -170,8 +185,8 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
     }
 
     private void report(Newest newest, long nowMs) {
-        RolloutReport report =
-                RolloutReports.of(command.job(), newest.deployment(), newest.rollout(), newest.regions(), nowMs);
+        RolloutReport report = RolloutReports.of(
+                command.job(), newest.deployment(), newest.rollout(), newest.regions(), settings, nowMs);
         isOver = true;
         intentOutbox.send(new RolloutIntent.Report(command.ticket(), String.join("; ", problems), report));
     }

@@ -2,7 +2,6 @@ package dev.steppe.multiregion;
 
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.rollout.Deployment;
-import dev.steppe.model.rollout.DeploymentStatus;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
@@ -161,7 +160,10 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
     /** Checks the stall time while there is nothing to do but wait. */
     private void awaitProgress(RolloutStatus status, long nowMs) {
         Deployment self = status.self().deployment();
-        if (refreshStall(status, nowMs) || !failsStalled(status) || self == null || self.membership() == null) {
+        if (refreshStall(status, nowMs)
+                || !status.failsStalled(status.self())
+                || self == null
+                || self.membership() == null) {
             return;
         }
         if (stall.isStalled(self.membership().stallByMs(), nowMs)) {
@@ -170,24 +172,11 @@ final class RolloutEvaluator implements IntentOutbox.ResponseHandler {
     }
 
     private boolean refreshStall(RolloutStatus status, long nowMs) {
-        if (!failsStalled(status) || !stall.pollRefresh(nowMs)) {
+        if (!status.failsStalled(status.self()) || !stall.pollRefresh(nowMs)) {
             return false;
         }
         intentOutbox.send(new RolloutIntent.RefreshStall(intentOutbox.nextRequestId(), rollout.rolloutId(), job));
         return true;
-    }
-
-    /**
-     * Whether the own region fails after the stall time. Whatever the strategy says, it does not wait for its turn in a
-     * rollout that has not begun: the submission was interrupted, and nobody may be left to start it.
-     */
-    private static boolean failsStalled(RolloutStatus status) {
-        Deployment self = status.self().deployment();
-        RolloutMembership membership = self == null ? null : self.membership();
-        return self != null
-                && membership != null
-                && (membership.failsStalled(self.status())
-                        || (self.status() == DeploymentStatus.PENDING && status.isUnbegun()));
     }
 
     /** The last region in the list passes the barrier first; the others wait for the grace period. */

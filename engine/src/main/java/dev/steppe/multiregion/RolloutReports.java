@@ -40,7 +40,12 @@ final class RolloutReports {
      * @param nowMs log time of this region, as in {@code seen}
      */
     static RolloutReport of(
-            JobKey job, Deployment newest, RolloutMembership rollout, Map<String, Seen> seen, long nowMs) {
+            JobKey job,
+            Deployment newest,
+            RolloutMembership rollout,
+            Map<String, Seen> seen,
+            WatcherSettings settings,
+            long nowMs) {
         long version = newest.version().jobVersion();
         List<RegionStatus> statuses = new ArrayList<>();
         for (String region : rollout.regions()) {
@@ -51,9 +56,12 @@ final class RolloutReports {
                             ? new RegionStatus(region, true, null, view.version() > version)
                             : RegionStatus.of(region, view, version));
         }
+        RolloutStatus present = new RolloutStatus(rollout, withoutMissed(statuses, seen));
         List<RegionPart> parts = new ArrayList<>();
-        for (RegionStatus status : statuses) {
+        for (int i = 0; i < statuses.size(); i++) {
+            RegionStatus status = statuses.get(i);
             Seen regionSeen = seen.get(status.region());
+            long dueAtMs = dueAtMs(present.regions().get(i), present, settings);
             parts.add(
                     regionSeen == null
                             ? new RegionPart(
@@ -67,9 +75,23 @@ final class RolloutReports {
                                     RolloutReport.NO_TIME,
                                     "region " + status.region() + " was not reached yet",
                                     RolloutReport.NO_TIME)
-                            : part(status, regionSeen, new RolloutWaits(rollout, statuses).of(status), nowMs));
+                            : part(status, regionSeen, new RolloutWaits(rollout, statuses).of(status), dueAtMs, nowMs));
         }
         return new RolloutReport(job, rollout.rolloutId(), version, parts);
+    }
+
+    /** All regions are read together, so a region whose view is older than the others did not respond last time. */
+    private static List<RegionStatus> withoutMissed(List<RegionStatus> statuses, Map<String, Seen> seen) {
+        long lookedMs = seen.values().stream().mapToLong(Seen::atMs).max().orElse(0);
+        List<RegionStatus> present = new ArrayList<>();
+        for (RegionStatus status : statuses) {
+            Seen regionSeen = seen.get(status.region());
+            present.add(
+                    regionSeen != null && regionSeen.atMs() == lookedMs
+                            ? status
+                            : RegionStatus.unread(status.region()));
+        }
+        return present;
     }
 
     private static boolean isPart(@Nullable Deployment deployment, RolloutMembership rollout) {
@@ -77,7 +99,7 @@ final class RolloutReports {
         return membership != null && membership.rolloutId().equals(rollout.rolloutId());
     }
 
-    private static RegionPart part(RegionStatus status, Seen seen, String waitsFor, long nowMs) {
+    private static RegionPart part(RegionStatus status, Seen seen, String waitsFor, long dueAtMs, long nowMs) {
         RegionView view = seen.view();
         Deployment deployment = status.deployment();
         long ageMs = Math.max(0, nowMs - seen.atMs());
@@ -94,7 +116,6 @@ final class RolloutReports {
             if (membership != null && membership.statusSinceMs() != 0) {
                 sinceMs = view.logTimeMs() - membership.statusSinceMs() + ageMs;
             }
-            long dueAtMs = dueAtMs(deployment);
             dueMs = dueAtMs == Long.MAX_VALUE ? RolloutReport.NO_TIME : Math.max(0, dueAtMs - view.logTimeMs() - ageMs);
         }
         return new RegionPart(
@@ -115,22 +136,22 @@ final class RolloutReports {
         return (deployment.isHeld() ? DeploymentStatus.PAUSED : deployment.status()).text();
     }
 
-    /** When the status changes by itself, in the log time of the region; {@code Long.MAX_VALUE} = never. */
-    private static long dueAtMs(Deployment deployment) {
-        RolloutMembership membership = deployment.membership();
-        long dueAtMs = Long.MAX_VALUE;
-        if (membership != null
-                && membership.stallByMs() != 0
-                && membership.stallByMs() < RolloutMembership.UNAPPROVED_MS) {
-            boolean isBaking = deployment.status() == DeploymentStatus.RUNNING;
-            dueAtMs = isBaking || membership.failsStalled(deployment.status()) ? membership.stallByMs() : dueAtMs;
+    /**
+     * When the status changes by itself, in the log time of the region; {@code Long.MAX_VALUE} = never, or not known. A
+     * region stores deadlines also while they do not count, so this uses the conditions of those who enforce them.
+     */
+    private static long dueAtMs(RegionStatus region, RolloutStatus rollout, WatcherSettings settings) {
+        Deployment deployment = region.deployment();
+        RolloutMembership membership = deployment == null ? null : deployment.membership();
+        if (deployment == null || membership == null) {
+            return Long.MAX_VALUE;
         }
-        if (deployment.status() == DeploymentStatus.RUNNING
-                || deployment.status().isAwaitingOthers()) {
-            for (GroupState group : deployment.groups()) {
-                if (group.requireProgressByMs() > 0 && !group.isComplete()) {
-                    dueAtMs = Math.min(dueAtMs, group.requireProgressByMs());
-                }
+        boolean isSet = membership.stallByMs() != 0 && membership.stallByMs() < RolloutMembership.UNAPPROVED_MS;
+        boolean counts = deployment.isBaking() || (rollout.failsStalled(region) && rollout.mayStall(settings));
+        long dueAtMs = isSet && counts ? membership.stallByMs() : Long.MAX_VALUE;
+        for (GroupState group : deployment.groups()) {
+            if (deployment.needsHealth() && group.isArmed()) {
+                dueAtMs = Math.min(dueAtMs, group.requireProgressByMs());
             }
         }
         return dueAtMs;

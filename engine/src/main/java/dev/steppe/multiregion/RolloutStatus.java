@@ -67,6 +67,30 @@ final class RolloutStatus {
         return allRead() && regions.stream().noneMatch(RegionStatus::hasRun);
     }
 
+    /** Whether the stall time counts: no region is running or paused, and none that is awaited is unreachable. */
+    boolean mayStall(WatcherSettings settings) {
+        boolean failsUnread = switch (rollout.strategy().onUnreachable()) {
+            case DEFAULT -> settings.failsUnread();
+            case HOLD -> false;
+            case FAIL -> true;
+        };
+        return regions.stream().noneMatch(region -> region.isRollingOut() || region.isHeld())
+                && (allRead() || failsUnread);
+    }
+
+    /**
+     * Whether {@code region} fails after the stall time. Whatever the strategy says, it does not wait for its turn in a
+     * rollout that has not begun: the submission was interrupted, and nobody may be left to start it.
+     */
+    boolean failsStalled(RegionStatus region) {
+        Deployment deployment = region.deployment();
+        RolloutMembership membership = deployment == null ? null : deployment.membership();
+        return deployment != null
+                && membership != null
+                && (membership.failsStalled(deployment.status())
+                        || (deployment.status() == DeploymentStatus.PENDING && isUnbegun()));
+    }
+
     /** Whether regions become successful all or none. */
     boolean isStrict() {
         return rollout.strategy().commit() == RolloutStrategy.Commit.STRICT;

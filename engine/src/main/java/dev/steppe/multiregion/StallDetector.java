@@ -15,7 +15,6 @@ final class StallDetector {
     private static final int QUIET_TICKS = 2;
 
     private final WatcherSettings settings;
-    private final boolean failsUnread;
     private final long[] digests;
     private boolean hasProgress;
     private long refreshedAtMs = NEVER;
@@ -23,19 +22,13 @@ final class StallDetector {
 
     StallDetector(WatcherSettings settings, RolloutMembership rollout) {
         this.settings = settings;
-        failsUnread = switch (rollout.strategy().onUnreachable()) {
-            case DEFAULT -> settings.failsUnread();
-            case HOLD -> false;
-            case FAIL -> true;
-        };
         digests = new long[rollout.regions().size()];
         Arrays.fill(digests, NEVER);
     }
 
     /** Compares a new status with the earlier ones. */
     void observe(RolloutStatus status, long nowMs) {
-        boolean isQuiet = status.regions().stream().noneMatch(region -> region.isRollingOut() || region.isHeld())
-                && (status.allRead() || failsUnread);
+        boolean isQuiet = status.mayStall(settings);
         for (int i = 0; i < digests.length; i++) {
             RegionStatus regionStatus = status.regions().get(i);
             if (regionStatus.isRead()) {

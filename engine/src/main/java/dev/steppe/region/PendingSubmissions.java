@@ -160,7 +160,8 @@ final class PendingSubmissions {
             return;
         }
         commands.put(++lastTicket, new OpenCommand(clientToken, job, isSteering, request.tokenHash()));
-        output.addEvent(new RolloutEvent.Commanded(lastTicket, job, "", request.verb(), request.arguments()));
+        String rolloutId = request.arguments().getOrDefault("rollout", "");
+        output.addEvent(new RolloutEvent.Commanded(lastTicket, job, rolloutId, request.verb(), request.arguments()));
     }
 
     /** The watcher's response to a command; ignored if the ticket is unknown. */

@@ -40,8 +40,16 @@ final class RegionViews {
                 current == null ? 0 : sourceHash(state, current),
                 current != null && current.stopped(),
                 regions(current),
-                rolloutDeployment(state, job, rolloutId),
+                withoutHistory(rolloutDeployment(state, job, rolloutId)),
                 state.level());
+    }
+
+    /** No rule needs the history, and a region below apply level 3 may be unable to read it. */
+    private static @Nullable Deployment withoutHistory(@Nullable Deployment deployment) {
+        RolloutMembership membership = deployment == null ? null : deployment.membership();
+        return deployment == null || membership == null
+                ? deployment
+                : deployment.withMembership(membership.withHistory(List.of()), deployment.modifyIndex());
     }
 
     /** The newest deployment of the rollout, or of any rollout if {@code rolloutId} is empty. */

@@ -113,9 +113,16 @@ final class RolloutChanges {
                 RegionViews.of(directory.own(), view, deployment.job(), membership.rolloutId())));
         if (before == null
                 || before.status() != deployment.status()
+                || before.isHeld() != deployment.isHeld()
+                || awaitsApproval(before) != awaitsApproval(deployment)
                 || !before.groups().equals(deployment.groups())) {
             hint(membership, deployment, output);
         }
+    }
+
+    private static boolean awaitsApproval(Deployment deployment) {
+        RolloutMembership membership = deployment.membership();
+        return membership != null && membership.stallByMs() == RolloutMembership.UNAPPROVED_MS;
     }
 
     /** Sends to all servers of a region, as its leader may be unknown. */

@@ -14,10 +14,12 @@ import dev.steppe.model.job.RolloutStrategy.Approval;
 import dev.steppe.model.job.RolloutStrategy.Commit;
 import dev.steppe.model.job.RolloutStrategy.Waiting;
 import dev.steppe.model.rollout.DeploymentStatus;
+import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutReport;
 import dev.steppe.region.FederationOutput.Effect;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -274,6 +276,88 @@ final class RolloutStrategyTest {
         long passedMs = world.nowMs() - beforeMs;
         assertEquals(passedMs, after.sinceMs() - before.sinceMs(), 1_000);
         assertEquals(passedMs, before.dueMs() - after.dueMs(), 1_000);
+    }
+
+    /** Which regions have a deadline, by a report that is not from the watcher's cache. */
+    private List<Boolean> deadlines() {
+        world.runFor(12_000);
+        return report("tokyo", "status", NO_ARGUMENTS).regions().stream()
+                .map(part -> part.dueMs() >= 0)
+                .toList();
+    }
+
+    private String awaitingApproval(RolloutStrategy strategy) {
+        register(TALK);
+        String rollout = started(app("v1", TALK, strategy));
+        world.runUntil("tokyo is complete", () -> world.part("tokyo", rollout).isBaking());
+        return rollout;
+    }
+
+    @Test
+    void reportsAStallTimeOnlyWhileItCounts() {
+        awaitingApproval(strategy(0, Approval.EACH, Commit.FAST));
+        assertEquals(List.of(false, false, false, false), deadlines(), "tokyo is running");
+        world.cutOff.add("bangalore");
+        report("tokyo", "release", new TreeMap<>(Map.of("region", "tokyo")));
+        assertEquals(List.of(false, false, true, true), deadlines(), "nothing moves, and bangalore is unknown");
+        report("tokyo", "hold", new TreeMap<>(Map.of("region", "sao-paulo")));
+        assertEquals(List.of(false, false, false, false), deadlines(), "a region is paused");
+    }
+
+    @Test
+    void reportsNoStallTimeWhileRegionsHoldForAnUnreachableOne() {
+        awaitingApproval(new RolloutStrategy(
+                1, OnFailure.DEFAULT, Waiting.DEFAULT, Waiting.HOLD, 0, Approval.EACH, Commit.FAST));
+        world.cutOff.add("bangalore");
+        report("tokyo", "release", new TreeMap<>(Map.of("region", "tokyo")));
+        assertEquals(List.of(false, false, false, false), deadlines());
+    }
+
+    @Test
+    void refusesACommandThatIsMeantForAnEarlierRollout() {
+        String earlier = awaitingApproval(strategy(0, Approval.FIRST, Commit.FAST));
+        report("tokyo", "status", NO_ARGUMENTS);
+        String newer = started(app("v2", TALK, strategy(0, Approval.FIRST, Commit.FAST)));
+        long token = world.command("tokyo", "abort", new TreeMap<>(Map.of("rollout", earlier)));
+        world.runUntil("answered", () -> world.responses.containsKey(token));
+        String refusal = assertInstanceOf(Effect.Reported.class, world.responses.get(token))
+                .refusal();
+        assertTrue(refusal.contains("is " + newer + " (version 2), not " + earlier), refusal);
+        assertTrue(world.statuses(newer, TALK).stream().noneMatch(DeploymentStatus::isTerminal));
+        report("tokyo", "abort", new TreeMap<>(Map.of("rollout", newer)));
+        assertEquals(Collections.nCopies(4, DeploymentStatus.FAILED), world.statuses(newer, TALK));
+    }
+
+    @Test
+    void storesWhenARegionGotEachStatus() {
+        String rollout = awaitingApproval(strategy(0, Approval.FIRST, Commit.FAST));
+        world.runFor(60_000);
+        assertEquals(0, report("tokyo", "hold", NO_ARGUMENTS).regions().get(1).sinceMs(), 1_000);
+        world.runFor(30_000);
+        report("tokyo", "resume", NO_ARGUMENTS);
+        world.runFor(1_000);
+        report("tokyo", "release", NO_ARGUMENTS);
+        world.settle();
+        List<RolloutMembership.StatusChange> history =
+                world.part("bangalore", rollout).membership().history();
+        assertEquals(
+                "pending paused pending running blocked successful",
+                String.join(
+                        " ",
+                        history.stream().map(change -> change.status().text()).toList()));
+        assertEquals(30_000, history.get(2).atMs() - history.get(1).atMs(), 1_000);
+    }
+
+    @Test
+    void keepsOnlyTheLastChangesOfAStatus() {
+        String rollout = awaitingApproval(strategy(0, Approval.FIRST, Commit.FAST));
+        for (int i = 0; i < RolloutMembership.HISTORY_MAX; i++) {
+            report("tokyo", i % 2 == 0 ? "hold" : "resume", NO_ARGUMENTS);
+        }
+        List<RolloutMembership.StatusChange> history =
+                world.part("bangalore", rollout).membership().history();
+        assertEquals(RolloutMembership.HISTORY_MAX, history.size());
+        assertEquals(DeploymentStatus.PAUSED, history.get(0).status());
     }
 
     /** Whoever watches a rollout does not make other regions read. */

@@ -33,26 +33,20 @@ final class DeploymentRules {
      */
     static @Nullable Failure failure(
             Deployment deployment, String hopeless, long nowMs, boolean failsStalled, boolean deadlinesCount) {
-        if (needsHealth(deployment)) {
+        if (deployment.needsHealth()) {
             for (GroupState group : deployment.groups()) {
                 boolean isGivenUp =
                         group.progressDeadlineMs() == 0 || group.group().equals(hopeless);
                 if (isGivenUp && group.unhealthyCount() > 0) {
                     return new Failure(StatusReason.UNHEALTHY, group.group());
                 }
-                if (deadlinesCount && isArmed(group) && nowMs >= group.requireProgressByMs()) {
+                if (deadlinesCount && group.isArmed() && nowMs >= group.requireProgressByMs()) {
                     return new Failure(StatusReason.PROGRESS_DEADLINE, group.group());
                 }
             }
         }
         boolean isStalled = deadlinesCount && failsStalled && nowMs >= stallMs(deployment);
         return isStalled ? new Failure(StatusReason.STALL, "") : null;
-    }
-
-    /** Whether it fails for lack of health: until it is successful, unless an operator has paused it. */
-    private static boolean needsHealth(Deployment deployment) {
-        return deployment.status() == DeploymentStatus.RUNNING
-                || (deployment.status().isAwaitingOthers() && !isPromised(deployment));
     }
 
     /** Whether its region has promised the others not to fail any more. */
@@ -75,9 +69,9 @@ final class DeploymentRules {
     /** Log time of the next deadline; {@code Long.MAX_VALUE} if none is armed. */
     static long nextDeadlineMs(Deployment deployment, boolean failsStalled) {
         long nextMs = failsStalled ? stallMs(deployment) : Long.MAX_VALUE;
-        if (needsHealth(deployment)) {
+        if (deployment.needsHealth()) {
             for (GroupState group : deployment.groups()) {
-                if (isArmed(group)) {
+                if (group.isArmed()) {
                     nextMs = Math.min(nextMs, group.requireProgressByMs());
                 }
             }
@@ -160,13 +154,6 @@ final class DeploymentRules {
      */
     static boolean hasHealth(Deployment deployment) {
         return deployment.groups().stream().anyMatch(group -> group.healthyCount() + group.unhealthyCount() > 0);
-    }
-
-    /** A finished group has no deadline, nor has a group whose healthy canaries await promotion. */
-    private static boolean isArmed(GroupState group) {
-        Deployment.Canaries canaries = group.canaries();
-        int wantedCount = canaries.isWaiting() ? canaries.desiredCount() : group.desiredTotal();
-        return group.requireProgressByMs() > 0 && group.healthyCount() < wantedCount;
     }
 
     /**

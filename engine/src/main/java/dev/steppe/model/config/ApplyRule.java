@@ -320,6 +320,11 @@ public enum ApplyRule {
     JOBS_HAVE_GATES(3),
     /** Allocations may be adopted and moved to a chosen node, and reports may have messages. */
     ADOPTS_AND_MOVES(3),
+    /**
+     * The deployment of a rollout stores when it got each status, and a hold counts as a status. Before, it stores only
+     * the time of the last status, which a hold does not change.
+     */
+    ROLLOUTS_KEEP_HISTORY(3),
     /** A node that registers with less than it had evicts what no longer fits. Before, it stays overcommitted. */
     SHRUNK_NODES_EVICT(3);
 

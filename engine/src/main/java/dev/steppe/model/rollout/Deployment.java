@@ -1,5 +1,6 @@
 package dev.steppe.model.rollout;
 
+import dev.steppe.base.Internal;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.placement.AllocationId;
@@ -87,6 +88,13 @@ public record Deployment(
         /** Whether as many allocations are healthy as it should have. */
         public boolean isComplete() {
             return healthyCount >= desiredTotal;
+        }
+
+        /** Whether its progress deadline counts: not once it is complete, or its healthy canaries await promotion. */
+        @Internal
+        public boolean isArmed() {
+            return requireProgressByMs > 0
+                    && healthyCount < (canaries.isWaiting() ? canaries.desiredCount() : desiredTotal);
         }
 
         /** A builder that starts with the components of this record. */
@@ -214,6 +222,13 @@ public record Deployment(
     /** Whether it is complete, and its strategy wants it to stay healthy for some time, or to be approved. */
     public boolean isBaking() {
         return membership != null && status == DeploymentStatus.RUNNING && membership.stallByMs() != 0;
+    }
+
+    /** Whether it fails for lack of health: until it is successful, unless it is paused or has promised not to. */
+    @Internal
+    public boolean needsHealth() {
+        return status == DeploymentStatus.RUNNING
+                || (status.isAwaitingOthers() && (membership == null || !membership.isPromised(status)));
     }
 
     /** Whether all groups are complete. */

@@ -1,8 +1,10 @@
 package dev.steppe.model.rollout;
 
+import dev.steppe.base.Internal;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.RolloutStrategy;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -21,6 +23,8 @@ import java.util.List;
  *     region has to stay healthy, or {@link #UNAPPROVED_MS}
  * @param formerRegions regions that had the job before and are no longer listed
  * @param statusSinceMs log time of this region at which the status changed last; 0 = before that was recorded
+ * @param history the last {@link #HISTORY_MAX} changes of the status, oldest first; empty below apply level 3, and in
+ *     the views that regions exchange
  */
 public record RolloutMembership(
         String rolloutId,
@@ -31,20 +35,56 @@ public record RolloutMembership(
         long stallAfterMs,
         long stallByMs,
         List<String> formerRegions,
-        long statusSinceMs) {
+        long statusSinceMs,
+        List<StatusChange> history) {
+    /** Only repeated pauses make a history so long. */
+    public static final int HISTORY_MAX = 64;
+
     /** As {@code stallByMs}: an operator has paused the deployment while it was PENDING or BLOCKED. */
     public static final long HELD_MS = Long.MAX_VALUE - 1;
 
     /** As {@code stallByMs}: the deployment is complete, and the next region starts once it is approved. */
     public static final long UNAPPROVED_MS = Long.MAX_VALUE - 2;
 
+    /**
+     * A deployment got a status; a hold counts as PAUSED.
+     *
+     * @param atMs log time of its region
+     */
+    public record StatusChange(DeploymentStatus status, long atMs) {}
+
     /** Takes ordered copies; rejects a region that is not in the list. */
     public RolloutMembership {
         regions = List.copyOf(regions);
         formerRegions = List.copyOf(formerRegions);
+        history = List.copyOf(history);
         if (!regions.contains(region)) {
             throw new IllegalArgumentException("region " + region + " is not in the rollout's list " + regions);
         }
+    }
+
+    /** A membership without a history. */
+    public RolloutMembership(
+            String rolloutId,
+            String region,
+            List<String> regions,
+            RolloutStrategy strategy,
+            long sourceHash,
+            long stallAfterMs,
+            long stallByMs,
+            List<String> formerRegions,
+            long statusSinceMs) {
+        this(
+                rolloutId,
+                region,
+                regions,
+                strategy,
+                sourceHash,
+                stallAfterMs,
+                stallByMs,
+                formerRegions,
+                statusSinceMs,
+                List.of());
     }
 
     /** A membership with the defaults of all values that release e3bee49 did not know. */
@@ -124,13 +164,50 @@ public record RolloutMembership(
                 stallAfterMs,
                 newStallByMs,
                 formerRegions,
-                statusSinceMs);
+                statusSinceMs,
+                history);
     }
 
     /** The same membership after the status changed at log time {@code newSinceMs}. */
     public RolloutMembership withStatusSinceMs(long newSinceMs) {
         return new RolloutMembership(
-                rolloutId, region, regions, strategy, sourceHash, stallAfterMs, stallByMs, formerRegions, newSinceMs);
+                rolloutId,
+                region,
+                regions,
+                strategy,
+                sourceHash,
+                stallAfterMs,
+                stallByMs,
+                formerRegions,
+                newSinceMs,
+                history);
+    }
+
+    /** The same membership with a further change at the end of its history, unless that ends with this status. */
+    @Internal
+    public RolloutMembership withChange(StatusChange change) {
+        if (!history.isEmpty() && history.get(history.size() - 1).status() == change.status()) {
+            return this;
+        }
+        List<StatusChange> changes = new ArrayList<>(history);
+        changes.add(change);
+        return withHistory(changes.subList(Math.max(0, changes.size() - HISTORY_MAX), changes.size()));
+    }
+
+    /** The same membership with another history. */
+    @Internal
+    public RolloutMembership withHistory(List<StatusChange> newHistory) {
+        return new RolloutMembership(
+                rolloutId,
+                region,
+                regions,
+                strategy,
+                sourceHash,
+                stallAfterMs,
+                stallByMs,
+                formerRegions,
+                statusSinceMs,
+                newHistory);
     }
 
     /** The same membership with all that the region's copy of the job says of its rollout. */
@@ -145,7 +222,8 @@ public record RolloutMembership(
                 stallAfterMs,
                 stallByMs,
                 replaced == null ? List.of() : replaced.formerRegions(),
-                statusSinceMs);
+                statusSinceMs,
+                history);
     }
 
     /** The same membership as far as release e3bee49 knew it. */

@@ -25,7 +25,8 @@ public record RolloutReport(JobKey job, String rolloutId, long version, List<Reg
      * @param description why it has this status; may be empty
      * @param version that runs there; -1 if none does
      * @param sinceMs for how long it has had this status
-     * @param dueMs in how long it fails without progress, or goes on
+     * @param dueMs in how long it fails without progress, or its bake time ends; {@link #NO_TIME} while no deadline
+     *     counts, and for a region that does not respond
      * @param waitsFor what has to happen next; empty if it waits for nothing
      * @param ageMs how long ago the region was read; 0 = just now
      */

@@ -45,7 +45,7 @@ public sealed interface RolloutEvent {
      * {@link RolloutIntent.Report}. Only for watchers of SPI version 1 and up.
      *
      * @param ticket unique within the term
-     * @param rolloutId which rollout; empty: the newest one
+     * @param rolloutId the rollout that the operator means, which must be the newest; empty: whichever is the newest
      * @param verb what to do. Steppe's own commands send {@code status}, {@code hold}, {@code resume}, {@code release}
      *     and {@code abort}; a watcher may know others
      * @param arguments uninterpreted; Steppe's own commands send {@code region} for a single one

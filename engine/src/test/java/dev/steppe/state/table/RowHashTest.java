@@ -117,6 +117,9 @@ final class RowHashTest {
                 49,
                 50);
         assertEquals(0xA881_31BE_B3F4_8C54L, RowHash.of(deployment));
+        RolloutMembership dated =
+                deployment.membership().withChange(new RolloutMembership.StatusChange(DeploymentStatus.PAUSED, 64));
+        assertEquals(0x6F62_DE33_9CD3_9123L, RowHash.of(deployment.withMembership(dated, 50)));
         JobVersion version = new JobVersion(
                 Job.of("web"), 51, 52, 53, true, false, 54, new JobVersion.Indexes(55, 56, 57, 58), "golden");
         StagedSpec staged = new StagedSpec(Job.of("web"), 59, 60, "r1", 61, 62, 63);

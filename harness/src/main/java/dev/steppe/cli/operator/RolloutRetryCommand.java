@@ -1,5 +1,7 @@
 package dev.steppe.cli.operator;
 
+import picocli.CommandLine.Option;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.steppe.agent.object.ApiJob;
@@ -17,12 +19,22 @@ final class RolloutRetryCommand extends ChangeCommand {
     @Parameters(paramLabel = "JOB", description = "Id of a job with several regions.")
     private String job = "";
 
+    @Option(
+            names = "--rollout",
+            paramLabel = "ID",
+            description = "Only if the newest rollout still has this ID, as rollout status shows it.")
+    private String rolloutId = "";
+
     RolloutRetryCommand() {}
 
     @Override
     int execute(AgentClient agent) throws OperatingFault, InterruptedException {
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        if (!rolloutId.isEmpty()) {
+            body.put("RolloutID", rolloutId);
+        }
         JsonNode written =
-                agent.put("/v1/rollout/" + AgentClient.encoded(job) + "/retry", JsonNodeFactory.instance.objectNode());
+                agent.put("/v1/rollout/" + AgentClient.encoded(job) + "/retry", body);
         return follow(agent, job, ApiJson.read(written, ApiJob.Changed.class).evalId());
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.cli.operator;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.steppe.agent.object.ApiJson;
@@ -24,15 +25,25 @@ abstract class RolloutVerbCommand extends RemoteCommand {
             description = "Only in this region.")
     private String only = "";
 
+    @Option(
+            names = "--rollout",
+            paramLabel = "ID",
+            description = "Only if the newest rollout still has this ID, as rollout status shows it.")
+    private String rolloutId = "";
+
     private RolloutVerbCommand(String verb) {
         this.verb = verb;
     }
 
     @Override
     int execute(AgentClient agent) throws OperatingFault, InterruptedException {
+        ObjectNode body = JsonNodeFactory.instance.objectNode().put("Region", only);
+        if (!rolloutId.isEmpty()) {
+            body.put("RolloutID", rolloutId);
+        }
         JsonNode json = agent.put(
                 "/v1/rollout/" + AgentClient.encoded(job) + "/" + verb,
-                JsonNodeFactory.instance.objectNode().put("Region", only));
+body);
         ApiRollout rollout = ApiJson.read(json, ApiRollout.class);
         print(root -> root.setAll(RolloutTable.fields(rollout)), text -> RolloutTable.print(rollout, text));
         return rollout.problem().isEmpty() ? 0 : Console.ERROR_EXIT_CODE;

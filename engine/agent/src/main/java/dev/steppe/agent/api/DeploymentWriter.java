@@ -7,6 +7,7 @@ import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.RolloutMembership;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +59,17 @@ public final class DeploymentWriter {
                 row.createIndex(),
                 row.modifyIndex(),
                 rows.times().appliedNanos(row.createIndex()),
-                rows.times().appliedNanos(row.modifyIndex()));
+                rows.times().appliedNanos(row.modifyIndex()),
+                history(row.membership()));
+    }
+
+    private @Nullable List<ApiDeployment.StatusChange> history(@Nullable RolloutMembership membership) {
+        return membership == null || membership.history().isEmpty()
+                ? null
+                : membership.history().stream()
+                        .map(change -> new ApiDeployment.StatusChange(
+                                change.status().text(), rows.times().wallNanos(change.atMs())))
+                        .toList();
     }
 
     private String deadline(Deployment.GroupState group, long modifyIndex) {

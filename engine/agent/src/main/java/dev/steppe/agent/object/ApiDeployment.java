@@ -1,5 +1,6 @@
 package dev.steppe.agent.object;
 
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import dev.steppe.jobspec.Times;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.rollout.Deployment;
@@ -26,7 +27,16 @@ public record ApiDeployment(
         long createIndex,
         long modifyIndex,
         long createTime,
-        long modifyTime) {
+        long modifyTime,
+
+        @JsonPropertyDescription("the stored changes of the status in a rollout, oldest first; a hold counts as paused")
+        @Omitted
+        @Nullable
+        List<StatusChange> statusHistory) {
+    /** {@code time} is in Unix nanoseconds, by the clock of the deployment's region. */
+    @Schema("DeploymentStatusChange")
+    public record StatusChange(String status, long time) {}
+
     /** The progress of one group; {@code progressDeadline} is in nanoseconds. */
     public record Group(
             boolean autoRevert,

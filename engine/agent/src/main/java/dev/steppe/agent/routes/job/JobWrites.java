@@ -449,7 +449,7 @@ public final class JobWrites {
     }
 
     /** What {@code CheckIndexes} of a later submission must have for this region. */
-    private static long checkIndex(StateView view, JobKey key) {
+    static long checkIndex(StateView view, JobKey key) {
         JobVersion current = view.job(key);
         StagedSpec staged = view.staged(key);
         return Math.max(

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
@@ -39,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes of rollouts over regions. Any region answers for all of them. */
 public final class RolloutRoutes {
+    /** The field that makes a verb conditional: it is refused unless the job's newest rollout has this ID. */
+    private static final String ROLLOUT_ID = "RolloutID";
+
     private final LongSupplier wallClock;
 
     /** @param wallClock Unix milliseconds */
@@ -66,14 +70,15 @@ public final class RolloutRoutes {
                         ApiRollout.class,
                         call -> command(call, verb).thenApply(rollout -> new Written(0, rollout)))
                 .needs(TokenRules.capabilityOf(verb))
-                .reading(Field.text("Region"))));
+                .reading(Field.text("Region"), Field.text(ROLLOUT_ID))));
         routes.add(Route.write(
                         "PUT",
                         "/v1/rollout/{job}/retry",
                         "rolls the newest version out again in all regions",
                         ApiJob.Changed.class,
                         this::retry)
-                .needs(Capability.REGISTER_JOB));
+                .needs(Capability.REGISTER_JOB)
+                .reading(Field.text(ROLLOUT_ID)));
         return routes;
     }
 
@@ -85,11 +90,18 @@ public final class RolloutRoutes {
         }
     }
 
+    private static String rolloutId(Call call) {
+        return call.optionalJson().path(ROLLOUT_ID).asText("");
+    }
+
     private static CompletionStage<ApiRollout> command(Call call, String verb) {
         TreeMap<String, String> arguments = new TreeMap<>();
         String region = call.optionalJson().path("Region").asText("");
         if (!region.isEmpty()) {
             arguments.put("region", region);
+        }
+        if (!rolloutId(call).isEmpty()) {
+            arguments.put("rollout", rolloutId(call));
         }
         return call.region()
                 .read(
@@ -100,15 +112,39 @@ public final class RolloutRoutes {
                 .thenApply(rollout -> ApiRollout.of(rollout.report(), rollout.problem()));
     }
 
-    /** The version of the newest rollout. A region that never started it does not keep it; the first one does. */
+    /**
+     * With an ID, the watcher first confirms that no region has a newer rollout. The check index refuses a rollout that
+     * is staged here after that.
+     */
     private CompletionStage<Written> retry(Call call) {
+        if (rolloutId(call).isEmpty()) {
+            return retry(call, call.region().feed().state().view());
+        }
+        return command(call, "status")
+                .thenCompose(confirmed -> call.region().newestState())
+                .thenCompose(state -> retry(call, state.view()));
+    }
+
+    /** The version of the newest rollout. A region that never started it does not keep it; the first one does. */
+    private CompletionStage<Written> retry(Call call, StateView view) {
         Deployment newest = null;
-        for (Deployment deployment : call.region().feed().state().view().deploymentsOfJob(call.job())) {
+        for (Deployment deployment : view.deploymentsOfJob(call.job())) {
             newest = deployment.membership() == null ? newest : deployment;
         }
         RolloutMembership rollout = newest == null ? null : newest.membership();
         if (newest == null || rollout == null) {
             throw new RequestRefused(ERROR, "job " + call.job().id() + " has no rollout");
+        }
+        SortedMap<String, Long> checkIndexes = new TreeMap<>();
+        if (!rolloutId(call).isEmpty()) {
+            if (!rolloutId(call).equals(rollout.rolloutId())) {
+                throw new RequestRefused(
+                        ERROR,
+                        "the newest rollout of job " + call.job().id() + " in region "
+                                + call.region().name() + " is " + rollout.rolloutId() + ", not " + rolloutId(call)
+                                + "; nothing was changed: retry in a region of the newest rollout");
+            }
+            checkIndexes.put(call.region().name(), JobWrites.checkIndex(view, call.job()));
         }
         long version = newest.version().jobVersion();
         Region region = call.region();
@@ -117,7 +153,7 @@ public final class RolloutRoutes {
             region = call.regions().named(rollout.regions().get(0));
             copy = copy(region, call.job(), version);
         }
-        return submit(call, region, copy, version);
+        return submit(call, region, copy, version, checkIndexes);
     }
 
     private static @Nullable Job copy(Region region, JobKey key, long version) {
@@ -133,10 +169,12 @@ public final class RolloutRoutes {
 
     /** Submits an earlier version again, in all regions that it had. */
     CompletionStage<Written> revert(Call call, long version) {
-        return submit(call, call.region(), copy(call.region(), call.job(), version), version);
+        return submit(
+                call, call.region(), copy(call.region(), call.job(), version), version, Collections.emptySortedMap());
     }
 
-    private CompletionStage<Written> submit(Call call, Region region, @Nullable Job copy, long version) {
+    private CompletionStage<Written> submit(
+            Call call, Region region, @Nullable Job copy, long version, SortedMap<String, Long> checkIndexes) {
         JobKey key = call.job();
         Job submission = copy == null ? null : Interpolation.submissionOf(copy);
         if (submission == null) {
@@ -154,12 +192,7 @@ public final class RolloutRoutes {
                 (requestId, source) -> GatewayMessage.WithToken.of(
                         rights,
                         new GatewayMessage.SubmitRollout(
-                                requestId,
-                                submission,
-                                Collections.emptySortedMap(),
-                                true,
-                                wallClock.getAsLong(),
-                                source)),
+                                requestId, submission, checkIndexes, true, wallClock.getAsLong(), source)),
                 stored == null ? Opaque.NONE : stored.value());
     }
 }
