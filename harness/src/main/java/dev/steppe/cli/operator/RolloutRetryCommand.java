@@ -1,14 +1,14 @@
 package dev.steppe.cli.operator;
 
-import picocli.CommandLine.Option;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code steppe rollout retry} */
@@ -33,8 +33,7 @@ final class RolloutRetryCommand extends ChangeCommand {
         if (!rolloutId.isEmpty()) {
             body.put("RolloutID", rolloutId);
         }
-        JsonNode written =
-                agent.put("/v1/rollout/" + AgentClient.encoded(job) + "/retry", body);
+        JsonNode written = agent.put("/v1/rollout/" + AgentClient.encoded(job) + "/retry", body);
         return follow(agent, job, ApiJson.read(written, ApiJob.Changed.class).evalId());
     }
 }

@@ -1,8 +1,8 @@
 package dev.steppe.cli.operator;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiRollout;
 import dev.steppe.agent.remote.AgentClient;
@@ -41,9 +41,7 @@ abstract class RolloutVerbCommand extends RemoteCommand {
         if (!rolloutId.isEmpty()) {
             body.put("RolloutID", rolloutId);
         }
-        JsonNode json = agent.put(
-                "/v1/rollout/" + AgentClient.encoded(job) + "/" + verb,
-body);
+        JsonNode json = agent.put("/v1/rollout/" + AgentClient.encoded(job) + "/" + verb, body);
         ApiRollout rollout = ApiJson.read(json, ApiRollout.class);
         print(root -> root.setAll(RolloutTable.fields(rollout)), text -> RolloutTable.print(rollout, text));
         return rollout.problem().isEmpty() ? 0 : Console.ERROR_EXIT_CODE;

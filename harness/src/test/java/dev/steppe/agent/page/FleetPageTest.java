@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.dev.DevOptions;
 import dev.steppe.agent.dev.GpuNodes;
@@ -92,6 +93,63 @@ final class FleetPageTest {
         }
     }
 
+    @Test
+    void ordersByFullnessAndRunsOnlyThePlanThatItShows(Page page) throws Exception {
+        try (Site site = start(3)) {
+            List<String> nodeIds = site.api()
+                    .read("/v1/fleet")
+                    .at("/Nodes/ID")
+                    .valueStream()
+                    .map(JsonNode::asText)
+                    .toList();
+            setEligibility(site, nodeIds.subList(0, 2), "ineligible");
+            site.run(job("web", "default", 6, "cpu = 500\nmemory = 500"));
+            page.open(site.url("/ui/clients?order=fullest"));
+            page.await("document.querySelector('.stat:last-child .value')?.innerText === '6'");
+            setEligibility(site, nodeIds.subList(0, 2), "eligible");
+            page.eval("document.querySelector('canvas').focus()");
+            page.press("Home");
+            page.awaitText(".fleet-tip", "6 allocations");
+            page.eval("((choice) => { choice.value = 'emptiest'; choice.dispatchEvent(new Event('change')); })"
+                    + "(document.querySelector('[aria-label=Order]'))");
+            page.awaitText("3 nodes, the emptiest first");
+            page.eval("[...document.querySelectorAll('canvas')].at(-1).focus()");
+            page.press("End");
+            page.awaitText(".fleet-tip", "6 allocations");
+
+            page.click("Rebalance");
+            page.click("Plan");
+            page.awaitText("Plan: 4 moves");
+            page.checkLayout("moves-planned");
+            assertEquals(0, site.api().read("/v1/operator/rebalance").size());
+            site.write("/v1/job/web/scale", "{\"Target\": {\"Group\": \"g\"}, \"Count\": 3}");
+            site.api().await("/v1/fleet", fleet -> fleet.at("/Allocations/2").asInt() == 3);
+            page.allowFailedRequests();
+            page.click("Run");
+            page.awaitText("dialog", "Run 4 moves?");
+            page.click("Run");
+            page.awaitText("dialog", "plan again");
+            page.click("Cancel");
+            assertEquals(0, site.api().read("/v1/operator/rebalance").size());
+
+            page.click("Plan");
+            page.awaitText("Plan: 2 moves");
+            String shown = page.text("main td:nth-child(-n+4)");
+            page.click("Run");
+            page.confirm("Run");
+            page.awaitText("Latest moves: 2 done");
+            assertEquals(shown, page.text("main td:nth-child(-n+4)"));
+            page.checkLayout("moves-done");
+            page.leave();
+        }
+    }
+
+    private static void setEligibility(Site site, List<String> nodeIds, String eligibility) throws Exception {
+        for (String id : nodeIds) {
+            site.write("/v1/node/" + id + "/eligibility", "{\"Eligibility\": \"" + eligibility + "\"}");
+        }
+    }
+
     private static void drainAndRestore(Page page, Site site) throws Exception {
         String node =
                 "/v1/node/" + page.eval("location.pathname.split('/').at(-1)").asText();
@@ -128,6 +186,7 @@ final class FleetPageTest {
             page.awaitText(".stats", "12,000");
             assertTrue(page.count("main *") < 1_000);
             page.checkLayout("fleet-large");
+            page.awaitText(".top-bar", " s old");
 
             reportCosts(page, site);
 

@@ -43,7 +43,6 @@ final class FramePageTest {
         site.run(PageJobs.approved("glance", "", "north", "west"));
         site.run(PageJobs.service("huge", 1_000_000, "region = \"north\"\npriority = 100"));
         page.open(site.url("/?region=north"));
-        page.awaitText(".top-bar", "Live");
         page.awaitText("north waits for an approval");
         page.awaitText(".waiting", "3 allocations wait for memory");
         page.awaitText("6 ready");
@@ -55,6 +54,7 @@ final class FramePageTest {
         page.awaitText("server-1.north");
         page.awaitText(".stages", "quorum");
         page.awaitText("Headroom");
+        page.awaitText(".top-bar", "Up to 10 s old");
         assertEquals(
                 site.url("/ui/servers?region=north"), page.eval("location.href").asText());
         assertFalse(page.text("main").contains("NaN"), page.text("main"));
@@ -90,9 +90,23 @@ final class FramePageTest {
                 window.fetch = ((real) => (url, options) =>
                   url.startsWith('/v1/event/stream') ? new Promise(() => {}) : real(url, options))(fetch)""");
         page.click("Rollouts");
-        page.awaitText(".top-bar", "Every 10 s");
+        page.awaitText(".top-bar", "Up to 10 s old");
         site.run(PageJobs.approved("sampled", "", "east"));
         page.awaitText("main", "sampled");
+    }
+
+    @Test
+    void admitsItsAgeWhileAReadOfTheViewHangs(Page page, Site site) {
+        page.open(site.url("/ui/clients"));
+        page.awaitText(".stats", "6 ready");
+        page.awaitText(".top-bar", "Live");
+        page.eval("""
+                window.gate = new Promise((resolve) => { window.openGate = resolve; });
+                window.fetch = ((real) => async (url, options) =>
+                  (url.startsWith('/v1/fleet') && await gate, real(url, options)))(fetch)""");
+        page.awaitText(".top-bar", " s old");
+        page.eval("openGate()");
+        page.awaitText(".top-bar", "Live");
     }
 
     private static AgentProcess start(LocalAgents agents, int firstPort, String region) throws Exception {

@@ -1,9 +1,13 @@
 package dev.steppe.agent.page;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -34,6 +38,8 @@ final class RolloutPageTest {
         page.awaitText(lane("west"), "Waits for east to complete");
         assertEquals("east\nwest\nnorth", page.text(".lane h3"));
         assertEquals(0, page.count("main img"));
+        assertFalse(page.text("main").contains("Deadline"), "nothing stalls while east is running");
+        page.awaitText(".top-bar", "Live");
         page.checkLayout("rollout-waiting");
 
         page.click("Abort");
@@ -49,6 +55,7 @@ final class RolloutPageTest {
         steer(page, "Release in east", "the next region may start", "Release");
         page.awaitText("Failed in west and north");
         page.awaitText(lane("east") + " .status", "blocked");
+        assertDrawsTheStoredTimes(page, site, job);
         page.checkLayout("rollout-failed");
 
         steer(page, "Abort", "fails in east.", "Abort");
@@ -56,6 +63,56 @@ final class RolloutPageTest {
         steer(page, "Retry", "Version 0 is submitted again", "Retry");
         page.awaitText("Version 1 to 3 regions");
         assertEquals(1, site.api().read(rollout).path("JobVersion").asInt());
+    }
+
+    /** A page that has witnessed nothing draws the pause too, and each phase with its stored share of the time. */
+    private static void assertDrawsTheStoredTimes(Page page, Site site, String job) throws Exception {
+        page.leave();
+        page.open(site.url("/ui/rollouts"));
+        page.click(job);
+        page.await("document.querySelectorAll('.timeline .end').length === 2");
+        page.await("document.querySelector('" + lane("east") + " .phase.blocked')");
+        JsonNode history = site.api()
+                .read("/v1/job/" + URLEncoder.encode(job, StandardCharsets.UTF_8) + "/deployment")
+                .path("StatusHistory");
+        assertEquals(List.of("pending", "running", "paused", "running", "blocked"), history.findValuesAsText("Status"));
+        JsonNode lefts = page.eval("[...document.querySelectorAll('" + lane("east")
+                + " .phase')].map((phase) => parseFloat(phase.style.left))");
+        for (int i = 1; i < history.size(); i++) {
+            assertEquals(
+                    share(history.findValues("Time"), i),
+                    share(lefts.valueStream().toList(), i),
+                    0.001);
+        }
+    }
+
+    /** Where value {@code index} lies between the first and the last. */
+    private static double share(List<JsonNode> values, int index) {
+        double first = values.get(0).asDouble();
+        return (values.get(index).asDouble() - first)
+                / (values.get(values.size() - 1).asDouble() - first);
+    }
+
+    @Test
+    void refusesAVerbThatWasConfirmedForAnEarlierRollout(Page page, Site site) throws Exception {
+        String file = PageJobs.approved("overtaken", "", "east", "west");
+        site.run(file);
+        page.allowFailedRequests();
+        page.open(site.url("/ui/rollouts/overtaken@default"));
+        page.click("Abort");
+        page.awaitText("dialog", "Abort version 0");
+        String earlier = site.api().read("/v1/rollout/overtaken").path("ID").asText();
+        site.run(file.replace("memory = 64", "memory = 65"));
+        page.click("Abort");
+        page.awaitText("dialog", "(version 1), not " + earlier);
+
+        String refusal = site.api()
+                .send("PUT", "/v1/rollout/overtaken/retry", "{\"RolloutID\": \"" + earlier + "\"}")
+                .text();
+        assertTrue(refusal.contains("not " + earlier), refusal);
+        JsonNode newest = site.api().read("/v1/rollout/overtaken");
+        assertEquals(1, newest.path("JobVersion").asInt());
+        assertFalse(newest.findValuesAsText("Status").contains("failed"), newest::toString);
     }
 
     @Test
@@ -82,6 +139,7 @@ final class RolloutPageTest {
         page.awaitText("Complete in west and north");
         site.run(PageJobs.service("canaries", 65, regions));
         page.awaitText(lane("west"), "1 of 3 healthy");
+        page.await("!document.querySelector('main').innerText.includes('Deadline')"); // A promotion has none.
         steer(page, "Promote in west", "1 canary of app", "Promote");
         page.awaitText(lane("west") + " .status", "blocked");
         page.awaitText(lane("north"), "their promotion");

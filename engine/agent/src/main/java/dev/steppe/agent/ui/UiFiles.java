@@ -10,7 +10,17 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The files of the page, each read from the class path when it is first requested. Thread-safe. */
+/**
+ * The files of the page, each read from the class path when it is first requested. Thread-safe.
+ *
+ * <p>The page is ES modules, served without a build step. Its only library is the standalone module of htm's WebJar,
+ * which contains Preact. {@code frame/} has routing, reads, sign-in and shared components, and each folder of
+ * {@code views/} exports its routes. {@code UiHandlerTest} holds the page below 300 KB.
+ *
+ * <p>The tests in {@code dev.steppe.agent.page} drive Debian's {@code chromium}, and are skipped without it. With
+ * {@code -Dsteppe.screenshots=DIR}, they save each view at 390 and 1280 px in both themes. The benchmark
+ * {@code api.OpenPagesMain} measures what open pages cost placement.
+ */
 final class UiFiles {
     static final String INDEX = "index.html";
     static final String LIBRARY = "lib/htm-preact.js";

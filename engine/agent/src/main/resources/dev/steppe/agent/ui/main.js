@@ -7,8 +7,9 @@ import * as jobs from './views/jobs/routes.js';
 import * as overview from './views/overview/routes.js';
 import * as rollouts from './views/rollouts/routes.js';
 import * as servers from './views/servers/routes.js';
+import * as variables from './views/variables/routes.js';
 
-const families = [overview, rollouts, jobs, fleet, servers];
+const families = [overview, rollouts, jobs, variables, fleet, servers];
 
 function linkStyle(file) {
   return new Promise((resolve) => {

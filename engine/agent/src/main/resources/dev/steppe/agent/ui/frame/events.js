@@ -5,7 +5,7 @@ import { Store } from './store.js';
 
 /** A region that sends more than FLOOD_CHARS within REST_MS is left alone for REST_MS. */
 const FLOOD_CHARS = 64_000;
-const REST_MS = 10_000;
+export const REST_MS = 10_000;
 const RETRY_MS = 2_000;
 /** The agent sends a heartbeat every ten seconds. */
 const SILENCE_MAX_MS = 25_000;

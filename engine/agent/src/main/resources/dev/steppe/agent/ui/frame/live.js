@@ -17,15 +17,17 @@ const NO_READ = { state: new Store({ loading: false }), refresh() {} };
  * is away, `error` is set and `data` is kept; a refusal clears it.
  *
  * - `topics`, such as `['Job:web', 'Deployment']`: the events after which it is read again;
- * - `everyMs`: a period, for data without events;
+ * - `everyMs`: a period, for data without events. The header admits it, unless it is a second;
  * - `text`: the response is not JSON;
  * - `source`: `remote` if the agent waits for another region, `watcher` if the watcher may; a slow response is then no
- *   reason to read less often;
- * - `deltaQuery(data)`: parameters that let the agent omit fields that `data` has; these fields are kept.
+ *   reason to read less often. `probe` waits for no other read;
+ * - `deltaQuery(data)`: parameters that let the agent omit fields that `data` has; these fields are kept;
+ * - `ageOf(data)`: how old the data were when they arrived, in milliseconds;
+ * - `isAside`: the data are no part of the view, so the header ignores their age.
  */
-export function useRead(url, { query, topics = [], everyMs, text, source = 'local', deltaQuery } = {}) {
+export function useRead(url, { query, topics = [], everyMs, source = 'local', ...options } = {}) {
   const fullUrl = url && urlOf(url, query);
-  const read = useMemo(() => (fullUrl ? readOf(fullUrl, { text, source, deltaQuery }) : NO_READ), [fullUrl]);
+  const read = useMemo(() => (fullUrl ? readOf(fullUrl, { source, ...options }) : NO_READ), [fullUrl]);
   useLayoutEffect(() => (fullUrl ? use(read, { topics, everyMs }) : undefined), [read, topics.join('\n'), everyMs]);
   return { ...useStore(read.state), refresh: read.refresh };
 }

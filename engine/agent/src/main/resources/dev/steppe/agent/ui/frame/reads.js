@@ -1,11 +1,12 @@
 // The reads that views show, and when each is repeated. The pace is what keeps open pages cheap for a server.
 import { exchange } from './api.js';
 import { nowMs, visible } from './clock.js';
+import { isSampling, REST_MS } from './events.js';
 import { queryString } from './router.js';
 import { Store } from './store.js';
 
 /** By the source of a read. A region that is away must hold up neither this region's reads nor the watcher's. */
-const IN_FLIGHT_MAX = { local: 2, watcher: 1, remote: 1 };
+const IN_FLIGHT_MAX = { local: 2, watcher: 1, remote: 1, probe: 1 };
 const TIMEOUT_MS = 15_000;
 const RETRY_MS = 2_000;
 const PAUSE_MIN_MS = 1_000;
@@ -28,6 +29,10 @@ class Read {
   #pauseMs = 0;
   #durationMs = 0;
   #text;
+  /** When the request for the data began, and since when a change is known that they lack. */
+  #askedAtMs;
+  #behindSinceMs;
+  #isSlowed = false;
 
   constructor(url, options) {
     this.url = url;
@@ -47,8 +52,26 @@ class Read {
     return this.#endedAtMs + Math.max(this.#pauseMs, this.isOutdated ? 0 : this.#everyMs);
   }
 
-  refresh = () => {
+  /** `{ ageMs, isPrompt }`: how old the data may be, and whether a change would show in about a second. */
+  get currency() {
+    const { data } = this.state.value;
+    if (this.#askedAtMs === undefined || this.options.isAside) return { ageMs: 0, isPrompt: true };
+    const isSampled = isSampling.value && this.topics.length > 0;
+    const periodMs = Math.min(this.#everyMs, isSampled ? REST_MS : Infinity);
+    const now = performance.now();
+    const sourceAgeMs = data && this.options.ageOf ? this.options.ageOf(data) : 0;
+    if (periodMs === Infinity) return { ageMs: sourceAgeMs + now - (this.#behindSinceMs ?? now), isPrompt: true };
+    const ageMs = Math.max(periodMs, sourceAgeMs + now - this.#askedAtMs);
+    return { ageMs, isPrompt: periodMs <= PAUSE_MIN_MS && !this.#isSlowed };
+  }
+
+  outdate() {
     this.isOutdated = true;
+    this.#behindSinceMs ??= isSampling.value ? this.#askedAtMs : performance.now();
+  }
+
+  refresh = () => {
+    this.outdate();
     this.#pauseMs = 0;
     schedule();
   };
@@ -67,6 +90,11 @@ class Read {
     } catch (error) {
       this.isOutdated ||= Boolean(error.isTransient);
       this.state.set({ ...(error.isTransient && this.state.value), error, loading: false });
+    }
+    if (!this.state.value.error?.isTransient) {
+      this.#askedAtMs = startedAtMs;
+      this.#behindSinceMs = this.isOutdated ? startedAtMs : undefined;
+      this.#isSlowed = pauseMs > PAUSE_MIN_MS;
     }
     this.#pauseMs = Math.min(this.#pauseMs, pauseMs);
     this.#endedAtMs = performance.now();
@@ -158,9 +186,15 @@ export function use(read, user) {
 /** Marks the reads as outdated that have a topic for which `isAffected`; they run at their pace. */
 export function outdate(isAffected) {
   for (const read of reads.values()) {
-    read.isOutdated ||= read.topics.some(isAffected);
+    if (read.topics.some(isAffected)) read.outdate();
   }
   schedule();
+}
+
+/** The currency of the page: that of its oldest and its slowest read. */
+export function currency() {
+  const all = [...reads.values()].map((read) => read.currency);
+  return { ageMs: Math.max(0, ...all.map(({ ageMs }) => ageMs)), isPrompt: all.every(({ isPrompt }) => isPrompt) };
 }
 
 /** Repeats every read at once, as after a write. */

@@ -11,7 +11,10 @@ const PARTS = new Map([['submit-job', PARTS_OF_SUBMIT_JOB], ['dispatch-job', ['f
 export const ALL_RIGHTS = () => true;
 export const NO_RIGHTS = () => false;
 
-/** The function `(capability, namespace)` for policies in the form of the API's `RulesJSON`. */
+/**
+ * The function `(capability, namespace)` for policies in the form of the API's `RulesJSON`. The capability `variables`
+ * stands for any right to any variable.
+ */
 export function rightsOf(policies) {
   const grants = grantsOf(policies.flatMap((policy) => policy.Namespaces ?? []));
   return (capability, namespace = '*') => {
@@ -30,6 +33,8 @@ function grantsOf(blocks) {
   const grants = [...new Set(blocks.map((block) => block.Name))].map((label) => {
     const listed = blocks.filter((block) => block.Name === label).flatMap((block) => block.Capabilities ?? []);
     const capabilities = new Set(listed.flatMap((capability) => [capability, ...(PARTS.get(capability) ?? [])]));
+    const paths = blocks.filter((block) => block.Name === label).flatMap((block) => block.Variables?.Paths ?? []);
+    if (paths.some((path) => !path.Capabilities.includes('deny'))) capabilities.add('variables');
     return { label, capabilities, denies: capabilities.has('deny') };
   });
   const isGlob = (grant) => grant.label.includes('*');

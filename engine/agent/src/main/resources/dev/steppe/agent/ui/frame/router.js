@@ -57,25 +57,31 @@ export function setQuery(changes) {
   navigate(location.pathname + queryString({ ...address.value.query, ...changes }), { replace: true });
 }
 
-/** The first route that matches, with its parameters and the namespace of its job; null if none does. */
+/**
+ * The first route that matches, with its parameters; null if none does. A job or a variable may be followed by `@` and
+ * its namespace.
+ */
 export function match(routes, segments) {
   for (const route of routes) {
     const params = parameters(route.path.split('/').filter(Boolean), segments);
     if (params) {
-      const at = params.job?.lastIndexOf('@') ?? -1;
+      const name = ['job', 'variable'].find((candidate) => params[candidate] !== undefined);
+      const at = name ? params[name].lastIndexOf('@') : -1;
       return at > 0
-        ? { route, params: { ...params, job: params.job.slice(0, at) }, namespace: params.job.slice(at + 1) }
+        ? { route, params: { ...params, [name]: params[name].slice(0, at) }, namespace: params[name].slice(at + 1) }
         : { route, params };
     }
   }
   return null;
 }
 
+/** In a pattern, `:name` takes a segment, `:name?` an optional one, `*name` all others as a path, `*` as a list. */
 function parameters(pattern, segments) {
   const params = {};
   for (const [index, part] of pattern.entries()) {
     const segment = segments[index];
     if (part === '*') return { ...params, rest: segments.slice(index) };
+    if (part.startsWith('*')) return segment ? { ...params, [part.slice(1)]: segments.slice(index).join('/') } : null;
     if (part.startsWith(':') && (segment !== undefined || part.endsWith('?'))) {
       params[part.slice(1).replace('?', '')] = segment;
     } else if (part !== segment) {

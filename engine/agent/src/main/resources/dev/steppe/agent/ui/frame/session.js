@@ -20,6 +20,8 @@ export const can = (capability, namespace) => session.value.allows(capability, n
 /** Whether the token may change a job of several regions. */
 export const isGlobal = () => session.value.status === 'open' || Boolean(session.value.token?.Global);
 
+export const isManager = () => session.value.allows === ALL_RIGHTS;
+
 let checkCount = 0;
 let isChecking = false;
 let retry;

@@ -3,6 +3,7 @@ import { Empty, Notice, Page } from './components.js';
 import { Overlays } from './confirm.js';
 import { FreshnessBanner } from './freshness.js';
 import { html, useErrorBoundary, useLayoutEffect, useRef } from './preact.js';
+import { Elsewhere } from './printed.js';
 import { refreshAll } from './reads.js';
 import { address, href, match } from './router.js';
 import { can, session } from './session.js';
@@ -10,7 +11,7 @@ import { SignIn, signInRoutes } from './sign-in.js';
 import { useStore } from './store.js';
 import { TopBar } from './top-bar.js';
 
-const READ_RIGHTS = ['list-jobs', 'read-job', 'node:read', 'agent:read', 'operator:read'];
+const READ_RIGHTS = ['list-jobs', 'read-job', 'variables', 'node:read', 'agent:read', 'operator:read'];
 
 export function Shell({ routes }) {
   const { segments, query } = useStore(address);
@@ -46,15 +47,22 @@ export function Shell({ routes }) {
     <button type="button" class="skip" onClick=${() => main.current.focus()}>Skip to the content</button>
     <${TopBar} session=${user} isAdmitted=${isAdmitted} sectionName=${found?.route.section} namespace=${namespace} />
     ${isAdmitted && html`<${FreshnessBanner} />`}
-    <main ref=${main} tabindex="-1">${content}</main>
+    <main ref=${main} tabindex="-1">
+      ${isAdmitted && html`<${Elsewhere} key=${accessor} />`}
+      ${content}
+    </main>
     <${Overlays} />`;
 }
 
-/** A token without rights in `default` starts with all the namespaces that it may read. */
+/**
+ * A token without rights in `default` starts with all the namespaces that it may read. So does the list of variables,
+ * whose address the nomad command prints without the namespace.
+ */
 function namespaceOf(found, query) {
-  const fallback = can('list-jobs', 'default') || can('read-job', 'default') ? 'default' : '*';
+  const isAllowed = can('list-jobs', 'default') || can('read-job', 'default');
+  const fallback = isAllowed && found?.route.section !== 'variables' ? 'default' : '*';
   const namespace = found?.namespace || query.namespace || fallback;
-  return namespace === '*' && found?.params.job !== undefined ? 'default' : namespace;
+  return namespace === '*' && (found?.params.job ?? found?.params.variable) !== undefined ? 'default' : namespace;
 }
 
 function GuardedView({ view, props }) {

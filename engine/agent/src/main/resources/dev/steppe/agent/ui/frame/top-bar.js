@@ -7,12 +7,15 @@ import { href, navigate } from './router.js';
 import { can } from './session.js';
 import { ThemeSwitch } from './theme.js';
 
-const LISTS_EVERY_MS = 60_000;
+const LIST = { everyMs: 60_000, isAside: true };
+
+const hasVariables = () => can('variables');
 
 const SECTIONS = [
   { name: 'overview', label: 'Overview', segments: [], hasNamespaces: true, isShown: () => true },
   { name: 'rollouts', label: 'Rollouts', segments: ['rollouts'], hasNamespaces: true, isShown: () => can('read-job') },
   { name: 'jobs', label: 'Jobs', segments: ['jobs'], hasNamespaces: true, isShown: () => can('list-jobs') },
+  { name: 'variables', label: 'Variables', segments: ['variables'], hasNamespaces: true, isShown: hasVariables },
   { name: 'fleet', label: 'Fleet', segments: ['clients'], isShown: () => can('node:read') },
   { name: 'servers', label: 'Servers', segments: ['servers'], isShown: () => true },
 ];
@@ -45,13 +48,13 @@ export function TopBar({ session, isAdmitted, sectionName, namespace }) {
 
 /** The agent's own region lists the others, so the user can leave a region that is away. */
 function RegionPicker({ section, region }) {
-  const { data = [agent.region] } = useRead('/v1/regions', { query: { region: '' }, everyMs: LISTS_EVERY_MS });
+  const { data = [agent.region] } = useRead('/v1/regions', { query: { region: '' }, ...LIST });
   const choose = (chosen) => navigate(href(section.segments, { region: chosen }));
   return html`<${Picker} label="Region" names=${data} current=${region} onChoose=${choose} />`;
 }
 
 function NamespacePicker({ section, namespace }) {
-  const { data = [] } = useRead('/v1/namespaces', { everyMs: LISTS_EVERY_MS });
+  const { data = [] } = useRead('/v1/namespaces', LIST);
   const names = ['*', ...data.map(({ Name }) => Name)];
   const choose = (chosen) => navigate(href(section.segments, { namespace: chosen }));
   return html`<${Picker} label="Namespace" names=${names} current=${namespace} onChoose=${choose} />`;

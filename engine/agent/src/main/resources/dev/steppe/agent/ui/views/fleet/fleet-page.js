@@ -3,16 +3,18 @@ import { html, useMemo } from '../../frame/preact.js';
 import { Card, Empty, Loaded, Meter, Page, Search, Stat, Status, Table } from '../../frame/components.js';
 import { count, percent, plural } from '../../frame/format.js';
 import { href, setQuery } from '../../frame/router.js';
+import { isManager } from '../../frame/session.js';
 import { Select, sum } from '../jobs/parts.js';
 import { MARKS, pitchFor } from './cells.js';
-import { MEASURES, amountsText, groupsOf, shareOf, totalOf, useFleet } from './fleet.js';
+import { MEASURES, amountsText, byFullness, groupsOf, shareOf, totalOf, useFleet } from './fleet.js';
 import { FleetMap, Legend } from './fleet-map.js';
 
 const TABLE_ROWS = 25;
+const ORDERS = [['', 'In order of joining'], ['fullest', 'Fullest first'], ['emptiest', 'Emptiest first']];
 
 export function FleetPage({ query }) {
   return html`
-    <${Page} title="Fleet">
+    <${Page} title="Fleet" actions=${isManager() && html`<a class="button" href=${href(['moves'])}>Rebalance</a>`}>
       <${Loaded} read=${useFleet()}>${(nodes) => nodes.length === 0
         ? html`<${Card}><${Empty}>No node has registered in this region.<//><//>`
         : html`<${Fleet} nodes=${nodes} query=${query} />`}
@@ -23,11 +25,19 @@ export function FleetPage({ query }) {
 const matcher = (search, status) => (node) => (!status || node.status === status)
   && (!search || `${node.name} ${node.id} ${node.pool} ${node.datacenter}`.toLowerCase().includes(search));
 
-function Fleet({ nodes, query: { by, search = '', status = '', page } }) {
+/** With an order, the groups follow it as well as the nodes of each. */
+function orderedGroups(nodes, measure, order) {
+  if (!order) return groupsOf(nodes);
+  const isRising = order === 'emptiest';
+  const groups = groupsOf(byFullness(nodes, measure, isRising));
+  return byFullness(groups, measure, isRising, (group) => totalOf(group.nodes));
+}
+
+function Fleet({ nodes, query: { by, order = '', search = '', status = '', page } }) {
   const total = useMemo(() => totalOf(nodes), [nodes]);
-  const groups = useMemo(() => groupsOf(nodes), [nodes]);
   const measures = MEASURES.filter(({ key, field }) => key !== 'gpus' || total.capacity[field] > 0);
   const measure = measures.find(({ key }) => key === by) ?? measures[0];
+  const groups = useMemo(() => orderedGroups(nodes, measure, order), [nodes, measure, order]);
   const matches = useMemo(() => matcher(search.toLowerCase(), status), [search, status]);
   const statusCounts = ['ready', ...Object.keys(MARKS)]
     .map((name) => [name, sum(nodes, (node) => node.status === name ? 1 : 0)])
@@ -49,6 +59,8 @@ function Fleet({ nodes, query: { by, search = '', status = '', page } }) {
       <${Search} label="Search nodes" value=${search} onInput=${(text) => setQuery({ search: text, page: '' })} />
       <${Select} label="Status" value=${status} onChange=${(name) => setQuery({ status: name, page: '' })}
         options=${[['', 'Any status'], ...statuses.map((name) => [name, name])]} />
+      <${Select} label="Order" value=${order} options=${ORDERS}
+        onChange=${(name) => setQuery({ order: name, page: '' })} />
     </div>
     <${Card} title="By pool and datacenter" actions=${switches}>
       <div class="stack">
@@ -60,7 +72,8 @@ function Fleet({ nodes, query: { by, search = '', status = '', page } }) {
         </div>
       </div>
     <//>
-    <${NodeTable} ...${{ nodes, measures, measure, matches }} page=${Number(page) || 0} />`;
+    <${NodeTable} ...${{ nodes, measures, measure, matches }} isRising=${order === 'emptiest'}
+      page=${Number(page) || 0} />`;
 }
 
 function shareCell(node, measure) {
@@ -72,12 +85,8 @@ function shareCell(node, measure) {
     </div>`;
 }
 
-function NodeTable({ nodes, measures, measure, matches, page }) {
-  const rows = useMemo(() => {
-    const ranked = nodes.filter(matches).map((node) => ({ node, share: shareOf(node, measure) }));
-    const rank = ({ share }) => Number.isNaN(share) ? -1 : share;
-    return ranked.sort((first, second) => rank(second) - rank(first)).map(({ node }) => node);
-  }, [nodes, measure, matches]);
+function NodeTable({ nodes, measures, measure, matches, isRising, page }) {
+  const rows = useMemo(() => byFullness(nodes.filter(matches), measure, isRising), [nodes, measure, matches, isRising]);
   const columns = [
     { title: 'Node', cell: (node) => html`<a href=${href(['clients', node.id])}>${node.name}</a>` },
     { title: 'Pool', optional: true, cell: (node) => node.pool },
@@ -92,7 +101,8 @@ function NodeTable({ nodes, measures, measure, matches, page }) {
   const pager = html`
     ${page > 0 && turn('Previous', page - 1)}${first + TABLE_ROWS < rows.length && turn('Next', page + 1)}`;
   return html`
-    <${Card} title="${plural(rows.length, 'node')}, the fullest first" actions=${pager} flush>
+    <${Card} title="${plural(rows.length, 'node')}, the ${isRising ? 'emptiest' : 'fullest'} first" actions=${pager}
+      flush>
       <${Table} rows=${rows.slice(first, first + TABLE_ROWS)} rowKey=${(node) => node.id} columns=${columns}
         empty="No node matches." />
     <//>`;

@@ -4,7 +4,7 @@ import { count, mebibytes, megahertz } from '../../frame/format.js';
 import { useRead } from '../../frame/live.js';
 import { sum } from '../jobs/parts.js';
 
-const REFRESH_MS = 3000;
+const REFRESH_MS = 1000;
 
 export const MEASURES = [
   { key: 'cpu', label: 'CPU', field: 'CPU', format: megahertz },
@@ -53,6 +53,15 @@ export function useFleet() {
 export function useNodeUse(id) {
   const { data } = useRead('/v1/fleet', { query: { node_id: id }, everyMs: REFRESH_MS });
   return data && nodesOf(data)[0];
+}
+
+/** Sorts by the share of `measure`. Those that are down or lack the resource come last in either direction. */
+export function byFullness(rows, measure, isRising, nodeOf = (row) => row) {
+  const rankOf = (node) => {
+    const share = node.status === 'down' ? NaN : shareOf(node, measure);
+    return Number.isNaN(share) ? Number.MAX_VALUE : isRising ? share : -share;
+  };
+  return rows.map((row) => [rankOf(nodeOf(row)), row]).sort(([a], [b]) => a - b).map(([, row]) => row);
 }
 
 /** The nodes by pool and datacenter, in the order of their names. */

@@ -10,7 +10,7 @@ import { AllocationTable, hasEnded } from '../jobs/allocations.js';
 import { MEASURES, amountsText, useNodeUse } from './fleet.js';
 import { NodeActions } from './node-actions.js';
 
-const REFRESH_MS = 5000;
+const REFRESH_MS = 1000;
 const ALLOCATION_ROWS_MAX = 200;
 
 function statusOf(node) {

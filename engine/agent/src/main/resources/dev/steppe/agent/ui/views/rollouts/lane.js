@@ -3,20 +3,19 @@ import { Meter, Status, toneOf } from '../../frame/components.js';
 import { count, duration } from '../../frame/format.js';
 import { html, useEffect } from '../../frame/preact.js';
 import { href } from '../../frame/router.js';
-import { useRegionalDetails } from './history.js';
+import { useDeployment } from './history.js';
 import { hasEnded, statusOf } from './model.js';
 import { Timeline } from './timeline.js';
 import { Promote, Verbs } from './verbs.js';
 
 const CELLS_MAX = 36;
 
-/** `sinceReadMs` have passed since `part` was read. Reports what it reads of its region to `onDetails`. */
-export function Lane({ rollout, part, number, changes, span, nowMs, sinceReadMs, onFailure, onDetails }) {
-  const details = useRegionalDetails(rollout, part);
-  const { deployment } = details;
+/** `sinceReadMs` have passed since `part` was read. Reports the deployment of its region to `onDeployment`. */
+export function Lane({ rollout, part, number, changes, span, nowMs, sinceReadMs, onFailure, onDeployment }) {
+  const deployment = useDeployment(rollout, part);
   useEffect(() => {
-    if (deployment) onDetails(details);
-  }, [deployment, details.startedAtMs]);
+    if (deployment) onDeployment(deployment);
+  }, [deployment]);
   const jobUrl = href(['jobs', `${rollout.JobID}@${rollout.Namespace}`], { region: part.Region });
   const untilMs = part.isAway ? nowMs - sinceReadMs - part.AgeMs : nowMs;
   return html`
@@ -33,7 +32,9 @@ export function Lane({ rollout, part, number, changes, span, nowMs, sinceReadMs,
         ${part.Status !== '' && html`<${Health} part=${part} deployment=${deployment} />`}
       </div>
       <div class="lane-time">
-        <${Timeline} changes=${changes} span=${span} untilMs=${untilMs} />
+        ${deployment && !deployment.StatusHistory
+          ? html`<div class="muted small">The region has stored no times for this rollout.</div>`
+          : html`<${Timeline} changes=${changes} span=${span} untilMs=${untilMs} />`}
         <div class="spread">
           <${Explanation} part=${part} sinceReadMs=${sinceReadMs} />
           <div class="row lane-verbs">
@@ -67,8 +68,6 @@ function Health({ part: { Healthy: healthy, Desired: desired }, deployment }) {
     </div>`;
 }
 
-const roundedUp = (ms) => Math.ceil(ms / 60_000) * 60_000;
-
 function Explanation({ part, sinceReadMs }) {
   if (part.AgeMs < 0) return html`<p class="unreached">Not reached yet, so nothing is known of it.</p>`;
   if (part.isAway) {
@@ -77,7 +76,6 @@ function Explanation({ part, sinceReadMs }) {
   if (hasEnded(part) || !part.WaitsFor) return html`<p class="muted sentence">${part.StatusDescription}</p>`;
   const isBaking = part.Status === 'running' && part.Healthy >= part.Desired;
   // A region of an older build counts from its last log entry, so its time is only an upper bound.
-  const dueMs = part.DueMs - sinceReadMs;
-  const due = `${isBaking ? 'Goes on' : 'Deadline'} within ${duration(dueMs > 60_000 ? roundedUp(dueMs) : dueMs)}.`;
+  const due = `${isBaking ? 'That ends' : 'Deadline'} within ${duration(part.DueMs - sinceReadMs)}.`;
   return html`<p>Waits for ${part.WaitsFor}. ${part.DueMs >= 0 && html`<span class="muted">${due}</span>`}</p>`;
 }

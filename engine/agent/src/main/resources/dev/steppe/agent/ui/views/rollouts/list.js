@@ -10,6 +10,7 @@ const ROWS_MAX = 50;
 /** Each rollout that is shown in full is read from all of its regions. */
 const SHOWN_MAX = 8;
 const EVERY_MS = 3_000;
+const ENDED_EVERY_MS = 10_000;
 
 const keyOf = (deployment) => `${deployment.JobID}@${deployment.Namespace}`;
 
@@ -56,7 +57,7 @@ export function RolloutList({ namespace, region, query }) {
 
 /** A rollout in one row: its regions in order, and what it waits for. */
 export function RolloutStrip({ deployment }) {
-  const read = useRollout(deployment.JobID, deployment.Namespace, EVERY_MS);
+  const read = useRollout(deployment.JobID, deployment.Namespace, EVERY_MS, ENDED_EVERY_MS);
   const summary = read.data && summaryOf(read.data);
   return html`
     <article class="strip">

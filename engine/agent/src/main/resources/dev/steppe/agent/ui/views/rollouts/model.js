@@ -3,10 +3,10 @@ import { path } from '../../frame/api.js';
 import { list } from '../../frame/format.js';
 import { useRead } from '../../frame/live.js';
 import { useMemo, useRef } from '../../frame/preact.js';
+import { currentRegion } from '../../frame/router.js';
 
 /** Several ticks of the watcher, which responds from what it has read during the last one. */
 const AGE_MAX_MS = 20_000;
-const ENDED_EVERY_MS = 15_000;
 
 export const hasEnded = (part) => ['successful', 'failed', 'cancelled'].includes(part.Status);
 export const isOpen = (part) => part.Status !== '' && !hasEnded(part);
@@ -14,17 +14,25 @@ export const statusOf = (part) => part.Status || (part.AgeMs < 0 ? 'unknown' : '
 export const namesOf = (parts) => list(parts.map((part) => part.Region));
 
 /** Other regions send no events here, so the rollout is polled as well. */
-export function useRollout(job, namespace, everyMs) {
+export function useRollout(job, namespace, everyMs, endedEveryMs) {
   const isOver = useRef(false);
   const read = useRead(path`/v1/rollout/${job}`, {
     query: { namespace },
     topics: [`Deployment:${job}`],
     source: 'watcher',
-    everyMs: isOver.current ? ENDED_EVERY_MS : everyMs,
+    everyMs: isOver.current ? endedEveryMs : everyMs,
+    ageOf,
   });
   const data = useMemo(() => read.data && withAbsences(read.data), [read.data]);
   isOver.current = data?.Regions.every((part) => hasEnded(part) && !part.isAway) ?? false;
   return { ...read, data };
+}
+
+/** The regions of a rollout report their changes to each other at once, but not to a region without a part. */
+function ageOf(rollout) {
+  const parts = withAbsences(rollout).Regions;
+  const isTold = parts.some((part) => part.Region === currentRegion());
+  return Math.max(0, ...parts.filter((part) => part.isAway || !isTold).map((part) => part.AgeMs));
 }
 
 /** Adds `isAway` to each part. All regions are read together, so one that is older than the others was missed. */

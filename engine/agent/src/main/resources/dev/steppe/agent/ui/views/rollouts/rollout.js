@@ -14,7 +14,7 @@ import { Verbs } from './verbs.js';
 const EVERY_MS = 1_000;
 
 export function RolloutPage({ params: { job }, namespace }) {
-  const read = useRollout(job, namespace, EVERY_MS);
+  const read = useRollout(job, namespace, EVERY_MS, EVERY_MS);
   const rollout = read.data;
   const definition = useRead(rollout && path`/v1/job/${job}`, { query: { namespace }, topics: [`Job:${job}`] }).data;
   // This region may still run an older version, with another strategy.
@@ -38,11 +38,11 @@ function describe({ JobVersion: version, Regions: parts }, strategy) {
 }
 
 function Lanes({ read: { data: rollout, readAtMs, error }, onFailure }) {
-  const [detailsByRegion, setDetails] = useState(new Map());
+  const [deployments, setDeployments] = useState(new Map());
   const tickingMs = useNow();
   const nowMs = error ? readAtMs : Math.max(tickingMs, readAtMs);
   const parts = rollout.Regions;
-  const changes = parts.map((part) => changesOf(rollout, part, readAtMs, detailsByRegion.get(part.Region) ?? {}));
+  const changes = parts.map((part) => changesOf(deployments.get(part.Region)));
   const span = spanOf(changes, !parts.some(isOpen), nowMs);
   return html`
     <${Card} flush>
@@ -54,7 +54,7 @@ function Lanes({ read: { data: rollout, readAtMs, error }, onFailure }) {
         ${parts.map((part, index) => html`
           <${Lane} key=${part.Region} rollout=${rollout} part=${part} number=${index + 1} changes=${changes[index]}
             span=${span} nowMs=${nowMs} sinceReadMs=${nowMs - readAtMs} onFailure=${onFailure}
-            onDetails=${(details) => setDetails((known) => new Map(known).set(part.Region, details))} />`)}
+            onDeployment=${(deployment) => setDeployments((known) => new Map(known).set(part.Region, deployment))} />`)}
       </ol>
     <//>`;
 }

@@ -38,11 +38,8 @@ export function Timeline({ changes, span, untilMs }) {
       const tone = toneOf(status);
       return html`<li class="end tone-${tone}" style=${{ left }} title=${title}><${Icon} shape=${tone} /></li>`;
     }
-    const next = changes[index + 1];
-    const lengthMs = Math.max(0, (next?.atMs ?? untilMs) - atMs);
-    // A region does not store when it became blocked, so that time is known only to a page that was open.
-    const hidesBlocked = status === 'running' && ['unblocking', 'successful'].includes(next?.status);
-    const text = `${status}${hidesBlocked ? ' or blocked' : ''} ${duration(lengthMs)}`;
+    const lengthMs = Math.max(0, (changes[index + 1]?.atMs ?? untilMs) - atMs);
+    const text = `${status} ${duration(lengthMs)}`;
     return html`
       <li class="phase ${status} tone-${toneOf(status)}" style=${{ left, width: share(lengthMs, span) }}
         title="${text}, from ${clockTime(atMs)}"><span>${text}</span></li>`;

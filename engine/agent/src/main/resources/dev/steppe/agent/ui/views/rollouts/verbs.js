@@ -78,10 +78,7 @@ export function Verbs({ rollout, part, onFailure }) {
   return offered.map(({ label, danger, concerns, explain, send }) => {
     const parts = (part ? [part] : rollout.Regions).filter(concerns);
     const where = part ? ` in ${part.Region}` : '';
-    const action = async () => {
-      await requireNewest(rollout);
-      await (send ? send(rollout, parts) : steer(rollout, label.toLowerCase(), part?.Region));
-    };
+    const action = () => (send ? send(rollout, parts) : steer(rollout, label.toLowerCase(), part?.Region));
     return parts.length > 0 && html`
       <${Action} key=${label} label=${label} name="${label}${where}" danger=${danger}
         title="${label} version ${version} of ${job}${where}?"
@@ -90,15 +87,9 @@ export function Verbs({ rollout, part, onFailure }) {
   });
 }
 
-/** A verb acts on the newest rollout, which may no longer be the one that the user has confirmed. */
-async function requireNewest({ JobID: job, Namespace: namespace, ID: id }) {
-  if ((await request('GET', path`/v1/rollout/${job}`, { query: { namespace } })).ID !== id) {
-    throw new Error(`A newer rollout of ${job} has begun, and nothing was changed. Look at it first.`);
-  }
-}
-
-async function steer({ JobID: job, Namespace: namespace }, verb, region) {
-  const body = region && { Region: region };
+/** With the ID, the server refuses the verb if a newer rollout has begun since the dialog opened. */
+async function steer({ JobID: job, Namespace: namespace, ID: id }, verb, region) {
+  const body = { RolloutID: id, Region: region };
   const result = await request('PUT', path`/v1/rollout/${job}/${verb}`, { query: { namespace }, body });
   if (result.Problem) throw new Error(`Not all regions have followed: ${result.Problem}`);
 }
@@ -113,9 +104,9 @@ async function release(rollout, parts) {
 }
 
 /** A region retries the newest rollout in which it had a part, and the page's region may have none in this one. */
-function retry({ JobID: job, Namespace: namespace, Regions: all }, failed) {
+function retry({ JobID: job, Namespace: namespace, ID: id, Regions: all }, failed) {
   const { Region: region } = all.find((part) => part.Status !== '' && !part.isAway) ?? failed[0];
-  return request('PUT', path`/v1/rollout/${job}/retry`, { query: { namespace, region } });
+  return request('PUT', path`/v1/rollout/${job}/retry`, { query: { namespace, region }, body: { RolloutID: id } });
 }
 
 /** Canaries are promoted region by region. */
