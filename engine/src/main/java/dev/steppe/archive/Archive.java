@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Access modes: {@code submittedCount} is atomic, written by the apply agent before it publishes the view without
  * these rows; so a reader of such a view knows up to which request it must wait.
+ *
+ * <p>Scheduling never reads the archive. If its files fail, the next snapshot has no archived rows. A server that
+ * rebuilds its files and then catches up from a leader without an archive also lacks the rows since its own last
+ * snapshot. A snapshot that was taken with a higher limit keeps its size until it is replaced.
  */
 public final class Archive implements AutoCloseable {
     private static final int PIECES_MAX = 64;

@@ -37,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  * decide differently without them. While a job is not stopped, it keeps the last allocation of each name, allocations
  * whose data a volume holds, the canaries of an unfinished deployment, and the rows that show whether a version was
  * placed and deployed. The number of these rows is bounded by the size of the job, not by time.
+ *
+ * <p>It also keeps failed allocations that await a replacement, or still count for a service because they have no
+ * attempts left; and a batch job's allocations of the current version and the successful ones of its run, which would
+ * otherwise be repeated.
  */
 public final class GarbageCollectionRules {
     /** How long the end of an allocation is waited for after the kill timeout of its tasks. */

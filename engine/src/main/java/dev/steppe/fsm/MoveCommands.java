@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Queues, begins and skips moves ({@code engine/docs/operate/rebalancing.md}). A move begins with a mark to migrate.
+ *
+ * <p>A move begins when the earlier moves of its job, and those from or to its target, have their successors; all but
+ * {@code migrate.max_parallel} allocations of its group would stay healthy; its job has no open deployment; and none of
+ * its group is on a draining node.
  */
 public final class MoveCommands {
     private static final History.Transition MIGRATE = new History.Transition(true, false, false, false);

@@ -27,8 +27,12 @@ import java.util.TreeSet;
 
 /**
  * Commands that register and purge nodes, and change their status and eligibility. The same entry creates an evaluation
- * for each affected job: those with allocations on the nodes and those that run on every node
- * ({@code engine/docs/operate/nodes.md#evaluations}). If only one node changes, the evaluations name it.
+ * for each affected job. If only one node changes, the evaluations name it.
+ *
+ * <p>Jobs with live allocations on a node are affected when it goes down, disconnects, registers, changes, returns or
+ * begins to drain, and whenever allocations must leave it. System jobs and running sysbatch jobs of its pool are
+ * affected when it registers, changes, returns or becomes eligible. Becoming ineligible, or repeating a ready node's
+ * registration, evaluates nothing. The queue wakes blocked evaluations separately.
  */
 final class NodeCommands {
     private NodeCommands() {}

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What each quota has left for waiting jobs: its limit, less live allocations and claims. A quota that has kept a
  * demand from a node asks for the nodes to be offered again when its headroom grows. Owned by {@link JobQueue}.
+ *
+ * <p>While jobs wait for a quota, the end of an allocation under it offers nodes until the room is granted. That takes
+ * all nodes if a job fits the quota but no node, or if weights let a later job go first. Waiting writes nothing to the
+ * log.
  */
 final class QuotaHeadroom {
     private final Map<String, Account> accounts = new TreeMap<>();

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Plans moves on a view, and changes nothing; see {@code engine/docs/operate/rebalancing.md}. Immutable, any thread.
+ *
+ * <p>Each move is checked against the state after the earlier moves.
  */
 public record Rebalancer(List<Scorer> scorers, PluginChecks checks) {
     /**

@@ -25,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>No node goes down without a lease that ended under this leader: a heartbeat, a registration and the beginning of
  * the leadership each start one.
+ *
+ * <p>Each response sets the next interval between the minimum and twice the minimum, which spreads the heartbeats out;
+ * embedders and senders of {@code Beat} use the minimum. Queued heartbeats are honoured, and a pause of the leader
+ * extends every lease. A new leader does not know which nodes were held or lost before. A silent node without
+ * allocations is ready with its next heartbeat.
  */
 public final class HeartbeatMonitor {
     /** Nodes in one proposal. */

@@ -11,6 +11,9 @@ import java.util.TreeMap;
  * class, pool, attributes, meta (without {@code unique.} keys) and device models have the same class. Classes are
  * numbered in order of appearance; a class without nodes keeps its number.
  *
+ * <p>Name, id, capacity, volumes and the health of drivers do not count. Constraints on {@code unique.} targets are
+ * checked for each node.
+ *
  * @param name {@code v1:} and 16 hexadecimal digits of a hash of the shared properties
  */
 public record NodeClass(String name) {

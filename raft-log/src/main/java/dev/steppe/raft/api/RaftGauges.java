@@ -6,8 +6,8 @@ import dev.steppe.raft.api.RaftStatus.Role;
 
 /**
  * The numbers of a {@link RaftStatus} under stable names, for metrics collectors: read them when the collector scrapes.
- * Times are in seconds; a name that ends in {@code _total} only grows while the server runs.
- * {@code engine/docs/operate/monitoring.md} explains each number.
+ * Times are in seconds; a name that ends in {@code _total} only grows while the server runs. The catalog of
+ * {@code engine/docs/operate/monitoring.md#metrics} explains each number.
  */
 public final class RaftGauges {
     /** The number is about the member itself, not one of its followers. */

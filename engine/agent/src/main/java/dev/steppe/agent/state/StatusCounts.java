@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts the rows of a region by status, for metrics. The first reading visits all rows. From then on the feed notes
  * what each view changes, and a reading costs those changes. The feed never waits for a reading. Thread-safe.
+ *
+ * <p>It keeps about 120 bytes for each job that is not dead, and visits all rows again after a snapshot was loaded, or
+ * after a million changed rows without a reading.
  */
 public final class StatusCounts {
     /** If so many rows change without a reading, the feed stops to note them. */

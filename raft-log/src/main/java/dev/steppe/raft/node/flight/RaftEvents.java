@@ -2,6 +2,7 @@ package dev.steppe.raft.node.flight;
 
 import jdk.jfr.Category;
 import jdk.jfr.DataAmount;
+import jdk.jfr.Description;
 import jdk.jfr.Event;
 import jdk.jfr.Label;
 import jdk.jfr.Name;
@@ -14,6 +15,7 @@ final class RaftEvents {
 
     @Name("dev.steppe.raft.Election")
     @Label("Raft election")
+    @Description("The member requests votes.")
     @Category({"Steppe", "Raft"})
     @StackTrace(false)
     static final class Election extends Event {
@@ -24,6 +26,7 @@ final class RaftEvents {
 
     @Name("dev.steppe.raft.Leadership")
     @Label("Raft role or leader changed")
+    @Description("The role or the leader changes. A leaderId of -1 means nobody.")
     @Category({"Steppe", "Raft"})
     @StackTrace(false)
     static final class Leadership extends Event {
@@ -35,6 +38,7 @@ final class RaftEvents {
 
     @Name("dev.steppe.raft.Latency")
     @Label("Raft latencies of one window")
+    @Description("A window of measurements ends. The field what is broadcast or force.")
     @Category({"Steppe", "Raft"})
     @StackTrace(false)
     static final class LatencyWindow extends Event {
@@ -59,6 +63,7 @@ final class RaftEvents {
 
     @Name("dev.steppe.raft.DiskFull")
     @Label("No disk space for the log")
+    @Description("The disk becomes full, or recovers.")
     @Category({"Steppe", "Raft"})
     @StackTrace(false)
     static final class DiskFull extends Event {
@@ -68,6 +73,7 @@ final class RaftEvents {
 
     @Name("dev.steppe.raft.DiskShort")
     @Label("Little disk space for log and snapshots")
+    @Description("Space becomes short, or recovers.")
     @Category({"Steppe", "Raft"})
     @StackTrace(false)
     static final class DiskShort extends Event {
@@ -83,6 +89,7 @@ final class RaftEvents {
 
     @Name("dev.steppe.raft.UnknownMedium")
     @Label("File system of the log not found, taken for a disk")
+    @Description("Java cannot determine the file system of the directory.")
     @Category({"Steppe", "Raft"})
     @StackTrace(false)
     static final class UnknownMedium extends Event {
@@ -91,6 +98,7 @@ final class RaftEvents {
 
     @Name("dev.steppe.raft.Snapshot")
     @Label("Raft snapshot")
+    @Description("A snapshot was taken, received, installed, refused for lack of disk space, or has failed.")
     @Category({"Steppe", "Raft"})
     @StackTrace(false)
     static final class Snapshot extends Event {
@@ -108,6 +116,7 @@ final class RaftEvents {
 
     @Name("dev.steppe.raft.SnapshotSent")
     @Label("Progress of a snapshot on its way to another member")
+    @Description("A hundredth of a snapshot was sent.")
     @Category({"Steppe", "Raft"})
     @StackTrace(false)
     static final class SnapshotSent extends Event {
@@ -120,6 +129,7 @@ final class RaftEvents {
 
     @Name("dev.steppe.raft.Follower")
     @Label("Progress of a follower as its leader knows it")
+    @Description("Once a second for each follower of a leader. A time of -1 was not measured.")
     @Category({"Steppe", "Raft"})
     @StackTrace(false)
     static final class Follower extends Event {
@@ -145,6 +155,7 @@ final class RaftEvents {
 
     @Name("dev.steppe.raft.ApplyLag")
     @Label("How far the state machine is behind")
+    @Description("Once a second.")
     @Category({"Steppe", "Raft"})
     @StackTrace(false)
     static final class ApplyLag extends Event {
@@ -156,6 +167,7 @@ final class RaftEvents {
 
     @Name("dev.steppe.raft.Removed")
     @Label("Server removed from its group")
+    @Description("The committed membership omits the member.")
     @Category({"Steppe", "Raft"})
     @StackTrace(false)
     static final class Removed extends Event {
@@ -165,6 +177,7 @@ final class RaftEvents {
 
     @Name("dev.steppe.raft.Quarantine")
     @Label("Raft member in quarantine, or healed")
+    @Description("Quarantine begins or ends.")
     @Category({"Steppe", "Raft"})
     @StackTrace(false)
     static final class Quarantine extends Event {
@@ -175,6 +188,7 @@ final class RaftEvents {
 
     @Name("dev.steppe.raft.ElectionTimeout")
     @Label("Raft election time-out chosen")
+    @Description("The shortest timeout changes.")
     @Category({"Steppe", "Raft"})
     @StackTrace(false)
     static final class ElectionTimeout extends Event {
@@ -186,6 +200,7 @@ final class RaftEvents {
 
     @Name("dev.steppe.raft.Membership")
     @Label("Raft membership")
+    @Description("A new membership takes effect.")
     @Category({"Steppe", "Raft"})
     @StackTrace(false)
     static final class Membership extends Event {

@@ -1,6 +1,7 @@
 package dev.steppe.raft.node.flight;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import dev.steppe.raft.api.ProgressStatus;
 import dev.steppe.raft.api.ProgressStatus.Feeding;
@@ -16,55 +17,50 @@ import dev.steppe.raft.api.RaftStatus.TimingStatus;
 import dev.steppe.raft.api.StartStatus;
 import dev.steppe.raft.quorum.Membership;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import jdk.jfr.Name;
+import jdk.jfr.Event;
+import jdk.jfr.EventType;
 import org.junit.jupiter.api.Test;
 
-/** {@code engine/docs/operate/monitoring.md} names every event with its fields and every gauge, and no others. */
+/** A recording describes every event, and the catalog of metrics names every gauge and no others. */
 class MonitoringTextTest {
-    private static final Path TEXT = Path.of("../engine/docs/operate/monitoring.md");
-    private static final Pattern EVENT = Pattern.compile("\\| `([A-Z]\\w+)` \\|[^|]+\\|([^|]*)\\|");
-    private static final Pattern WORD = Pattern.compile("`(\\w+)`");
+    private static final Path CATALOG =
+            Path.of("../engine/agent/src/main/resources/dev/steppe/agent/metrics/metrics.txt");
 
-    private static Set<String> words(String text) {
-        Set<String> words = new TreeSet<>();
-        Matcher word = WORD.matcher(text.replaceAll("\\([^)]*\\)", ""));
-        while (word.find()) {
-            words.add(word.group(1));
-        }
-        return words;
-    }
+    /** Programs read recordings by these names. */
+    private static final String EVENTS = """
+            ApplyLag [appliedIndex, commitIndex, lagMs]
+            DiskFull [isFull]
+            DiskShort [freeBytes, isShort, neededBytes]
+            Election [electionCount, term]
+            ElectionTimeout [shortest]
+            Follower [feeding, followerId, isVoter, matchIndex, roundTripUs, sentBytes, silentMs, totalBytes]
+            Latency [count, max, p50, p99, p999, what]
+            Leadership [leaderId, role, term]
+            Membership [index, servers]
+            Quarantine [reason, state]
+            Removed [index]
+            Snapshot [index, reason, what]
+            SnapshotSent [index, sentBytes, toMember, totalBytes]
+            UnknownMedium []
+            """;
 
     @Test
-    void namesEveryEventWithItsFields() throws IOException {
-        Map<String, Set<String>> events = new TreeMap<>();
+    void everyEventHasADescriptionAndKeepsItsFields() {
+        Set<String> events = new TreeSet<>();
         for (Class<?> event : RaftEvents.class.getDeclaredClasses()) {
+            EventType type = EventType.getEventType(event.asSubclass(Event.class));
+            assertNotNull(type.getDescription(), type.getName());
             Set<String> fields = new TreeSet<>();
-            for (Field field : event.getDeclaredFields()) {
-                fields.add(field.getName());
-            }
-            // Every event has these fields, some only once the recorder has changed its class.
-            fields.removeAll(Set.of("memberId", "startTime", "duration", "eventHandler"));
-            fields.removeIf(field -> field.startsWith("$"));
-            events.put(event.getAnnotation(Name.class).value().replace("dev.steppe.raft.", ""), fields);
+            type.getFields().forEach(field -> fields.add(field.getName()));
+            fields.removeAll(Set.of("memberId", "startTime", "duration", "eventThread", "stackTrace"));
+            events.add(type.getName().replace("dev.steppe.raft.", "") + " " + fields);
         }
-        Map<String, Set<String>> named = new TreeMap<>();
-        for (String line : Files.readAllLines(TEXT)) {
-            Matcher row = EVENT.matcher(line);
-            if (row.matches()) {
-                named.put(row.group(1), words(row.group(2)));
-            }
-        }
-        assertEquals(events, named);
+        assertEquals(EVENTS.lines().toList(), List.copyOf(events));
     }
 
     @Test
@@ -91,8 +87,12 @@ class MonitoringTextTest {
                 new ProgressStatus(List.of(follower), 0, SnapshotFailures.NONE));
         Set<String> gauges = new TreeSet<>();
         RaftGauges.read(status, (name, followerId, value) -> gauges.add(name));
-        Set<String> named = words(Files.readString(TEXT));
-        named.removeIf(word -> !word.startsWith("steppe_raft_"));
-        assertEquals(gauges, named);
+        gauges.add("steppe_raft_written_bytes_total"); // Not part of the status: the agent counts it.
+        List<String> named = Files.readAllLines(CATALOG).stream()
+                .map(line -> line.split(" ", 2)[0])
+                .filter(name -> name.startsWith("steppe_raft_"))
+                .sorted()
+                .toList();
+        assertEquals(List.copyOf(gauges), named);
     }
 }
