@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** This region's part of multi-region rollouts ({@code engine/docs/jobs/rollouts.md#requests-between-regions}). */
+/** This region's part of multi-region rollouts (see {@link RolloutVerb}). */
 final class RolloutCommands {
     /** Highest version that can be staged: leaves numbers for later submissions, and is exact in JSON. */
     private static final long VERSION_MAX = 1L << 53;

@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * Decides the next step of a rollout. The result depends on the status alone, so any number of regions may run these
- * rules at the same time; see {@code engine/docs/jobs/rollouts.md}, Order and Completion.
+ * rules at the same time; see {@code engine/docs/jobs/rollouts.md}, Strategy and Completion.
  *
  * <p>Why never more than max_parallel regions run: a region is started only as the first pending one of a status. If
  * starting X is APPLIED, X was pending since it was read; another region that started one meanwhile must have started X
@@ -18,7 +18,8 @@ import java.util.List;
  * The first regions of the list, which the coordinator starts without reading, are at most max_parallel, and no later
  * one is started before all of them are past pending.
  *
- * <p>Any region may pass the completion barrier.
+ * <p>When all regions are blocked, the last in the list becomes unblocking, releases the others, and succeeds last.
+ * After a grace time any region may do so, since the last may have lost its leader or completed before the others.
  */
 final class RolloutRules {
     private static final RolloutStep AWAIT = new RolloutStep.Await();

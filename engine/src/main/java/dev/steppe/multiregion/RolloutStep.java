@@ -3,7 +3,7 @@ package dev.steppe.multiregion;
 import dev.steppe.model.rollout.StatusReason;
 import java.util.List;
 
-/** The next step after a look; see {@code engine/docs/jobs/rollouts.md}, Order. */
+/** The next step after a look; see {@link RolloutRules}. */
 sealed interface RolloutStep {
     /** Wait for a change, or for the stall time. */
     record Await() implements RolloutStep {}

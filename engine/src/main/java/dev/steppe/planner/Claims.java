@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What waiting jobs claim of the nodes and quotas in one view, and what planners keep other jobs from
  * ({@code engine/docs/jobs/queue.md#claims}). Immutable; the leader publishes it with that view.
+ *
+ * <p>A claim holds amounts of a node (CPU, memory, disk, cores, devices, static ports) and of a quota; the rest is open
+ * to all. An allocation passes its part of a quota on to its replacement, except that lost batch work yields to claims.
  */
 public final class Claims {
     /** No job waits. */

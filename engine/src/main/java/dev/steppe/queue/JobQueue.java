@@ -25,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  * granted to the first waiters that fit, as far as it goes, and only these are woken.
  *
  * <p>An empty queue follows the fleet only until that has cost about as much as reading it anew.
+ *
+ * <p>The cost of an offer does not grow with the queue, except for these waiters if they are ahead of the winner: those
+ * with constraints on unique attributes or with taken ports or devices, once for each set of requirements; updates that
+ * may replace their own allocations; gangs of distinct sizes; and those that wait for a volume, each of which costs a
+ * planning attempt. Removing a node, or changing a reservation setting, weight or quota, rebuilds the index.
  */
 public final class JobQueue {
     private final LongConsumer wake;

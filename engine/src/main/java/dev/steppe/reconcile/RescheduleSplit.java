@@ -13,6 +13,8 @@ import java.util.Map;
  * Splits the allocations of a group into those to reschedule now, those to reschedule later, and those that stay; see
  * {@code engine/docs/jobs/rescheduling.md}. An allocation that waits for its delay or has no attempt left stays and
  * keeps its name. An allocation in none of the three sets no longer counts.
+ *
+ * <p>During a deployment, a replacement also waits until the deployment has recorded the allocation as unhealthy.
  */
 final class RescheduleSplit extends GroupStep {
     /** A time that is at most this far ahead counts as reached. */

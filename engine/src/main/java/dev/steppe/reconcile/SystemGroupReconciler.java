@@ -78,7 +78,20 @@ final class SystemGroupReconciler extends GroupStep {
         update = new GroupUpdate(this);
     }
 
-    /** Applies the first matching rule of {@code engine/docs/jobs/system-jobs.md}, What happens to an allocation. */
+    /**
+     * Decides what happens to an allocation. The first matching rule applies:
+     *
+     * <ol>
+     *   <li>If its node is down or gone, it is lost.
+     *   <li>If it is beyond the count, is marked to migrate, or can no longer start, it is stopped.
+     *   <li>On a disconnected node, it is unknown until the node returns or goes down.
+     *   <li>If its node has left the job's pool, or is ready and has left its datacenters, it is stopped.
+     *   <li>On a draining node, it runs until the drain marks it.
+     *   <li>On an ineligible or initializing node, it runs until the job's next version, or until a deployment replaces
+     *       its version.
+     *   <li>If it is outdated, it is updated in place or replaced.
+     * </ol>
+     */
     void classify(Allocation allocation, SystemNodes systemNodes) {
         Name name = new Name(allocation.nodeId(), allocation.slot().ordinal());
         NodeRow node = input.nodes().node(allocation.nodeId());

@@ -4,7 +4,7 @@ import dev.steppe.base.Required;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identity of a job within a region ({@code engine/docs/jobs/jobs.md#identity}).
+ * Identity of a job within a region ({@code engine/docs/jobs/jobs.md#submission}).
  *
  * @param namespace not empty; {@code default} unless said otherwise
  * @param id not empty

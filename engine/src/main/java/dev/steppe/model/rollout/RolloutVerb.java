@@ -1,12 +1,15 @@
 package dev.steppe.model.rollout;
 
 /**
- * Operations that a region or an operator can request on a region's deployment of a rollout
- * ({@code engine/docs/jobs/rollouts.md#requests-between-regions}).
+ * Operations that a region or an operator can request on a region's deployment of a rollout.
  *
  * <p>A region requests PREPARE and COMMIT only of itself, and COMPLETE too, unless an operator is the requester.
  * PREPARE, UNBLOCK and COMMIT are refused while the region lacks healthy allocations, again unless an operator requests
  * them.
+ *
+ * <p>Only a region itself writes its status, and a change with all its consequences is one entry of its log. Other
+ * regions only request a change, in their own name. A request names the rollout and the version, and takes effect only
+ * if the status allows it. Repeating it is therefore harmless, and any number of regions may send it.
  */
 public enum RolloutVerb {
     /** PENDING to RUNNING: the staged specification becomes the current version. */

@@ -1,6 +1,6 @@
 package dev.steppe.model.rollout;
 
-/** A region's response to a rollout request ({@code engine/docs/jobs/rollouts.md#requests-between-regions}). */
+/** A region's response to a {@link RolloutVerb}. */
 public enum VerbOutcome {
     /** Committed in that region. */
     APPLIED,

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * The services of one region. A registration counts while its allocation is pending or running on a node that is not
  * down or disconnected, so a lost node needs no write, and its services return with it. A view costs in proportion to
  * its journal. One thread passes the views; any thread reads, and may see a later view than its own.
+ *
+ * <p>A client stores registrations in the row of the allocation's task states, so a start or a stop costs no further
+ * log entry. Each server derives the catalog from these rows, outside of apply and placement.
  */
 public final class ServiceCatalog {
     private final ServiceInstances instances;
