@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A waiter counts on the end of other jobs' services last: from when it has waited for {@code After}, for ten times
  * as long but at least ten seconds, and again whenever a service is stopped. System jobs count only as victims. Cores
- * and devices are counted without regard to their model. A holder that outranks others, or has waited for {@code
- * After}, keeps its nodes until it gets one, even if others would raise its share more.
+ * and devices are counted without regard to their model. A holder that outranks others, or has waited for
+ * {@code After}, keeps its nodes until it gets one, even if others would raise its share more.
  */
 final class ReservationTracker {
     static final int HOLDERS_PER_LINE = 4;

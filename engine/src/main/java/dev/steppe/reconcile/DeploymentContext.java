@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deployment state of a job's current version; see {@code engine/docs/jobs/deployments.md}.
- * A pending deployment of another version belongs to a staged version and is ignored.
+ * The deployment state of a job's current version; see {@code engine/docs/jobs/deployments.md}. A pending deployment of
+ * another version belongs to a staged version and is ignored.
  *
  * @param current latest deployment of the current version unless it succeeded; null if there is none
  * @param others the other deployments of the job, without those of staged versions

@@ -168,7 +168,9 @@ public final class JobWrites {
                         .needs(Capability.REVERT_JOB)
                         .reading(JOB_ID, Field.number("JobVersion"), Field.number("EnforcePriorVersion"))
                         .reading(
-                                Field.warned("ConsulToken", "clients reach Consul with the token of their agent's consul block"),
+                                Field.warned(
+                                        "ConsulToken",
+                                        "clients reach Consul with the token of their agent's consul block"),
                                 Field.warned("VaultToken", "tasks log in to Vault with their workload identity")),
                 Route.write(
                                 "PUT",
