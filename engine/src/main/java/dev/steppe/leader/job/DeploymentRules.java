@@ -29,7 +29,7 @@ final class DeploymentRules {
      *
      * @param hopeless group with an unhealthy allocation that will not be replaced; empty if there is none
      * @param failsStalled whether the stall time is checked; false if a rollout watcher checks the other regions first
-     * @param deadlinesCount whether deadlines are checked yet
+     * @param deadlinesCount whether deadlines are checked yet; a new leader first waits a second for health reports
      */
     static @Nullable Failure failure(
             Deployment deployment, String hopeless, long nowMs, boolean failsStalled, boolean deadlinesCount) {
