@@ -5,117 +5,96 @@ import dev.steppe.budget.WorkBudget;
 import dev.steppe.hcl.HclValue.Mapping;
 import dev.steppe.hcl.HclValue.Sequence;
 import dev.steppe.hcl.HclValue.Text;
-import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
+import org.snakeyaml.engine.v2.api.DumpSettings;
+import org.snakeyaml.engine.v2.api.StreamDataWriter;
+import org.snakeyaml.engine.v2.common.FlowStyle;
+import org.snakeyaml.engine.v2.common.ScalarStyle;
+import org.snakeyaml.engine.v2.emitter.Emitter;
+import org.snakeyaml.engine.v2.events.DocumentEndEvent;
+import org.snakeyaml.engine.v2.events.DocumentStartEvent;
+import org.snakeyaml.engine.v2.events.ImplicitTuple;
+import org.snakeyaml.engine.v2.events.MappingEndEvent;
+import org.snakeyaml.engine.v2.events.MappingStartEvent;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.events.SequenceEndEvent;
+import org.snakeyaml.engine.v2.events.SequenceStartEvent;
+import org.snakeyaml.engine.v2.events.StreamStartEvent;
+import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** Writes values as YAML in block style, with texts in quotes so that no reader takes them for something else. */
 final class YamlWriter {
-    private final MeteredText yaml;
+    /** Long texts stay on one line: the library would fold them with backslashes, and so unlike Nomad as well. */
+    private static final DumpSettings SETTINGS =
+            DumpSettings.builder().setSplitLines(false).build();
 
-    private YamlWriter(WorkBudget budget) {
-        yaml = budget.newText();
+    private final WorkBudget budget;
+    private final Emitter emitter;
+
+    private YamlWriter(MeteredText yaml, WorkBudget budget) {
+        this.budget = budget;
+        emitter = new Emitter(SETTINGS, new StreamDataWriter() {
+            /** Gets the escapes. Nomad leaves a no-break space as it is. */
+            @Override
+            public void write(String part) {
+                yaml.append(part.equals("\\_") ? "\u00a0" : withoutDelete(part));
+            }
+
+            @Override
+            public void write(String part, int offset, int length) {
+                yaml.append(withoutDelete(part.substring(offset, offset + length)));
+            }
+        });
+    }
+
+    /** The emitter leaves this one control character unescaped, which readers refuse. It occurs only in quotes. */
+    private static String withoutDelete(String part) {
+        return part.replace("\u007f", "\\x7F");
     }
 
     static String text(HclValue value, WorkBudget budget) {
-        YamlWriter writer = new YamlWriter(budget);
-        writer.write(value, 0);
+        budget.spend(16L * WorkBudget.VALUE_STEPS); // for the emitter
+        MeteredText yaml = budget.newText();
+        YamlWriter writer = new YamlWriter(yaml, budget);
+        writer.emitter.emit(new StreamStartEvent());
+        writer.emitter.emit(new DocumentStartEvent(false, Optional.empty(), Map.of()));
+        writer.write(value);
         boolean isPlain = !(value instanceof Text || value instanceof Sequence || value instanceof Mapping);
-        return writer.yaml.append(isPlain ? "...\n" : "").toString();
+        writer.emitter.emit(new DocumentEndEvent(isPlain));
+        return yaml.toString();
     }
 
-    private static boolean isBlock(HclValue value) {
-        return (value instanceof Sequence list && !list.items().isEmpty())
-                || (value instanceof Mapping map && !map.fields().isEmpty());
-    }
-
-    /** Writes a value from the current position; its further lines begin with {@code indentation} blanks. */
-    private void write(HclValue value, int indentation) {
-        boolean isFirst = true;
-        if (value instanceof Sequence list && isBlock(list)) {
-            for (HclValue item : list.items()) {
-                indent(isFirst ? 0 : indentation);
-                yaml.append("- ");
-                write(item, indentation + 2);
-                isFirst = false;
-            }
-        } else if (value instanceof Mapping map && isBlock(map)) {
-            for (Map.Entry<String, HclValue> field : map.fields().entrySet()) {
-                indent(isFirst ? 0 : indentation);
-                quote(field.getKey());
-                yaml.append(':');
-                HclValue inner = field.getValue();
-                int deeper = inner instanceof Sequence ? indentation : indentation + 2;
-                if (isBlock(inner)) {
-                    yaml.append('\n');
-                    indent(deeper);
-                } else {
-                    yaml.append(' ');
-                }
-                write(inner, deeper);
-                isFirst = false;
-            }
+    private void write(HclValue value) {
+        budget.spend(WorkBudget.VALUE_STEPS);
+        if (value instanceof Sequence list) {
+            emitter.emit(new SequenceStartEvent(Optional.empty(), Optional.empty(), true, FlowStyle.BLOCK));
+            list.items().forEach(this::write);
+            emitter.emit(new SequenceEndEvent());
+        } else if (value instanceof Mapping map) {
+            emitter.emit(new MappingStartEvent(Optional.empty(), Optional.empty(), true, FlowStyle.BLOCK));
+            map.fields().forEach((name, field) -> {
+                write(name);
+                write(field);
+            });
+            emitter.emit(new MappingEndEvent());
+        } else if (value instanceof Text text) {
+            write(text.value());
         } else {
-            scalar(value, indentation);
-            yaml.append('\n');
+            scalar(value instanceof HclValue.Num number ? Conversion.digits(number) : value.kind(), ScalarStyle.PLAIN);
         }
     }
 
-    private void indent(int blanks) {
-        yaml.append(" ".repeat(blanks));
+    /** The emitter falls back to quotes if the lines cannot be shown as they are. */
+    private void write(String text) {
+        boolean hasLines =
+                text.indexOf('\n') >= 0 && text.chars().allMatch(c -> c == '\n' || !Character.isISOControl(c));
+        scalar(text, hasLines ? ScalarStyle.LITERAL : ScalarStyle.DOUBLE_QUOTED);
     }
 
-    private void scalar(HclValue value, int indentation) {
-        if (value instanceof Text text) {
-            if (text.value().indexOf('\n') >= 0 && isReadableInLines(text.value())) {
-                lines(text.value(), Math.max(2, indentation));
-            } else {
-                quote(text.value());
-            }
-        } else if (value instanceof Sequence) {
-            yaml.append("[]");
-        } else if (value instanceof Mapping) {
-            yaml.append("{}");
-        } else {
-            yaml.append(value instanceof HclValue.Num number ? Conversion.digits(number) : value.kind());
-        }
-    }
-
-    private static boolean isReadableInLines(String text) {
-        return text.charAt(0) != ' '
-                && text.charAt(0) != '\n'
-                && !text.endsWith("\n\n")
-                && !text.contains(" \n")
-                && !text.endsWith(" ")
-                && text.chars().allMatch(c -> c == '\n' || !Character.isISOControl(c));
-    }
-
-    private void lines(String text, int indentation) {
-        yaml.append(text.endsWith("\n") ? "|" : "|-");
-        for (String line : (Iterable<String>) text.lines()::iterator) {
-            yaml.append('\n');
-            indent(line.isEmpty() ? 0 : indentation);
-            yaml.append(line);
-        }
-    }
-
-    private void quote(String text) {
-        yaml.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"', '\\' -> yaml.append('\\').append(c);
-                case '\n' -> yaml.append("\\n");
-                case '\r' -> yaml.append("\\r");
-                case '\t' -> yaml.append("\\t");
-                default -> {
-                    if (Character.isISOControl(c)) {
-                        yaml.append("\\x").append(HexFormat.of().withUpperCase().toHexDigits((byte) c));
-                    } else {
-                        yaml.append(c);
-                    }
-                }
-            }
-        }
-        yaml.append('"');
+    private void scalar(String text, ScalarStyle style) {
+        // The tag is implicit and not written; without one, an empty text would count as an empty document.
+        emitter.emit(new ScalarEvent(
+                Optional.empty(), Optional.of(Tag.STR.getValue()), new ImplicitTuple(true, true), text, style));
     }
 }
