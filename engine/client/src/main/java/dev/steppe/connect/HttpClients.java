@@ -2,8 +2,6 @@ package dev.steppe.connect;
 
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
@@ -16,13 +14,7 @@ import io.vertx.core.http.RequestOptions;
  * first use of this class, writes no files and does not keep the JVM alive. Any thread.
  */
 public final class HttpClients {
-    private static final Vertx LOOP = Vertx.vertx(new VertxOptions()
-            .setUseDaemonThread(true)
-            .setEventLoopPoolSize(1)
-            .setWorkerPoolSize(1)
-            .setInternalBlockingPoolSize(1)
-            .setFileSystemOptions(
-                    new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+    private static final Vertx LOOP = EventLoops.startDaemon();
 
     private HttpClients() {}
 

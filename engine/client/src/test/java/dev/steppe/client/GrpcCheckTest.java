@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.connect.EventLoops;
 import dev.steppe.jobspec.GroupSettings.Request;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -26,7 +27,7 @@ final class GrpcCheckTest {
 
     @BeforeAll
     static void serve() {
-        vertx = Vertx.vertx();
+        vertx = EventLoops.start(2);
         port = vertx.createHttpServer()
                 .requestHandler(request -> request.bodyHandler(body -> respond(request, body)))
                 .listen(0, "127.0.0.1")

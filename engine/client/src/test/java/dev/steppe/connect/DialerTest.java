@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** A name with the addresses 127.0.0.1, 127.0.0.2 and 127.0.0.3. */
 final class DialerTest {
-    private final Vertx loops = Vertx.vertx();
+    private final Vertx loops = EventLoops.start(2);
     private final List<Integer> tried = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Integer> discarded = new CompletableFuture<>();
 

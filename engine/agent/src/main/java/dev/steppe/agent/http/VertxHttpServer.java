@@ -9,10 +9,9 @@ import dev.steppe.agent.http.OpenConnections.Verdict;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.provider.TaskApi;
 import dev.steppe.command.Role;
+import dev.steppe.connect.EventLoops;
 import dev.steppe.transport.tls.CallerVerdict;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
@@ -68,12 +67,7 @@ public final class VertxHttpServer implements HttpServer {
 
     /** The event loops; close it after the servers. */
     public static Vertx loops() {
-        return Vertx.vertx(new VertxOptions()
-                .setEventLoopPoolSize(LISTENERS + 1) // one more for forwarded requests
-                .setWorkerPoolSize(1)
-                .setInternalBlockingPoolSize(1)
-                .setFileSystemOptions(
-                        new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+        return EventLoops.start(LISTENERS + 1); // one more for forwarded requests
     }
 
     /** Closes the event loops. */
