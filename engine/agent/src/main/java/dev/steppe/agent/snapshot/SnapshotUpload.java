@@ -2,11 +2,13 @@ package dev.steppe.agent.snapshot;
 
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.client.archive.BoundedInput;
 import dev.steppe.raft.api.machine.SnapshotSource;
 import dev.steppe.state.StateImageReader;
 import dev.steppe.state.StateLoader;
 import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -26,6 +28,8 @@ import java.util.TreeSet;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterInputStream;
 import java.util.zip.GZIPInputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +38,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotUpload implements AutoCloseable {
     private static final int BUFFER_BYTES = 32 << 10;
-    /** Most bytes of the files besides the state, and of the padding after the last file. */
+    /** Most bytes of the files besides the state, of the headers of a file, and of the padding after the last file. */
     private static final int SMALL_MAX_BYTES = 64 << 10;
+
+    private static final String NO_TAR = "it is no tar archive";
+    private static final String OTHER_FILES = "it has other files than a snapshot";
 
     private final FileChannel state;
     private final Deflater deflater = new Deflater(Deflater.BEST_SPEED);
@@ -73,24 +80,29 @@ public final class SnapshotUpload implements AutoCloseable {
         Set<String> missing = new TreeSet<>(Set.of(SnapshotFormat.META, SnapshotFormat.STATE, SnapshotFormat.SUMS));
         Set<String> sums = new TreeSet<>();
         ByteArrayOutputStream promised = new ByteArrayOutputStream();
-        try (DataInputStream tar = new DataInputStream(new GZIPInputStream(archive, BUFFER_BYTES))) {
-            for (TarEntry entry = TarEntry.read(tar); entry != null; entry = TarEntry.read(tar)) {
-                boolean isState = entry.name().equals(SnapshotFormat.STATE);
-                if (!missing.remove(entry.name()) || (!isState && entry.sizeBytes() > SMALL_MAX_BYTES)) {
-                    throw damaged("it has other files than a snapshot");
+        try (InputStream gzip = new BufferedInputStream(new GZIPInputStream(archive, BUFFER_BYTES), BUFFER_BYTES)) {
+            // The library holds all headers of an entry in memory, however long they are.
+            BoundedInput bounded = new BoundedInput(gzip, SMALL_MAX_BYTES, OTHER_FILES);
+            TarArchiveInputStream tar = new TarArchiveInputStream(bounded, StandardCharsets.UTF_8.name());
+            for (TarArchiveEntry entry = next(tar); entry != null; entry = next(tar)) {
+                boolean isState = entry.getName().equals(SnapshotFormat.STATE);
+                if (!missing.remove(entry.getName()) || (!isState && entry.getSize() > SMALL_MAX_BYTES)) {
+                    throw damaged(OTHER_FILES);
                 }
-                if (entry.sizeBytes() > stateMaxBytes) {
-                    throw new OperatingFault("the snapshot has a state of " + entry.sizeBytes() + " bytes, and the heap"
+                if (entry.getSize() > stateMaxBytes) {
+                    throw new OperatingFault("the snapshot has a state of " + entry.getSize() + " bytes, and the heap"
                             + " of this server takes " + stateMaxBytes + ": start the servers with a larger -Xmx");
                 }
-                if (entry.name().equals(SnapshotFormat.SUMS)) {
+                bounded.allow(entry.getSize() + SMALL_MAX_BYTES);
+                if (entry.getName().equals(SnapshotFormat.SUMS)) {
                     copy(tar, entry, promised);
                 } else {
                     sums.add(copy(
                             tar, entry, isState ? Channels.newOutputStream(state) : OutputStream.nullOutputStream()));
                 }
+                bounded.allow(SMALL_MAX_BYTES);
             }
-            if (tar.readNBytes(SMALL_MAX_BYTES + 1).length > SMALL_MAX_BYTES) { // Reaches the checksum of gzip.
+            if (gzip.readNBytes(SMALL_MAX_BYTES + 1).length > SMALL_MAX_BYTES) { // Reaches the checksum of gzip.
                 throw damaged("bytes follow its end");
             }
         } catch (EOFException cut) {
@@ -107,14 +119,32 @@ public final class SnapshotUpload implements AutoCloseable {
         }
     }
 
+    /** The next header; null at the end of the archive. */
+    private static @Nullable TarArchiveEntry next(TarArchiveInputStream tar) throws IOException {
+        TarArchiveEntry entry;
+        try {
+            entry = tar.getNextEntry();
+        } catch (IOException | IllegalArgumentException fault) {
+            if (fault instanceof IOException unread && !(fault.getCause() instanceof IllegalArgumentException)) {
+                throw unread;
+            }
+            throw new IOException(NO_TAR, fault);
+        }
+        if (entry != null && !entry.isCheckSumOK()) {
+            throw new IOException(NO_TAR);
+        }
+        return entry;
+    }
+
     /** Returns the entry's line of the checksums. */
-    private static String copy(DataInputStream tar, TarEntry entry, OutputStream out)
+    private static String copy(InputStream tar, TarArchiveEntry entry, OutputStream out)
             throws IOException, OperatingFault {
         MessageDigest digest = SnapshotFormat.sha256();
+        DataInputStream content = new DataInputStream(tar);
         byte[] buffer = new byte[BUFFER_BYTES];
-        for (long left = entry.sizeBytes(); left > 0; left -= BUFFER_BYTES) {
+        for (long left = entry.getSize(); left > 0; left -= BUFFER_BYTES) {
             int length = (int) Math.min(left, BUFFER_BYTES);
-            tar.readFully(buffer, 0, length);
+            content.readFully(buffer, 0, length);
             digest.update(buffer, 0, length);
             try {
                 out.write(buffer, 0, length);
@@ -125,8 +155,7 @@ public final class SnapshotUpload implements AutoCloseable {
                         fault);
             }
         }
-        tar.skipNBytes(entry.paddingBytes());
-        return SnapshotFormat.sumLine(digest, entry.name());
+        return SnapshotFormat.sumLine(digest, entry.getName());
     }
 
     private static OperatingFault damaged(String reason) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.state.StateImage;
 import dev.steppe.state.StateView;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -13,6 +14,8 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.zip.GZIPOutputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /**
  * Writes one view as a {@linkplain SnapshotFormat snapshot}. Sizes and digest have to be sent before the content; the
@@ -21,6 +24,7 @@ import java.util.zip.GZIPOutputStream;
  */
 public final class SnapshotWriter {
     private static final int BUFFER_BYTES = 32 << 10;
+    private static final int OWNER_ONLY = 0600;
 
     private final String region;
     private final StateView view;
@@ -56,21 +60,22 @@ public final class SnapshotWriter {
 
     /** Writes the same bytes each time, and closes {@code out}. */
     public void writeTo(OutputStream out) throws IOException {
-        try (OutputStream tar = new GZIPOutputStream(out, BUFFER_BYTES)) {
+        OutputStream gzip = new BufferedOutputStream(new GZIPOutputStream(out, BUFFER_BYTES), BUFFER_BYTES);
+        try (TarArchiveOutputStream tar = new TarArchiveOutputStream(gzip)) {
+            // Unlike the mode of POSIX, this one never adds headers, which earlier releases would refuse.
+            tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_STAR);
             MessageDigest digest = SnapshotFormat.sha256();
             byte[] meta = meta();
             writeFile(tar, SnapshotFormat.META, meta);
             digest.update(meta);
             String sums = SnapshotFormat.sumLine(digest, SnapshotFormat.META) + "\n";
 
-            TarEntry state = new TarEntry(SnapshotFormat.STATE, stateBytes);
-            state.write(tar, savedAtMs);
+            tar.putArchiveEntry(entry(SnapshotFormat.STATE, stateBytes));
             writeState(new DigestOutputStream(tar, digest));
-            tar.write(new byte[state.paddingBytes()]);
+            tar.closeArchiveEntry();
             sums += SnapshotFormat.sumLine(digest, SnapshotFormat.STATE) + "\n";
 
             writeFile(tar, SnapshotFormat.SUMS, sums.getBytes(StandardCharsets.US_ASCII));
-            tar.write(new byte[2 * TarEntry.BLOCK_BYTES]);
         }
     }
 
@@ -86,11 +91,18 @@ public final class SnapshotWriter {
                 .getBytes(StandardCharsets.UTF_8);
     }
 
-    private void writeFile(OutputStream tar, String name, byte[] content) throws IOException {
-        TarEntry entry = new TarEntry(name, content.length);
-        entry.write(tar, savedAtMs);
+    private void writeFile(TarArchiveOutputStream tar, String name, byte[] content) throws IOException {
+        tar.putArchiveEntry(entry(name, content.length));
         tar.write(content);
-        tar.write(new byte[entry.paddingBytes()]);
+        tar.closeArchiveEntry();
+    }
+
+    private TarArchiveEntry entry(String name, long sizeBytes) {
+        TarArchiveEntry entry = new TarArchiveEntry(name);
+        entry.setSize(sizeBytes);
+        entry.setMode(OWNER_ONLY);
+        entry.setModTime(Math.max(0, savedAtMs));
+        return entry;
     }
 
     /** Returns the number of bytes. */

@@ -22,7 +22,7 @@ public final class BoundedInput extends InputStream {
     }
 
     /** From now on, this much may be read. */
-    void allow(long maxBytes) {
+    public void allow(long maxBytes) {
         leftBytes = maxBytes;
     }
 
