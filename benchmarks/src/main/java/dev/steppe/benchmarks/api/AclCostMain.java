@@ -1,5 +1,7 @@
 package dev.steppe.benchmarks.api;
 
+import dev.steppe.agent.remote.AgentClient;
+import java.nio.ByteBuffer;
 import dev.steppe.agent.config.AgentConfigReader;
 import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.base.OperatingFault;
@@ -45,10 +47,16 @@ public final class AclCostMain extends BenchmarkProgram {
     private static final int READS_PER_TURN = 500;
     private static final int SUBMISSIONS_PER_TURN = 200;
     private static final long POLL_MS = 50;
-    private static final String POLICY = "{'Name': 'own', 'Rules': 'namespace \\'default\\' { policy = \\'write\\' }'}";
+    private static final String USER_AGENT = "User-Agent: AclCostMain";
+    private static final String POLICY = """
+        {"Name": "own", "Rules": "namespace \\"default\\" { policy = \\"write\\" }"}
+        """;
+    private static final String TOKEN = """
+        {"Type": "client", "Policies": ["own"]}
+        """;
     private static final String JOB = """
-        {'Job': {'ID': 'job-NUMBER', 'Type': 'batch', 'TaskGroups': [{'Name': 'g', 'Tasks': [
-         {'Name': 't', 'Driver': 'raw_exec', 'Config': {'command': '/bin/true'}}]}]}}
+        {"Job": {"ID": "job-NUMBER", "Type": "batch", "TaskGroups": [{"Name": "g", "Tasks": [
+         {"Name": "t", "Driver": "raw_exec", "Config": {"command": "/bin/true"}}]}]}}
         """;
 
     @Option(names = "--directory", paramLabel = "DIR", description = "Where the servers' data are kept during the run.")
@@ -90,10 +98,7 @@ public final class AclCostMain extends BenchmarkProgram {
                 AgentProcess on = start(directory, "acl { enabled = true }");
                 Client plain = new Client(off.address());
                 Client guarded = new Client(on.address())) {
-            guarded.secret = secretIn(guarded.send(new Request("PUT", "/v1/acl/bootstrap", "")));
-            guarded.send(new Request("PUT", "/v1/acl/policy/own", POLICY));
-            guarded.secret = secretIn(
-                    guarded.send(new Request("PUT", "/v1/acl/token", "{'Type': 'client', 'Policies': ['own']}")));
+            guarded.secret = clientSecret(AgentClient.of(on.address(), "", ""));
             run(plain, guarded);
         } finally {
             TemporaryDirectories.delete(directory);
@@ -122,9 +127,10 @@ public final class AclCostMain extends BenchmarkProgram {
         return agent;
     }
 
-    private static String secretIn(String token) {
-        int start = token.indexOf("\"SecretID\":\"") + "\"SecretID\":\"".length();
-        return token.substring(start, token.indexOf('"', start));
+    private static String clientSecret(AgentClient agent) throws OperatingFault, InterruptedException {
+        AgentClient manager = agent.withToken(agent.put("/v1/acl/bootstrap", "").path("SecretID").asText());
+        manager.put("/v1/acl/policy/own", POLICY);
+        return manager.put("/v1/acl/token", TOKEN).path("SecretID").asText();
     }
 
     private void run(Client plain, Client guarded) throws IOException {
@@ -202,87 +208,46 @@ public final class AclCostMain extends BenchmarkProgram {
 
     /** Connections to one server, each with one request at a time. */
     private static final class Client implements AutoCloseable {
-        private final List<Connection> connections = new ArrayList<>();
+        private final URI address;
+        private final List<LoadConnection> connections = new ArrayList<>();
+        private final ByteBuffer buffer = LoadConnection.newBuffer();
         private String secret = "";
 
         Client(String address) throws IOException {
+            this.address = URI.create(address);
             for (int i = 0; i < CONNECTIONS; i++) {
-                connections.add(new Connection(address));
+                connections.add(new LoadConnection(this.address));
             }
         }
 
-        String send(Request request) throws IOException {
-            connections.get(0).write(request, secret);
-            return connections.get(0).read();
+        void send(Request request) throws IOException {
+            connections.get(0).send(bytesOf(request));
+            connections.get(0).await(buffer);
         }
 
         /** Sends a request on every connection, and waits for the responses. */
         void sendOnAll(int firstNumber, IntFunction<Request> request) throws IOException {
             for (int i = 0; i < CONNECTIONS; i++) {
-                connections.get(i).write(request.apply(firstNumber + i), secret);
+                connections.get(i).send(bytesOf(request.apply(firstNumber + i)));
             }
-            for (Connection connection : connections) {
-                connection.read();
+            for (LoadConnection connection : connections) {
+                connection.await(buffer);
             }
+        }
+
+        private ByteBuffer bytesOf(Request request) {
+            String[] headers = secret.isEmpty()
+                    ? new String[] {USER_AGENT}
+                    : new String[] {USER_AGENT, "X-Nomad-Token: " + secret};
+            return ByteBuffer.wrap(
+                    LoadConnection.request(address, request.method(), request.path(), request.body(), headers));
         }
 
         @Override
         public void close() throws IOException {
-            for (Connection connection : connections) {
+            for (LoadConnection connection : connections) {
                 connection.close();
             }
-        }
-    }
-
-    /** Writes and reads on the calling thread. Single quotes in a body stand for double ones. */
-    private static final class Connection implements AutoCloseable {
-        private static final String LENGTH = "content-length: ";
-
-        private final Socket socket;
-        private final BufferedReader in;
-
-        Connection(String address) throws IOException {
-            URI uri = URI.create(address);
-            socket = new Socket(InetAddress.getLoopbackAddress(), uri.getPort());
-            socket.setTcpNoDelay(true);
-            in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
-        }
-
-        void write(Request request, String secret) throws IOException {
-            String text = request.method() + " " + request.path()
-                    + " HTTP/1.1\r\nHost: 127.0.0.1\r\nUser-Agent: AclCostMain\r\n"
-                    + (secret.isEmpty() ? "" : "X-Nomad-Token: " + secret + "\r\n")
-                    + (request.method().equals("GET")
-                            ? ""
-                            : LENGTH + request.body().length() + "\r\n") + "\r\n"
-                    + request.body().replace('\'', '"');
-            socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
-        }
-
-        String read() throws IOException {
-            String status = in.readLine();
-            char[] body = new char[0];
-            for (String line = in.readLine(); !line.isEmpty(); line = in.readLine()) {
-                if (line.toLowerCase(Locale.ROOT).startsWith(LENGTH)) {
-                    body = new char[Integer.parseInt(line.substring(LENGTH.length()))];
-                }
-            }
-            for (int offset = 0; offset < body.length; ) {
-                int count = in.read(body, offset, body.length - offset);
-                if (count < 0) {
-                    throw new EOFException(status);
-                }
-                offset += count;
-            }
-            if (!status.contains(" 200 ")) {
-                throw new IOException(status + ": " + new String(body));
-            }
-            return new String(body);
-        }
-
-        @Override
-        public void close() throws IOException {
-            socket.close();
         }
     }
 }

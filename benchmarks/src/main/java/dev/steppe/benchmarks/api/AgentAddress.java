@@ -1,5 +1,7 @@
 package dev.steppe.benchmarks.api;
 
+import dev.steppe.base.OperatingFault;
+import dev.steppe.agent.remote.AgentClient;
 import java.net.URI;
 import java.net.URISyntaxException;
 import picocli.CommandLine.ITypeConverter;
@@ -23,6 +25,13 @@ final class AgentAddress implements ITypeConverter<String> {
             throw refusal(address);
         }
         throw refusal(address);
+    }
+
+    /** Fails unless a node is ready, since a benchmark would wait in vain for its placements. */
+    static void requireNodes(AgentClient agent) throws OperatingFault, InterruptedException {
+        if (!agent.text("/v1/nodes").contains("\"Status\":\"ready\"")) {
+            throw new OperatingFault("the agent at " + agent.address() + " has no ready node: start it with --dev --nodes 200");
+        }
     }
 
     private static TypeConversionException refusal(String address) {

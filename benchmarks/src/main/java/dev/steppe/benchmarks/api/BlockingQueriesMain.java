@@ -1,5 +1,7 @@
 package dev.steppe.benchmarks.api;
 
+import dev.steppe.base.OperatingFault;
+import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.benchmarks.fixture.Positional;
 import dev.steppe.console.Range;
@@ -57,9 +59,9 @@ public final class BlockingQueriesMain extends BenchmarkProgram {
     }
 
     @Override
-    protected void measure() throws IOException, InterruptedException {
-        AgentCalls agent = new AgentCalls(address);
-        agent.requireNodes();
+    protected void measure() throws IOException, InterruptedException, OperatingFault {
+        AgentClient agent = AgentClient.of(address, "", "");
+        AgentAddress.requireNodes(agent);
         String watched = submit(agent);
         List<Double> alone = new ArrayList<>();
         List<Double> crowded = new ArrayList<>();
@@ -92,7 +94,7 @@ public final class BlockingQueriesMain extends BenchmarkProgram {
     }
 
     /** Blocking queries that wait for the next change of what is at {@code path}. */
-    private OpenConnections held(AgentCalls agent, String path) throws IOException, InterruptedException {
+    private OpenConnections held(AgentClient agent, String path) throws IOException, InterruptedException, OperatingFault {
         OpenConnections others = new OpenConnections(agent.address());
         long index = settledIndex(agent, path);
         for (int i = 0; i < heldCount; i++) {
@@ -106,33 +108,33 @@ public final class BlockingQueriesMain extends BenchmarkProgram {
     }
 
     /** The index of what is at {@code path}, once it has not changed for a second. */
-    private static long settledIndex(AgentCalls agent, String path) throws IOException, InterruptedException {
+    private static long settledIndex(AgentClient agent, String path) throws IOException, InterruptedException, OperatingFault {
         long index = 0;
-        long next = agent.get(path).index();
+        long next = agent.getText(path).index();
         while (next > index) {
             index = next;
-            next = agent.get(path + "?wait=1s&index=" + index).index();
+            next = agent.getText(path + "?wait=1s&index=" + index).index();
         }
         return index;
     }
 
-    private void place(AgentCalls agent, List<Double> tookMs) throws IOException, InterruptedException {
+    private void place(AgentClient agent, List<Double> tookMs) throws IOException, InterruptedException, OperatingFault {
         for (int i = 0; i < jobsPerTurn; i++) {
             long startNs = System.nanoTime();
             String allocations = "/v1/job/" + submit(agent) + "/allocations";
-            AgentCalls.Reply found = agent.get(allocations);
+            AgentClient.TextReply found = agent.getText(allocations);
             while (found.text().equals("[]")) {
                 if (ms(startNs) > TIMEOUT_MS) {
                     throw measuredNothing(allocations + " stays empty; give the agent more nodes");
                 }
-                found = agent.get(allocations + "?wait=10s&index=" + found.index());
+                found = agent.getText(allocations + "?wait=10s&index=" + found.index());
             }
             tookMs.add(ms(startNs));
         }
     }
 
     /** Submits a job with one allocation; returns its id. */
-    private String submit(AgentCalls agent) throws IOException, InterruptedException {
+    private String submit(AgentClient agent) throws IOException, InterruptedException, OperatingFault {
         String id = "held-" + ProcessHandle.current().pid() + "-" + jobCount++;
         agent.put("/v1/jobs", String.format(Locale.ROOT, """
             {"Job": {"ID": "%s", "Type": "batch", "TaskGroups": [{"Name": "g", "Tasks": [

@@ -1,5 +1,7 @@
 package dev.steppe.benchmarks.api;
 
+import dev.steppe.base.OperatingFault;
+import dev.steppe.agent.remote.AgentClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.console.Range;
@@ -83,22 +85,22 @@ public final class CatalogMain extends BenchmarkProgram {
 
     /** One of the two agents, and what was measured of it. */
     private static final class Side {
-        private final AgentCalls agent;
+        private final AgentClient agent;
         private final ProcessorMeter meter;
         private final List<Double> turnsMs = new ArrayList<>();
         private final SortedMap<String, Usage> byThread = new TreeMap<>();
 
         Side(ServerProcess process) throws IOException {
-            agent = process.calls();
+            agent = process.api();
             meter = process.meter();
         }
     }
 
     @Override
-    protected void measure() throws IOException, InterruptedException {
+    protected void measure() throws IOException, InterruptedException, OperatingFault {
         try (ServerProcess left = ServerProcess.withNodes(program, nodeCount);
                 ServerProcess right = ServerProcess.withNodes(program, nodeCount);
-                OpenConnections readers = new OpenConnections(right.calls().address())) {
+                OpenConnections readers = new OpenConnections(right.api().address())) {
             Side empty = new Side(left);
             Side full = new Side(right);
             fill(empty.agent, "consul"); // Simulated nodes have no Consul.
@@ -125,7 +127,7 @@ public final class CatalogMain extends BenchmarkProgram {
         }
     }
 
-    private void fill(AgentCalls agent, String provider) throws IOException, InterruptedException {
+    private void fill(AgentClient agent, String provider) throws IOException, InterruptedException, OperatingFault {
         for (int i = 0; i < serviceCount; i++) {
             place(agent, "service-" + i, SERVICE.formatted("service-" + i, provider, "live"));
         }
@@ -134,7 +136,7 @@ public final class CatalogMain extends BenchmarkProgram {
         }
     }
 
-    private void hold(OpenConnections readers, AgentCalls agent) throws IOException, InterruptedException {
+    private void hold(OpenConnections readers, AgentClient agent) throws IOException, InterruptedException, OperatingFault {
         long[] indexes = new long[serviceCount];
         for (int i = 0; i < serviceCount; i++) {
             indexes[i] = await(agent, "/v1/service/service-" + i, rows -> rows.size() == instanceCount);
@@ -146,7 +148,7 @@ public final class CatalogMain extends BenchmarkProgram {
     }
 
     /** The threads are measured until the allocations run, so their reports count too. */
-    private void turn(Side side, int turn) throws IOException, InterruptedException {
+    private void turn(Side side, int turn) throws IOException, InterruptedException, OperatingFault {
         ProcessorMeter.Sample before = side.meter.sample();
         long startNs = System.nanoTime();
         for (int i = 0; i < jobsPerTurn; i++) {
@@ -194,17 +196,15 @@ public final class CatalogMain extends BenchmarkProgram {
         });
     }
 
-    private void place(AgentCalls agent, String id, String service) throws IOException, InterruptedException {
-        String response =
-                agent.put("/v1/jobs", format(JOB, id, instanceCount, service)).text();
-        String evaluation = Jackson.MAPPER.readTree(response).path("EvalID").asText();
+    private void place(AgentClient agent, String id, String service) throws IOException, InterruptedException, OperatingFault {
+        String evaluation = agent.put("/v1/jobs", format(JOB, id, instanceCount, service)).path("EvalID").asText();
         await(
                 agent,
                 "/v1/evaluation/" + evaluation,
                 row -> row.path("Status").asText().equals("complete"));
     }
 
-    private void awaitRunning(AgentCalls agent, String id) throws IOException, InterruptedException {
+    private void awaitRunning(AgentClient agent, String id) throws IOException, InterruptedException, OperatingFault {
         await(
                 agent,
                 "/v1/job/" + id + "/summary",
@@ -212,15 +212,15 @@ public final class CatalogMain extends BenchmarkProgram {
     }
 
     /** Returns the index of the response that is as wanted. */
-    private static long await(AgentCalls agent, String path, Predicate<JsonNode> isWanted)
-            throws IOException, InterruptedException {
+    private static long await(AgentClient agent, String path, Predicate<JsonNode> isWanted)
+            throws IOException, InterruptedException, OperatingFault {
         long startNs = System.nanoTime();
-        AgentCalls.Reply reply = agent.get(path);
+        AgentClient.TextReply reply = agent.getText(path);
         while (!isWanted.test(Jackson.MAPPER.readTree(reply.text()))) {
             if (System.nanoTime() - startNs > TIMEOUT_NS) {
                 throw measuredNothing(path + " does not change; give the agents more --nodes");
             }
-            reply = agent.get(path + "?wait=10s&index=" + reply.index());
+            reply = agent.getText(path + "?wait=10s&index=" + reply.index());
         }
         return reply.index();
     }

@@ -1,5 +1,8 @@
 package dev.steppe.benchmarks.api;
 
+import dev.steppe.base.OperatingFault;
+import dev.steppe.agent.remote.AgentClient;
+import java.nio.ByteBuffer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -35,26 +38,25 @@ final class OpenPage implements AutoCloseable {
     /** With the framing of its chunk. */
     private static final int HEARTBEAT_BYTES = 8;
 
-    private static final int READ_TIMEOUT_MS = 60_000;
+    private static final int STREAM_READ_BYTES = 16 << 10;
 
-    private final String address;
+    private final AgentClient agent;
     private final Traffic traffic;
     private final List<Semaphore> outdated = new CopyOnWriteArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile @Nullable Socket stream;
-    private volatile @Nullable IOException fault;
+    private volatile @Nullable Exception fault;
 
     /** What pages have received. Thread-safe. */
     record Traffic(LongAdder requestCount, LongAdder bytes) {}
 
     private interface Work {
-        void run() throws IOException, InterruptedException;
+        void run() throws IOException, InterruptedException, OperatingFault;
     }
 
     /** {@code view} is one of {@link #views}. */
-    OpenPage(String address, String view, Traffic traffic) {
-        this.address = address;
+    OpenPage(AgentClient agent, String view, Traffic traffic) {
+        this.agent = agent;
         this.traffic = traffic;
         view.lines()
                 .skip(1)
@@ -84,7 +86,7 @@ final class OpenPage implements AutoCloseable {
                 () -> {
                     try {
                         work.run();
-                    } catch (IOException failed) {
+                    } catch (IOException | OperatingFault failed) {
                         fault = isOpen() ? failed : fault;
                     } catch (InterruptedException interrupted) {
                         Thread.currentThread().interrupt();
@@ -100,7 +102,7 @@ final class OpenPage implements AutoCloseable {
         return closed.getCount() > 0;
     }
 
-    private void repeat(String path, long everyMs, boolean hasEvents) throws IOException, InterruptedException {
+    private void repeat(String path, long everyMs, boolean hasEvents) throws IOException, InterruptedException, OperatingFault {
         Semaphore isOutdated = new Semaphore(0);
         if (hasEvents) {
             outdated.add(isOutdated);
@@ -121,11 +123,8 @@ final class OpenPage implements AutoCloseable {
         }
     }
 
-    private long read(String path) throws IOException {
-        HttpURLConnection connection =
-                (HttpURLConnection) URI.create(address + path).toURL().openConnection();
-        connection.setReadTimeout(READ_TIMEOUT_MS);
-        try (InputStream in = connection.getInputStream()) {
+    private long read(String path) throws IOException, InterruptedException, OperatingFault {
+        try (InputStream in = agent.open(path)) {
             long bytes = in.transferTo(OutputStream.nullOutputStream());
             traffic.requestCount().increment();
             traffic.bytes().add(bytes);
@@ -133,29 +132,26 @@ final class OpenPage implements AutoCloseable {
         }
     }
 
+    /** An interrupt closes the connection. */
     private void follow(String path) throws IOException, InterruptedException {
+        ByteBuffer buffer = ByteBuffer.allocate(STREAM_READ_BYTES);
         do {
-            try (Socket socket = new Socket(
-                    InetAddress.getLoopbackAddress(), URI.create(address).getPort())) {
-                stream = socket;
-                String request = "GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n";
-                socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            try (LoadConnection stream = new LoadConnection(URI.create(agent.address()))) {
+                stream.sendGet(path);
                 traffic.requestCount().increment();
-                readUntilFlooded(socket.getInputStream(), path);
+                readUntilFlooded(stream, buffer, path);
             }
         } while (!closed.await(REST_MS, TimeUnit.MILLISECONDS));
     }
 
-    private void readUntilFlooded(InputStream in, String path) throws IOException {
-        byte[] chunk = new byte[16 << 10];
+    private void readUntilFlooded(LoadConnection stream, ByteBuffer buffer, String path) throws IOException {
         long sinceNs = System.nanoTime();
         long recentBytes = 0;
         while (recentBytes <= FLOOD_BYTES && isOpen()) {
-            int length = in.read(chunk);
-            String start = new String(chunk, 0, Math.max(0, Math.min(length, 12)), StandardCharsets.ISO_8859_1);
-            if (length < 0 || (start.startsWith("HTTP/") && !start.endsWith("200"))) {
-                throw new IOException("the stream " + path + " has ended: " + start);
+            if (stream.receive(buffer)) {
+                throw new IOException("the stream " + path + " has ended");
             }
+            int length = buffer.limit();
             if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNs) > REST_MS) {
                 sinceNs = System.nanoTime();
                 recentBytes = 0;
@@ -173,10 +169,6 @@ final class OpenPage implements AutoCloseable {
     public void close() throws IOException {
         closed.countDown();
         threads.forEach(Thread::interrupt);
-        Socket open = stream;
-        if (open != null) {
-            open.close();
-        }
         if (fault != null) {
             throw new IOException("a request of a page has failed", fault);
         }

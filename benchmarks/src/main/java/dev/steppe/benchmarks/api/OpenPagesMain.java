@@ -1,5 +1,7 @@
 package dev.steppe.benchmarks.api;
 
+import dev.steppe.base.OperatingFault;
+import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.console.Range;
 import java.io.IOException;
@@ -61,10 +63,10 @@ public final class OpenPagesMain extends BenchmarkProgram {
     }
 
     @Override
-    protected void measure() throws IOException, InterruptedException {
+    protected void measure() throws IOException, InterruptedException, OperatingFault {
         List<Pair> pairs = new ArrayList<>();
         try (ServerProcess server = ServerProcess.withNodes(program, nodeCount)) {
-            SubmissionLoop loop = new SubmissionLoop(server.calls().address(), SubmissionKind.META);
+            SubmissionLoop loop = new SubmissionLoop(server.api().address(), SubmissionKind.META);
             for (int number = 0; number <= pairCount; number++) {
                 boolean arePagesFirst = number % 2 == 0;
                 Turn first = turn(server, loop, arePagesFirst ? pageCount : 0);
@@ -98,27 +100,27 @@ public final class OpenPagesMain extends BenchmarkProgram {
     }
 
     private Turn turn(ServerProcess server, SubmissionLoop loop, int openCount)
-            throws IOException, InterruptedException {
-        AgentCalls calls = server.calls();
-        collect(calls);
+            throws IOException, InterruptedException, OperatingFault {
+        AgentClient api = server.api();
+        collect(api);
         OpenPage.Traffic traffic = new OpenPage.Traffic(new LongAdder(), new LongAdder());
         List<String> views = OpenPage.views();
-        String nodesIndex = Long.toString(calls.get("/v1/nodes?per_page=1").index());
+        String nodesIndex = Long.toString(api.getText("/v1/nodes?per_page=1").index());
         List<OpenPage> pages = new ArrayList<>();
         try {
             for (int i = 0; i < openCount; i++) {
                 pages.add(new OpenPage(
-                        calls.address(), views.get(i % views.size()).replace("NODES_INDEX", nodesIndex), traffic));
+                        api, views.get(i % views.size()).replace("NODES_INDEX", nodesIndex), traffic));
             }
             Thread.sleep(SETTLE_MS);
             traffic.requestCount().reset();
             traffic.bytes().reset();
-            long placedBefore = placedCount(calls);
+            long placedBefore = placedCount(api);
             long startProcessorNs = server.processorNs();
             long startNs = System.nanoTime();
             int jobCount = loop.run(CONNECTIONS, Integer.MAX_VALUE, (long) (turnSeconds * 1e9))
                     .jobCount();
-            for (long sinceNs = System.nanoTime(); placedCount(calls) < placedBefore + jobCount; ) {
+            for (long sinceNs = System.nanoTime(); placedCount(api) < placedBefore + jobCount; ) {
                 pause(sinceNs, "not all jobs were placed: add --nodes");
             }
             return new Turn(
@@ -134,25 +136,24 @@ public final class OpenPagesMain extends BenchmarkProgram {
     }
 
     /** Every turn begins without jobs. */
-    private static void collect(AgentCalls calls) throws IOException, InterruptedException {
+    private static void collect(AgentClient api) throws IOException, InterruptedException, OperatingFault {
         for (long sinceNs = System.nanoTime();
-                calls.get("/v1/jobs?per_page=1").text().contains("ID"); ) {
-            calls.put("/v1/system/gc", "");
+                api.text("/v1/jobs?per_page=1").contains("ID"); ) {
+            api.put("/v1/system/gc", "");
             Thread.sleep(SETTLE_MS);
             pause(sinceNs, "the jobs of the previous turn were not collected: lower --seconds");
         }
     }
 
-    private static void pause(long sinceNs, String timeoutMessage) throws IOException, InterruptedException {
+    private static void pause(long sinceNs, String timeoutMessage) throws IOException, InterruptedException, OperatingFault {
         if (System.nanoTime() - sinceNs > TIMEOUT_NS) {
             throw new IOException(timeoutMessage);
         }
         Thread.sleep(POLL_MS);
     }
 
-    private static long placedCount(AgentCalls calls) throws IOException, InterruptedException {
-        return calls.get("/v1/metrics?format=prometheus&scope=process")
-                .text()
+    private static long placedCount(AgentClient api) throws IOException, InterruptedException, OperatingFault {
+        return api.text("/v1/metrics?format=prometheus&scope=process")
                 .lines()
                 .filter(line -> line.startsWith(PLACEMENTS))
                 .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))

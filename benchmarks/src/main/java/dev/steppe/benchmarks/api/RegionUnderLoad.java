@@ -1,5 +1,6 @@
 package dev.steppe.benchmarks.api;
 
+import dev.steppe.agent.remote.AgentClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.steppe.base.OperatingFault;
@@ -27,11 +28,10 @@ final class RegionUnderLoad implements AutoCloseable {
 
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(180);
     private static final long POLL_MS = 100;
-    private static final int READ_BYTES = 256 << 10;
 
     private final Path program;
     private final ServerGroup group;
-    private final List<Socket> readers = new ArrayList<>();
+    private final List<LoadConnection> readers = new ArrayList<>();
     private final AtomicInteger endedCount = new AtomicInteger();
     private @Nullable Process nodes;
     private String address = "";
@@ -64,10 +64,10 @@ final class RegionUnderLoad implements AutoCloseable {
                         simulator,
                         "load --profile steady --clients --rate 10 --seconds 3000 --warm-up 0 --nodes " + count)
                 .start();
-        AgentCalls calls = new AgentCalls(address);
+        AgentClient api = AgentClient.of(address, "", "");
         pool = await("the nodes", () -> {
             JsonNode jobs =
-                    new JsonMapper().readTree(calls.get("/v1/jobs?per_page=1").text());
+                    new JsonMapper().readTree(api.text("/v1/jobs?per_page=1"));
             return jobs.path(0).path("NodePool").asText();
         });
     }
@@ -117,17 +117,16 @@ final class RegionUnderLoad implements AutoCloseable {
     }
 
     /** Whether the program takes several jobs in a request. */
-    boolean hasBulkRoute() throws IOException, InterruptedException {
-        return new AgentCalls(address).get("/v1/openapi.json").text().contains("/v1/jobs/bulk");
+    boolean hasBulkRoute() throws OperatingFault, InterruptedException {
+        return AgentClient.of(address, "", "").text("/v1/openapi.json").contains("/v1/jobs/bulk");
     }
 
     /** Accepting a job is only a part of its cost. */
     void awaitEvaluations() throws Exception {
-        AgentCalls calls = new AgentCalls(address);
+        AgentClient api = AgentClient.of(address, "", "");
         await(
                 "the evaluations",
-                () -> calls.get("/v1/evaluations?status=pending&per_page=1")
-                                .text()
+                () -> api.text("/v1/evaluations?status=pending&per_page=1")
                                 .startsWith("[]")
                         ? "none"
                         : "");
@@ -135,23 +134,20 @@ final class RegionUnderLoad implements AutoCloseable {
 
     /** Requests {@code path} on so many connections, and discards the responses. */
     void startReaders(int count, String path) throws IOException {
-        URI server = URI.create(address);
-        String request =
-                "GET " + path + " HTTP/1.1\r\nHost: " + server.getAuthority() + "\r\nConnection: close\r\n\r\n";
         for (int i = 0; i < count; i++) {
-            Socket socket = new Socket(server.getHost(), server.getPort());
-            readers.add(socket);
-            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            new Thread(() -> discard(socket), "reader").start();
+            LoadConnection reader = new LoadConnection(URI.create(address));
+            readers.add(reader);
+            reader.sendGet(path);
+            new Thread(() -> discard(reader), "reader").start();
         }
     }
 
-    private void discard(Socket socket) {
-        try (InputStream in = new BufferedInputStream(socket.getInputStream(), READ_BYTES)) {
-            in.transferTo(OutputStream.nullOutputStream());
+    private void discard(LoadConnection reader) {
+        try {
+            reader.await(LoadConnection.newBuffer());
             endedCount.incrementAndGet();
         } catch (IOException broken) {
-            if (!socket.isClosed()) { // The server has reset the connection.
+            if (reader.isOpen()) { // The server has ended the response.
                 endedCount.incrementAndGet();
             }
         }
@@ -160,8 +156,8 @@ final class RegionUnderLoad implements AutoCloseable {
     /** Returns how many responses had ended. */
     int stopReaders() throws IOException {
         int count = endedCount.get();
-        for (Socket socket : readers) {
-            socket.close();
+        for (LoadConnection reader : readers) {
+            reader.close();
         }
         readers.clear();
         endedCount.set(0);

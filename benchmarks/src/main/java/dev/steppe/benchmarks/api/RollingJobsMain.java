@@ -1,5 +1,8 @@
 package dev.steppe.benchmarks.api;
 
+import dev.steppe.base.OperatingFault;
+import dev.steppe.agent.remote.AgentClient;
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.benchmarks.fixture.Positional;
 import dev.steppe.console.Range;
@@ -53,9 +56,9 @@ public final class RollingJobsMain extends BenchmarkProgram {
     }
 
     @Override
-    protected void measure() throws IOException, InterruptedException {
-        AgentCalls agent = new AgentCalls(address);
-        agent.requireNodes();
+    protected void measure() throws IOException, InterruptedException, OperatingFault {
+        AgentClient agent = AgentClient.of(address, "", "");
+        AgentAddress.requireNodes(agent);
         long version = System.currentTimeMillis(); // Another one than those that the agent may have.
         roll(agent, jobCount, version);
         println("all jobs run; new versions follow");
@@ -65,7 +68,7 @@ public final class RollingJobsMain extends BenchmarkProgram {
     }
 
     /** Rolls out a version of the first {@code count} jobs; returns when it runs everywhere. */
-    private void roll(AgentCalls agent, int count, long version) throws IOException, InterruptedException {
+    private void roll(AgentClient agent, int count, long version) throws IOException, InterruptedException, OperatingFault {
         long[] submitted = new long[count];
         for (int job = 0; job < count; job++) {
             submitted[job] = submit(agent, job, version);
@@ -75,26 +78,26 @@ public final class RollingJobsMain extends BenchmarkProgram {
         }
     }
 
-    private long submit(AgentCalls agent, int job, long version) throws IOException, InterruptedException {
-        AgentCalls.Reply reply = agent.put("/v1/jobs", String.format(Locale.ROOT, """
+    private long submit(AgentClient agent, int job, long version) throws IOException, InterruptedException, OperatingFault {
+        JsonNode response = agent.put("/v1/jobs", String.format(Locale.ROOT, """
             {"Job": {"ID": "web-%1$02d", "Type": "service", "TaskGroups": [{"Name": "app", "Count": %3$d,
              "Update": {"MaxParallel": 2, "HealthCheck": "task_states", "MinHealthyTime": 100000000,
               "HealthyDeadline": 15000000000, "ProgressDeadline": 20000000000},
              "Tasks": [{"Name": "main", "Driver": "raw_exec", "Env": {"VERSION": "%2$d"},
               "Config": {"command": "/bin/sleep", "args": ["600"]}, "Resources": {"CPU": 20, "MemoryMB": 16}}]}]}}
             """, job, version, jobSize));
-        return reply.index();
+        return response.path("JobModifyIndex").asLong();
     }
 
-    private static void awaitDeployment(AgentCalls agent, int job, long afterIndex)
-            throws IOException, InterruptedException {
+    private static void awaitDeployment(AgentClient agent, int job, long afterIndex)
+            throws IOException, InterruptedException, OperatingFault {
         String path = String.format(Locale.ROOT, "/v1/job/web-%02d/deployment", job);
-        AgentCalls.Reply latest = agent.get(path);
+        AgentClient.TextReply latest = agent.getText(path);
         while (latest.index() <= afterIndex || !latest.text().contains("\"Status\":\"successful\"")) {
             if (latest.index() > afterIndex && latest.text().contains("\"Status\":\"failed\"")) {
                 throw new IOException(path + " has failed: give the agent more nodes, or lower --jobs or --job-size");
             }
-            latest = agent.get(path + "?wait=10s&index=" + latest.index());
+            latest = agent.getText(path + "?wait=10s&index=" + latest.index());
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.benchmarks.api;
 
+import dev.steppe.agent.remote.AgentClient;
 import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
 import dev.steppe.base.OperatingFault;
@@ -83,12 +84,12 @@ final class ServerProcess implements AutoCloseable {
     private final Path directory;
     private final int port;
     private final Process process;
-    private final AgentCalls calls;
+    private final AgentClient api;
 
-    private ServerProcess(Path directory, int port, List<String> command) throws IOException {
+    private ServerProcess(Path directory, int port, List<String> command) throws IOException, OperatingFault {
         this.directory = directory;
         this.port = port;
-        calls = new AgentCalls("http://127.0.0.1:" + port);
+        api = AgentClient.of("http://127.0.0.1:" + port, "", "");
         ProcessBuilder builder = new ProcessBuilder(command);
         if (!command.get(0).endsWith("nomad")) {
             builder.environment().put("CONSUL_HTTP_ADDR", "off");
@@ -99,17 +100,17 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** The only server of a region without nodes; returns when it leads. */
-    static ServerProcess withoutNodes(Path program) throws IOException, InterruptedException {
+    static ServerProcess withoutNodes(Path program) throws IOException, InterruptedException, OperatingFault {
         return leading(configured(program, server(program)));
     }
 
     /** The only server of a region, which is also its only client. */
-    static ServerProcess withClient(Path program) throws IOException, InterruptedException {
+    static ServerProcess withClient(Path program) throws IOException, InterruptedException, OperatingFault {
         return leading(configured(program, server(program) + client(program, "")));
     }
 
     /** An agent that is only a client; returns at once. */
-    static ServerProcess clientOf(ServerProcess server, Path program) throws IOException, InterruptedException {
+    static ServerProcess clientOf(ServerProcess server, Path program) throws IOException, InterruptedException, OperatingFault {
         return configured(program, client(program, "\"127.0.0.1:" + (server.port + 1) + "\""));
     }
 
@@ -121,12 +122,12 @@ final class ServerProcess implements AutoCloseable {
         return CLIENT.formatted(servers, program.endsWith("nomad") ? NOMAD_CLIENT : "");
     }
 
-    private static ServerProcess configured(Path program, String roles) throws IOException, InterruptedException {
+    private static ServerProcess configured(Path program, String roles) throws IOException, InterruptedException, OperatingFault {
         Path directory = Files.createTempDirectory("steppe-agent");
         for (Path entered : List.of(directory, Files.createDirectory(directory.resolve("data")))) {
             Files.setPosixFilePermissions(entered, PosixFilePermissions.fromString("rwxr-xr-x")); // by users of tasks
         }
-        int port = reservePorts();
+        int port = PortReservations.reserve(3);
         String settings = String.format(Locale.ROOT, """
                 bind_addr = "127.0.0.1"
                 data_dir = "%s"
@@ -142,9 +143,9 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** A development agent of Steppe, whose simulated nodes run each allocation to its end. */
-    static ServerProcess withNodes(Path program, int nodeCount) throws IOException, InterruptedException {
+    static ServerProcess withNodes(Path program, int nodeCount) throws IOException, InterruptedException, OperatingFault {
         Path directory = Files.createTempDirectory("steppe-submissions");
-        int port = reservePorts();
+        int port = PortReservations.reserve(3);
         List<String> command = command(program, "agent", "--dev", "--no-client", "--nodes=" + nodeCount);
         command.addAll(List.of("--http=" + port, "--dir=" + directory.resolve("data")));
         return leading(new ServerProcess(directory, port, command));
@@ -162,16 +163,7 @@ final class ServerProcess implements AutoCloseable {
         return command;
     }
 
-    /** The first of three ports in a row. */
-    private static int reservePorts() throws IOException {
-        try {
-            return PortReservations.reserve(3);
-        } catch (OperatingFault fault) {
-            throw new IOException(fault);
-        }
-    }
-
-    private static ServerProcess leading(ServerProcess server) throws IOException, InterruptedException {
+    private static ServerProcess leading(ServerProcess server) throws IOException, InterruptedException, OperatingFault {
         try {
             server.awaitLeader();
             return server;
@@ -181,7 +173,7 @@ final class ServerProcess implements AutoCloseable {
         }
     }
 
-    private void awaitLeader() throws IOException, InterruptedException {
+    private void awaitLeader() throws IOException, InterruptedException, OperatingFault {
         long startNs = System.nanoTime();
         while (!hasLeader()) {
             if (!process.isAlive() || System.nanoTime() - startNs > START_TIMEOUT_NS) {
@@ -193,14 +185,14 @@ final class ServerProcess implements AutoCloseable {
 
     private boolean hasLeader() throws InterruptedException {
         try {
-            return calls.get("/v1/status/leader").text().contains(":");
-        } catch (IOException notYet) {
+            return api.text("/v1/status/leader").contains(":");
+        } catch (OperatingFault notYet) {
             return false;
         }
     }
 
-    AgentCalls calls() {
-        return calls;
+    AgentClient api() {
+        return api;
     }
 
     long pid() {

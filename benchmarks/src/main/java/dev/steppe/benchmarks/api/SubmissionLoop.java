@@ -27,7 +27,8 @@ final class SubmissionLoop {
     private static final long TIMEOUT_MS = 30_000;
 
     private final URI address;
-    private final byte[] request;
+    private final ByteBuffer request;
+    private final ByteBuffer buffer = LoadConnection.newBuffer();
     private final int[] numberEnds;
     private int jobCount;
 
@@ -62,9 +63,9 @@ final class SubmissionLoop {
     /** Counts each request as one job. */
     SubmissionLoop(String address, String path, String body) {
         this.address = URI.create(address);
-        String text = "PUT " + path + " HTTP/1.1\r\nHost: " + this.address.getAuthority() + "\r\nContent-Length: "
-                + body.length() + "\r\n\r\n" + body;
-        request = text.getBytes(StandardCharsets.US_ASCII);
+        byte[] bytes = LoadConnection.request(this.address, "PUT", path, body);
+        request = ByteBuffer.allocateDirect(bytes.length).put(bytes);
+        String text = new String(bytes, StandardCharsets.ISO_8859_1);
         numberEnds = IntStream.range(0, text.length())
                 .filter(offset -> text.startsWith(PLACEHOLDER, offset))
                 .map(offset -> offset + PLACEHOLDER.length())
@@ -76,10 +77,8 @@ final class SubmissionLoop {
         try (Selector selector = Selector.open()) {
             try {
                 for (int i = 0; i < connectionCount; i++) {
-                    SocketChannel channel = SocketChannel.open();
-                    channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-                    channel.connect(new InetSocketAddress(address.getHost(), address.getPort()));
-                    channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, new Connection(channel));
+                    LoadConnection connection = new LoadConnection(address);
+                    connection.register(selector, new Submitter(connection));
                 }
                 return run(selector, jobsMax, durationNs);
             } finally {
@@ -94,7 +93,7 @@ final class SubmissionLoop {
         long startNs = System.nanoTime();
         int firstJob = jobCount;
         for (SelectionKey key : selector.keys()) {
-            ((Connection) key.attachment()).send();
+            ((Submitter) key.attachment()).send();
         }
         long[] latenciesNs = new long[1 << 10];
         int answeredCount = 0;
@@ -103,15 +102,15 @@ final class SubmissionLoop {
                 throw new IOException(address + " has not responded for " + TIMEOUT_MS + " ms");
             }
             for (Iterator<SelectionKey> keys = selector.selectedKeys().iterator(); keys.hasNext(); keys.remove()) {
-                Connection connection = (Connection) keys.next().attachment();
-                if (connection.receive()) {
+                Submitter submitter = (Submitter) keys.next().attachment();
+                if (submitter.connection.receive(buffer)) {
                     long nowNs = System.nanoTime();
                     if (answeredCount == latenciesNs.length) {
                         latenciesNs = Arrays.copyOf(latenciesNs, 2 * answeredCount);
                     }
-                    latenciesNs[answeredCount++] = nowNs - connection.sentNs;
+                    latenciesNs[answeredCount++] = nowNs - submitter.sentNs;
                     if (jobCount - firstJob < jobsMax && nowNs - startNs < durationNs) {
-                        connection.send();
+                        submitter.send();
                     }
                 }
             }
@@ -119,39 +118,23 @@ final class SubmissionLoop {
         return new Result(Arrays.copyOf(latenciesNs, answeredCount), System.nanoTime() - startNs);
     }
 
-    private final class Connection {
-        private final SocketChannel channel;
-        private final ByteBuffer response = ByteBuffer.allocate(1 << 16);
+    private final class Submitter {
+        private final LoadConnection connection;
         private long sentNs;
 
-        private Connection(SocketChannel channel) {
-            this.channel = channel;
+        private Submitter(LoadConnection connection) {
+            this.connection = connection;
         }
 
         private void send() throws IOException {
             for (int end : numberEnds) {
                 for (int i = 1, rest = jobCount; i <= DIGIT_COUNT; i++, rest /= 10) {
-                    request[end - i] = (byte) ('0' + rest % 10);
+                    request.put(end - i, (byte) ('0' + rest % 10));
                 }
             }
             jobCount++;
-            response.clear();
             sentNs = System.nanoTime();
-            for (ByteBuffer unsent = ByteBuffer.wrap(request); unsent.hasRemaining(); ) {
-                channel.write(unsent);
-            }
-        }
-
-        /** Whether the response is whole: its body is one flat object, or a list. */
-        private boolean receive() throws IOException {
-            if (channel.read(response) < 0) {
-                throw new EOFException(address + " closed a connection");
-            }
-            String text = new String(response.array(), 0, response.position(), StandardCharsets.ISO_8859_1);
-            if (text.contains("\r\n") && !text.startsWith("HTTP/1.1 200")) {
-                throw new IOException(address + " refused a job: " + text);
-            }
-            return text.contains("\r\n\r\n[") ? text.endsWith("}]") : text.endsWith("}") || text.endsWith("}\n");
+            connection.send(request.rewind());
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.steppe.benchmarks.api;
 
+import dev.steppe.base.OperatingFault;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.benchmarks.fixture.Positional;
 import dev.steppe.console.Range;
@@ -98,7 +99,7 @@ public final class SubmissionsMain extends BenchmarkProgram {
     }
 
     @Override
-    protected void measure() throws IOException, InterruptedException {
+    protected void measure() throws IOException, InterruptedException, OperatingFault {
         List<Figure> first = List.of();
         for (Path program : programs) {
             println(program.toString());
@@ -120,20 +121,20 @@ public final class SubmissionsMain extends BenchmarkProgram {
         return (long) (windowSeconds * 1e9);
     }
 
-    private SubmissionLoop loop(ServerProcess server) throws IOException, InterruptedException {
+    private SubmissionLoop loop(ServerProcess server) throws IOException, InterruptedException, OperatingFault {
         if (kind == SubmissionKind.DISPATCH) {
-            server.calls().put("/v1/jobs", SubmissionKind.parent());
+            server.api().put("/v1/jobs", SubmissionKind.parent());
         }
-        return new SubmissionLoop(server.calls().address(), kind);
+        return new SubmissionLoop(server.api().address(), kind);
     }
 
-    private List<Figure> latency(Path program) throws IOException, InterruptedException {
+    private List<Figure> latency(Path program) throws IOException, InterruptedException, OperatingFault {
         try (ServerProcess server = ServerProcess.withoutNodes(program)) {
             return timed(server, loop(server), 1);
         }
     }
 
-    private List<Figure> rate(Path program) throws IOException, InterruptedException {
+    private List<Figure> rate(Path program) throws IOException, InterruptedException, OperatingFault {
         try (ServerProcess server = ServerProcess.withoutNodes(program)) {
             SubmissionLoop loop = loop(server);
             SubmissionLoop.Result warmUp = loop.run(RATE_CONNECTIONS, Integer.MAX_VALUE, windowNs());
@@ -156,7 +157,7 @@ public final class SubmissionsMain extends BenchmarkProgram {
                         (server.processorNs() - processorNs) / 1e3 / result.jobCount()));
     }
 
-    private List<Figure> cost(Path program) throws IOException, InterruptedException {
+    private List<Figure> cost(Path program) throws IOException, InterruptedException, OperatingFault {
         try (ServerProcess server = ServerProcess.withNodes(program, nodeCount)) {
             ProcessorMeter meter = server.meter();
             SubmissionLoop loop = loop(server);
@@ -175,13 +176,13 @@ public final class SubmissionsMain extends BenchmarkProgram {
     }
 
     /** Submits jobs, and returns the index after which no allocation has changed for a while. */
-    private long runToEnd(ServerProcess server, SubmissionLoop loop) throws IOException, InterruptedException {
+    private long runToEnd(ServerProcess server, SubmissionLoop loop) throws IOException, InterruptedException, OperatingFault {
         loop.run(Math.min(COST_CONNECTIONS, jobCount), jobCount, Long.MAX_VALUE);
         long index = -1;
         for (long next = 0; next > index; ) {
             index = next;
             Thread.sleep(SETTLED_MS);
-            next = server.calls().get("/v1/allocations?prefix=00000000").index();
+            next = server.api().getText("/v1/allocations?prefix=00000000").index();
         }
         return index;
     }

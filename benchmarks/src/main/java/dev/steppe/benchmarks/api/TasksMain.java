@@ -1,5 +1,7 @@
 package dev.steppe.benchmarks.api;
 
+import dev.steppe.base.OperatingFault;
+import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.benchmarks.fixture.Positional;
 import dev.steppe.console.Range;
@@ -81,7 +83,7 @@ public final class TasksMain extends BenchmarkProgram {
     }
 
     @Override
-    protected void measure() throws IOException, InterruptedException {
+    protected void measure() throws IOException, InterruptedException, OperatingFault {
         for (Path program : programs) {
             println(program.toString());
             switch (measure) {
@@ -91,16 +93,16 @@ public final class TasksMain extends BenchmarkProgram {
         }
     }
 
-    private void rate(Path program) throws IOException, InterruptedException {
+    private void rate(Path program) throws IOException, InterruptedException, OperatingFault {
         try (ServerProcess agent = ServerProcess.withClient(program)) {
-            awaitNode(agent.calls());
+            awaitNode(agent.api());
             Thread.sleep(SETTLE_MS);
             double[] rates = new double[jobCount];
             for (int i = 0; i < jobCount; i++) {
                 long processorNs = agent.processorNs();
                 long startNs = System.nanoTime();
-                agent.calls().put("/v1/jobs", job("true-" + i, "batch", "/bin/true", ""));
-                awaitAll(agent.calls(), "true-" + i, "Complete");
+                agent.api().put("/v1/jobs", job("true-" + i, "batch", "/bin/true", ""));
+                awaitAll(agent.api(), "true-" + i, "Complete");
                 rates[i] = taskCount * 1e9 / (System.nanoTime() - startNs);
                 double agentMs = (agent.processorNs() - processorNs) / 1e6 / taskCount;
                 printf("  %6.1f tasks/s, %4.1f ms of the agent's processor time each%n", rates[i], agentMs);
@@ -110,13 +112,13 @@ public final class TasksMain extends BenchmarkProgram {
         }
     }
 
-    private void memory(Path program) throws IOException, InterruptedException {
+    private void memory(Path program) throws IOException, InterruptedException, OperatingFault {
         try (ServerProcess server = ServerProcess.withoutNodes(program);
                 ServerProcess client = ServerProcess.clientOf(server, program)) {
-            awaitNode(server.calls());
-            server.calls().put("/v1/jobs", job("sleep", "service", "/bin/sleep", '"' + SLEEP_S + '"'));
+            awaitNode(server.api());
+            server.api().put("/v1/jobs", job("sleep", "service", "/bin/sleep", '"' + SLEEP_S + '"'));
             try {
-                awaitAll(server.calls(), "sleep", "Running");
+                awaitAll(server.api(), "sleep", "Running");
                 Thread.sleep(SETTLE_MS);
                 List<ProcessHandle> processes = client.processes().stream()
                         .filter(process ->
@@ -129,8 +131,8 @@ public final class TasksMain extends BenchmarkProgram {
                         sumMib(processes, "Rss:"),
                         sumMib(ProcessHandle.of(client.pid()).stream().toList(), "Pss:"));
             } finally {
-                server.calls().delete("/v1/job/sleep");
-                awaitAll(server.calls(), "sleep", "Complete");
+                server.api().delete("/v1/job/sleep");
+                awaitAll(server.api(), "sleep", "Complete");
             }
         }
     }
@@ -158,23 +160,23 @@ public final class TasksMain extends BenchmarkProgram {
                 """, id, type, taskCount, driver.name().toLowerCase(Locale.ROOT), command, arguments);
     }
 
-    private static void awaitNode(AgentCalls server) throws IOException, InterruptedException {
+    private static void awaitNode(AgentClient server) throws IOException, InterruptedException, OperatingFault {
         await(server, "/v1/nodes", "\"Status\":\"ready\"");
     }
 
-    private void awaitAll(AgentCalls server, String job, String status) throws IOException, InterruptedException {
+    private void awaitAll(AgentClient server, String job, String status) throws IOException, InterruptedException, OperatingFault {
         await(server, "/v1/job/" + job + "/summary", "\"" + status + "\":" + taskCount);
     }
 
-    private static void await(AgentCalls server, String path, String text) throws IOException, InterruptedException {
+    private static void await(AgentClient server, String path, String text) throws IOException, InterruptedException, OperatingFault {
         long startNs = System.nanoTime();
-        AgentCalls.Reply latest = server.get(path);
+        AgentClient.TextReply latest = server.getText(path);
         while (!latest.text().contains(text)) {
             if (System.nanoTime() - startNs > JOB_TIMEOUT_NS) {
                 throw new IOException(path + " never showed " + text + ": " + latest.text());
             }
             Thread.sleep(POLL_MS);
-            latest = server.get(path + "?wait=1s&index=" + latest.index());
+            latest = server.getText(path + "?wait=1s&index=" + latest.index());
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.steppe.benchmarks.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.dev.DevAgent;
 import dev.steppe.agent.dev.DevOptions;
 import dev.steppe.server.ServerWorld;
@@ -17,19 +18,19 @@ final class SubmissionLoopTest {
     void countsOnlyJobsThatTheServerHasAccepted(@TempDir Path directory) throws Exception {
         DevOptions options = new DevOptions(List.of("global"), false, 2, 0, directory);
         try (DevAgent agent = DevAgent.start(options, ServerWorld.real())) {
-            AgentCalls calls = new AgentCalls(agent.addresses().get("global"));
-            SubmissionLoop orphans = new SubmissionLoop(calls.address(), SubmissionKind.DISPATCH);
+            AgentClient api = AgentClient.of(agent.addresses().get("global"), "", "");
+            SubmissionLoop orphans = new SubmissionLoop(api.address(), SubmissionKind.DISPATCH);
             assertThrows(IOException.class, () -> orphans.run(1, 1, Long.MAX_VALUE));
-            calls.put("/v1/jobs", SubmissionKind.parent());
+            api.put("/v1/jobs", SubmissionKind.parent());
             for (SubmissionKind kind : SubmissionKind.values()) {
                 assertEquals(
                         10,
-                        new SubmissionLoop(calls.address(), kind)
+                        new SubmissionLoop(api.address(), kind)
                                 .run(4, 10, Long.MAX_VALUE)
                                 .jobCount());
             }
             // The three kinds of batch submissions use the same ten ids.
-            assertEquals(1 + 3 * 10, calls.get("/v1/jobs").text().split("\"JobSummary\"", -1).length - 1);
+            assertEquals(1 + 3 * 10, api.text("/v1/jobs").split("\"JobSummary\"", -1).length - 1);
         }
     }
 }

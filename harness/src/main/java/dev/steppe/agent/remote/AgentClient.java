@@ -137,6 +137,11 @@ public final class AgentClient {
         return new AgentClient(endpoint, address, region, namespace, stripped, isStale);
     }
 
+    /** The address of the agent, without a slash at its end. */
+    public String address() {
+        return address.toString();
+    }
+
     /** The region that was chosen; empty = the agent's. */
     public String region() {
         return region;
@@ -168,8 +173,17 @@ public final class AgentClient {
 
     /** Reads a response that is no JSON. */
     public String text(String path) throws OperatingFault, InterruptedException {
-        try (InputStream content = accepted("GET", path, null, RESPONSE_MAX).body()) {
-            return new String(content.readAllBytes(), StandardCharsets.UTF_8);
+        return getText(path).text();
+    }
+
+    /** A response as it was sent, and its index. */
+    public record TextReply(String text, long index) {}
+
+    /** Reads a response without parsing it. */
+    public TextReply getText(String path) throws OperatingFault, InterruptedException {
+        HttpResponse<InputStream> response = accepted("GET", path, null, RESPONSE_MAX);
+        try (InputStream content = response.body()) {
+            return new TextReply(new String(content.readAllBytes(), StandardCharsets.UTF_8), indexOf(response));
         } catch (IOException fault) {
             throw unreachable(fault);
         }
@@ -290,9 +304,11 @@ public final class AgentClient {
     private Reply exchange(String method, String path, @Nullable String body, Duration maxWait)
             throws OperatingFault, InterruptedException {
         HttpResponse<InputStream> response = accepted(method, path, body, maxWait);
-        return new Reply(
-                json(response, method + " " + path),
-                response.headers().firstValueAsLong("X-Nomad-Index").orElse(0));
+        return new Reply(json(response, method + " " + path), indexOf(response));
+    }
+
+    private static long indexOf(HttpResponse<?> response) {
+        return response.headers().firstValueAsLong("X-Nomad-Index").orElse(0);
     }
 
     private HttpResponse<InputStream> accepted(String method, String path, @Nullable String body, Duration maxWait)
