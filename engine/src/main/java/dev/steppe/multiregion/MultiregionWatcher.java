@@ -180,9 +180,4 @@ final class MultiregionWatcher implements RolloutWatcher {
     public void close() {
         onStop();
     }
-
-    /** Ids of the rollouts that still have work here, sorted; for tests. */
-    List<String> openRollouts() {
-        return rollouts.ids();
-    }
 }

@@ -68,11 +68,6 @@ final class OpenRollouts {
         return passes.nextMs();
     }
 
-    /** Sorted. */
-    List<String> ids() {
-        return List.copyOf(byId.keySet());
-    }
-
     void clear() {
         byId.clear();
         byJob.clear();

@@ -186,12 +186,6 @@ final class PlanContext {
                 && row.origin().jobCreateIndex() == job().indexes().createIndex();
     }
 
-    /** The active deployment of the current version, or null. */
-    @Nullable
-    Deployment deployment() {
-        return planned.active();
-    }
-
     /** Log time, at or after that of the planner's view. */
     long nowMs() {
         return nowMs;

@@ -118,7 +118,9 @@ final class RolloutEvaluatorTest {
         assertEquals("r0", move(RolloutVerb.COMMIT).region());
         answered("r0", VerbOutcome.APPLIED);
         looked("SSSSS");
-        assertEquals(List.of(), watcher.openRollouts());
+        assertEquals(Long.MAX_VALUE, watcher.nextDeadlineMs(), "the rollout needs no further pass");
+        tick(3_600_000);
+        assertEquals(List.of(), said);
     }
 
     @Test

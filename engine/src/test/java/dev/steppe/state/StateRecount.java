@@ -17,6 +17,7 @@ import dev.steppe.state.page.Rows;
 import dev.steppe.state.table.AllocationPages;
 import dev.steppe.state.table.EvaluationPages;
 import dev.steppe.state.table.JobPages;
+import dev.steppe.state.table.ColumnHashes;
 import dev.steppe.state.table.JobRow;
 import dev.steppe.state.table.JobSlot;
 import dev.steppe.state.table.KeyValueRows;
@@ -53,17 +54,17 @@ public final class StateRecount {
                     JobSlot slot = new JobRow(state.jobRows())
                             .at(state.jobRows(), ordinal)
                             .slot();
-                    return state.follows(ApplyRule.HASHES_SHAPES) ? JobPages.hashAsColumns(slot) : RowHash.of(slot);
+                    return state.follows(ApplyRule.HASHES_SHAPES) ? ColumnHashes.of(slot) : RowHash.of(slot);
                 }),
                 sum(
                         state.allocations(),
                         ordinal -> state.follows(ApplyRule.HASHES_SHAPES)
-                                ? AllocationPages.hashAsShape(state.allocationAt(ordinal))
+                                ? ColumnHashes.of(state.allocationAt(ordinal))
                                 : RowHash.of(state.allocationAt(ordinal))),
                 sum(
                         state.evaluations(),
                         ordinal -> state.follows(ApplyRule.HASHES_SHAPES)
-                                ? EvaluationPages.hashAsColumns(
+                                ? ColumnHashes.of(
                                         state.evaluationAt(ordinal).record())
                                 : RowHash.of(state.evaluationAt(ordinal).record())),
                 sum(

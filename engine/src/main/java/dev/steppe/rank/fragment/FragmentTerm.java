@@ -87,11 +87,6 @@ public final class FragmentTerm {
         return term(values.at(ordinal));
     }
 
-    /** Like {@link #on}, but computed from the current state of the node. */
-    int recomputed(int ordinal) {
-        return term(worth(ordinal));
-    }
-
     /** The value that {@link #best} compares; finer than the term. */
     int exact(int ordinal) {
         return values.at(ordinal);
@@ -137,7 +132,7 @@ public final class FragmentTerm {
         return requestsDevices ? term(fullness / FULLNESS_PARTS) : fullness;
     }
 
-    private int worth(int ordinal) {
+    int worth(int ordinal) {
         FreeColumns free = fleet.free();
         int devices = free.deviceThousandths[ordinal];
         if (devices < deviceThousandths) {

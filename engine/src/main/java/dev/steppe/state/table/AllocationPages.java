@@ -159,12 +159,6 @@ public final class AllocationPages {
         return table.endBatch();
     }
 
-    /** The hash of {@code row} if rows are hashed as shapes and columns. */
-    public static long hashAsShape(Allocation row) {
-        AllocationDraft draft = new AllocationDraft().copy(row);
-        return RowHash.of(draft.term, draft.sequence, new AllocationShape(draft), draft.cells);
-    }
-
     private long hashAt(int ordinal) {
         return hashesShapes ? at(ordinal).hash(scratch) : RowHash.of(at(ordinal).record());
     }

@@ -120,12 +120,6 @@ public final class EvaluationPages {
         return ids;
     }
 
-    /** The hash of {@code row} if plain rows are hashed as columns. */
-    public static long hashAsColumns(Evaluation row) {
-        Cells columns = new Cells();
-        return EvaluationRow.hashOf(row.id(), EvaluationRow.split(row, row.job(), columns), columns);
-    }
-
     /** Also moves {@link #reader} to the row, and copies its columns to {@link #cells}. */
     private long hashAt(int ordinal) {
         at(ordinal);

@@ -246,11 +246,7 @@ public final class JobPages {
     }
 
     /** The hash of {@code slot} if plain versions are hashed as columns. */
-    public static long hashAsColumns(JobSlot slot) {
-        return hashAsColumns(slot, new Cells());
-    }
-
-    private static long hashAsColumns(JobSlot slot, Cells scratch) {
+    static long hashAsColumns(JobSlot slot, Cells scratch) {
         JobVersion version = JobRow.plainVersionOf(slot);
         if (version == null) {
             return RowHash.of(slot);

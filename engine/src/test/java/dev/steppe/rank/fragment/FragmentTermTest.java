@@ -113,7 +113,7 @@ final class FragmentTermTest {
         FragmentTerm actual = termOf(reused, group);
         for (int ordinal = 0; ordinal < DeviceRegion.NODE_COUNT; ordinal++) {
             assertEquals(expected.on(ordinal), actual.on(ordinal));
-            assertEquals(actual.recomputed(ordinal), actual.on(ordinal));
+            assertEquals(actual.worth(ordinal), actual.exact(ordinal));
         }
     }
 

@@ -90,7 +90,7 @@ final class AllocationPagesTest {
                 storesAndReturns(row);
                 storesAndReturns(change.value());
                 assertNotEquals(
-                        AllocationPages.hashAsShape(row), AllocationPages.hashAsShape(change.value()), change.member());
+                        ColumnHashes.of(row), ColumnHashes.of(change.value()), change.member());
             }
         }
     }
@@ -164,7 +164,7 @@ final class AllocationPagesTest {
             pages.endBatch();
             earlier.add(Map.entry(pages.rows(), new TreeMap<>(expected)));
             long sum = expected.values().stream()
-                    .mapToLong(row -> hashesShapes ? AllocationPages.hashAsShape(row) : RowHash.of(row))
+                    .mapToLong(row -> hashesShapes ? ColumnHashes.of(row) : RowHash.of(row))
                     .sum();
             assertEquals(sum, pages.hashSum());
         }
@@ -216,7 +216,7 @@ final class AllocationPagesTest {
                     .history(row.history().withTracker(History.Tracker.NONE))
                     .tracker(row.history().tracker());
             assertEquals(row, pages.at(pages.append(draft)).record());
-            hashSum += AllocationPages.hashAsShape(row);
+            hashSum += ColumnHashes.of(row);
             assertEquals(hashSum, pages.hashSum());
         }
     }

@@ -59,8 +59,8 @@ final class EvaluationPagesTest {
             for (AnyRecords.Change<Evaluation> change : any.changes(row)) {
                 storesAndReturns(change.value());
                 assertNotEquals(
-                        EvaluationPages.hashAsColumns(row),
-                        EvaluationPages.hashAsColumns(change.value()),
+                        ColumnHashes.of(row),
+                        ColumnHashes.of(change.value()),
                         change.member());
             }
         }
@@ -97,7 +97,7 @@ final class EvaluationPagesTest {
                             .nodeId(trigger + " " + type + " " + status)
                             .build();
                     storesAndReturns(row);
-                    sum += trigger == Trigger.SWEEP ? 0 : EvaluationPages.hashAsColumns(row); // No release has that.
+                    sum += trigger == Trigger.SWEEP ? 0 : ColumnHashes.of(row); // No release has that.
                 }
             }
         }
@@ -126,7 +126,7 @@ final class EvaluationPagesTest {
             pages.endBatch();
             earlier.add(Map.entry(pages.rows(), new TreeMap<>(expected)));
             long sum = expected.values().stream()
-                    .mapToLong(row -> hashesColumns ? EvaluationPages.hashAsColumns(row) : RowHash.of(row))
+                    .mapToLong(row -> hashesColumns ? ColumnHashes.of(row) : RowHash.of(row))
                     .sum();
             assertEquals(sum, pages.hashSum());
         }

@@ -92,8 +92,8 @@ final class JobPagesTest {
                 assertEquals(change.value(), table.find(change.value().key()).current());
                 if (!change.member().startsWith("spec.")) { // The specification enters by its own hash.
                     assertNotEquals(
-                            JobPages.hashAsColumns(slotOf(row)),
-                            JobPages.hashAsColumns(slotOf(change.value())),
+                            ColumnHashes.of(slotOf(row)),
+                            ColumnHashes.of(slotOf(change.value())),
                             change.member());
                 }
             }
@@ -104,7 +104,7 @@ final class JobPagesTest {
     @Test
     void keepsTheHashOfAPlainVersion() {
         JobVersion version = new JobVersion(Job.of("web"), 1, 2, 3, true, false, 4, new JobVersion.Indexes(5, 6, 7, 8));
-        assertEquals(0x2EE6_BCEF_B334_4C1AL, JobPages.hashAsColumns(slotOf(version)));
+        assertEquals(0x2EE6_BCEF_B334_4C1AL, ColumnHashes.of(slotOf(version)));
     }
 
     @Test
@@ -150,7 +150,7 @@ final class JobPagesTest {
             }
             pages.endBatch();
             checks.add(checkOf(pages.rows(), pages.index(), new TreeMap<>(expected)));
-            Function<JobSlot, Long> hash = hashesColumns ? JobPages::hashAsColumns : RowHash::of;
+            Function<JobSlot, Long> hash = hashesColumns ? ColumnHashes::of : RowHash::of;
             assertEquals(expected.values().stream().map(hash).reduce(0L, Long::sum), pages.hashSum());
             assertEquals(
                     expected.values().stream()

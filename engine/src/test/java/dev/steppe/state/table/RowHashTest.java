@@ -45,7 +45,7 @@ final class RowHashTest {
     @Test
     void countsEveryFieldOfAnAllocation() {
         countsEveryField(Allocation.class, RowHash::of, Set.of());
-        countsEveryField(Allocation.class, AllocationPages::hashAsShape, Set.of());
+        countsEveryField(Allocation.class, ColumnHashes::of, Set.of());
     }
 
     @Test
