@@ -111,7 +111,7 @@ final class RemoteRun {
                     submitter.wakeupSignal().raise();
                 },
                 world.haltSwitch());
-        ServerMeter meter = new ServerMeter(region.target(), nodes.apiAddresses(), listener::onWarning);
+        RemoteServerMeter meter = new RemoteServerMeter(region.target(), nodes.apiAddresses(), listener::onWarning);
         submitAll(submissions);
         // The reports are a part of what the placements cost.
         if (mixed != null) {

@@ -68,7 +68,7 @@ public final class BlockingQueriesMain extends BenchmarkProgram {
         place(agent, new ArrayList<>()); // Compiles the code on both sides.
         for (int turn = 0; turn < turnCount; turn++) {
             place(agent, alone);
-            try (OpenConnections others = held(agent, "/v1/job/" + watched)) {
+            try (HeldConnections others = held(agent, "/v1/job/" + watched)) {
                 for (int i = 0; i < idleCount; i++) {
                     others.open();
                 }
@@ -79,7 +79,7 @@ public final class BlockingQueriesMain extends BenchmarkProgram {
                 "ms until a job is placed, median: alone %.1f, with %,d held reads and %,d idle connections %.1f,"
                         + " ratio %.2f%n",
                 median(alone), heldCount, idleCount, median(crowded), median(crowded) / median(alone));
-        try (OpenConnections others = held(agent, "/v1/job/" + watched)) {
+        try (HeldConnections others = held(agent, "/v1/job/" + watched)) {
             long startNs = System.nanoTime();
             agent.put("/v1/job/" + watched + "/evaluate", "{}");
             double committedMs = ms(startNs);
@@ -94,8 +94,8 @@ public final class BlockingQueriesMain extends BenchmarkProgram {
     }
 
     /** Blocking queries that wait for the next change of what is at {@code path}. */
-    private OpenConnections held(AgentClient agent, String path) throws IOException, InterruptedException, OperatingFault {
-        OpenConnections others = new OpenConnections(agent.address());
+    private HeldConnections held(AgentClient agent, String path) throws IOException, InterruptedException, OperatingFault {
+        HeldConnections others = new HeldConnections(agent.address());
         long index = settledIndex(agent, path);
         for (int i = 0; i < heldCount; i++) {
             others.sendRequest(path + "?wait=5m&index=" + index);

@@ -100,7 +100,7 @@ public final class CatalogMain extends BenchmarkProgram {
     protected void measure() throws IOException, InterruptedException, OperatingFault {
         try (ServerProcess left = ServerProcess.withNodes(program, nodeCount);
                 ServerProcess right = ServerProcess.withNodes(program, nodeCount);
-                OpenConnections readers = new OpenConnections(right.api().address())) {
+                HeldConnections readers = new HeldConnections(right.api().address())) {
             Side empty = new Side(left);
             Side full = new Side(right);
             fill(empty.agent, "consul"); // Simulated nodes have no Consul.
@@ -136,7 +136,7 @@ public final class CatalogMain extends BenchmarkProgram {
         }
     }
 
-    private void hold(OpenConnections readers, AgentClient agent) throws IOException, InterruptedException, OperatingFault {
+    private void hold(HeldConnections readers, AgentClient agent) throws IOException, InterruptedException, OperatingFault {
         long[] indexes = new long[serviceCount];
         for (int i = 0; i < serviceCount; i++) {
             indexes[i] = await(agent, "/v1/service/service-" + i, rows -> rows.size() == instanceCount);

@@ -1,6 +1,6 @@
 package dev.steppe.client.process;
 
-import static dev.steppe.client.process.TaskEnvironment.quoted;
+import static dev.steppe.client.process.EnvironmentScript.quoted;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,8 +22,8 @@ final class EntryScript {
     private String announcement = "";
     private boolean staysOutside;
 
-    /** Joins the control groups, opens the {@link TaskEnvironment} and drops what the client would pass on. */
-    EntryScript(List<Path> groups, TaskEnvironment environment, int oomScoreAdj) {
+    /** Joins the control groups, opens the {@link EnvironmentScript} and drops what the client would pass on. */
+    EntryScript(List<Path> groups, EnvironmentScript environment, int oomScoreAdj) {
         groups.forEach(group -> lines.add("echo 0 > " + quoted(group + "/cgroup.procs") + " || exit 125"));
         lines.add("exec 3< " + quoted(environment.file().toString()));
         lines.add("umask 022");

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * .exit.new        room for the exit code, so that a full disk does not lose it; exists while the run is supervised
  * .exit            the exit code, once the logs are complete; -1 if it is unknown
  * .stdout .stderr  named pipes
- * .env             see {@link TaskEnvironment}
+ * .env             see {@link EnvironmentScript}
  * .mnt             a link to the task's {@link MountNamespace}, while the task starts
  * .volumes         exists for a run with volumes that a release without supervisors has started
  * </pre>

@@ -7,7 +7,7 @@ import dev.steppe.client.driver.ExecSession;
 import dev.steppe.client.driver.MachineView;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.process.ProcessDriver.Invocation;
-import dev.steppe.client.process.TaskEnvironment.Membership;
+import dev.steppe.client.process.EnvironmentScript.Membership;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ final class TaskEntry {
         }
         Membership membership = new Membership(user.isOwn() ? "" : user.name(), namespaces, isolation.capabilities());
         RunFiles run = new RunFiles(directory, launch.runId());
-        TaskEnvironment environment = new TaskEnvironment(run);
+        EnvironmentScript environment = new EnvironmentScript(run);
         List<String> command = new ArrayList<>();
         Resolution resolution = files -> {
             command.addAll(Programs.resolved(how.command(), launch, files));
@@ -155,7 +155,7 @@ final class TaskEntry {
     ExecSession exec(String runId, long mainPid, List<Path> groups, ExecCommand command, ExecOutput output)
             throws DriverFault {
         try {
-            TaskEnvironment environment = new TaskEnvironment(new RunFiles(directory, runId));
+            EnvironmentScript environment = new EnvironmentScript(new RunFiles(directory, runId));
             Membership membership = environment.membership();
             EntryScript script = new EntryScript(groups, environment, 0);
             for (String namespace : membership.namespaces()) {
@@ -206,7 +206,7 @@ final class TaskEntry {
                     "commands cannot have a terminal here; install the program script, or do without");
         }
         String command =
-                String.join(" ", words.stream().map(TaskEnvironment::quoted).toList());
+                String.join(" ", words.stream().map(EnvironmentScript::quoted).toList());
         return List.of("script", "-qefc", "exec " + command, "/dev/null");
     }
 

@@ -260,8 +260,8 @@ final class IsolationTest {
 
     @Test
     void aTaskInheritsNothingOfTheAgent() throws Exception {
-        TaskEnvironment environment = new TaskEnvironment(new RunFiles(data, "heir"));
-        environment.write(new TaskEnvironment.Membership("", List.of(), List.of()), machine, Map.of());
+        EnvironmentScript environment = new EnvironmentScript(new RunFiles(data, "heir"));
+        environment.write(new EnvironmentScript.Membership("", List.of(), List.of()), machine, Map.of());
         String asAgent = "umask 077; echo 500 > /proc/self/oom_score_adj; exec nice -n 3 \"$@\"";
         List<String> words = new ArrayList<>(List.of("setsid", "sh", "-c", asAgent, "agent"));
         words.addAll(new EntryScript(List.of(), environment, 77)

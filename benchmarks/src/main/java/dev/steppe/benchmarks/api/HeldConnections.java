@@ -10,13 +10,13 @@ import java.util.Iterator;
 import java.util.List;
 
 /** Many connections to an agent, each idle or with one request. Owned by one thread. */
-final class OpenConnections implements AutoCloseable {
+final class HeldConnections implements AutoCloseable {
     private final URI address;
     private final Selector selector = Selector.open();
     private final ByteBuffer buffer = LoadConnection.newBuffer();
     private final List<LoadConnection> connections = new ArrayList<>();
 
-    OpenConnections(String address) throws IOException {
+    HeldConnections(String address) throws IOException {
         this.address = URI.create(address);
     }
 

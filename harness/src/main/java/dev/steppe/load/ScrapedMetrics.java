@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * The metrics of one server, by series as Prometheus' text format writes them: {@code name{label="value",…}}.
  * Immutable.
  */
-record Scrape(Map<String, Double> series) {
+record ScrapedMetrics(Map<String, Double> series) {
     private static final String STAGES = "steppe_stage_seconds";
 
     /** Skips comments, and lines without a number. */
-    static Scrape parse(String text) {
+    static ScrapedMetrics parse(String text) {
         Map<String, Double> series = new HashMap<>();
         for (String line : text.lines().toList()) {
             int space = line.lastIndexOf(' ');
@@ -23,7 +23,7 @@ record Scrape(Map<String, Double> series) {
                 series.put(line.substring(0, space), value);
             }
         }
-        return new Scrape(series);
+        return new ScrapedMetrics(series);
     }
 
     private static double number(String text) {
@@ -35,16 +35,16 @@ record Scrape(Map<String, Double> series) {
     }
 
     /** What the counters have gained since {@code before}. */
-    Scrape since(Scrape before) {
+    ScrapedMetrics since(ScrapedMetrics before) {
         Map<String, Double> gained = new HashMap<>();
         series.forEach((key, value) -> gained.put(key, value - before.series.getOrDefault(key, 0.0)));
-        return new Scrape(gained);
+        return new ScrapedMetrics(gained);
     }
 
-    Scrape plus(Scrape other) {
+    ScrapedMetrics plus(ScrapedMetrics other) {
         Map<String, Double> sum = new HashMap<>(series);
         other.series.forEach((key, value) -> sum.merge(key, value, Double::sum));
-        return new Scrape(sum);
+        return new ScrapedMetrics(sum);
     }
 
     /** The sum of the series of a metric; not a number if the server has none. */

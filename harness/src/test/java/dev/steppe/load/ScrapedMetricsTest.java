@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import org.junit.jupiter.api.Test;
 
 /** Stages from the difference of two scrapes. */
-final class ScrapeTest {
-    private static Scrape scrape(int fastCount, int count, double sumSeconds) {
-        return Scrape.parse("""
+final class ScrapedMetricsTest {
+    private static ScrapedMetrics scrape(int fastCount, int count, double sumSeconds) {
+        return ScrapedMetrics.parse("""
                 # TYPE steppe_stage_seconds histogram
                 steppe_stage_seconds_bucket{region="a b",stage="plan",le="1.0E-6"} %d
                 steppe_stage_seconds_bucket{region="a b",stage="plan",le="0.002"} %d
@@ -32,7 +32,7 @@ final class ScrapeTest {
 
     @Test
     void hasNothingThatTheServerDidNotObserve() {
-        Scrape gained = scrape(1, 2, 1).since(scrape(0, 0, 0));
+        ScrapedMetrics gained = scrape(1, 2, 1).since(scrape(0, 0, 0));
         assertNull(gained.stage("planQueue", "planQueue"));
         assertNull(gained.stage("verify", "verify"));
         assertTrue(Double.isNaN(gained.sum("process_cpu_seconds_total")));

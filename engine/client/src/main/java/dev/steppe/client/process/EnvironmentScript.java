@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * variables such as {@code LD_PRELOAD} must not act on the programs before it, which have more rights. Comments at its
  * beginning record what another command needs to join the run.
  */
-final class TaskEnvironment {
+final class EnvironmentScript {
     /** Variables that shells keep for themselves. */
     private static final Set<String> OF_SHELLS =
             Set.of("BASHOPTS", "EUID", "LINENO", "OPTIND", "PPID", "SHELLOPTS", "UID");
@@ -28,7 +28,7 @@ final class TaskEnvironment {
     private final Path file;
     private final Path volumes;
 
-    TaskEnvironment(RunFiles files) {
+    EnvironmentScript(RunFiles files) {
         file = files.environment();
         volumes = files.volumes();
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Measures the servers of a running region by the difference between two scrapes of their metrics. A server that cannot
  * be scraped, or restarts in between, is left out with a warning. Owned by one thread.
  */
-final class ServerMeter {
+final class RemoteServerMeter {
     /** Has finer buckets than the default, and reads no rows of the state. */
     private static final String PATH = "/v1/metrics?format=prometheus&scope=stages";
 
@@ -24,15 +24,15 @@ final class ServerMeter {
     private final Consumer<String> warnings;
     private final List<Server> servers = new ArrayList<>();
 
-    private record Server(String address, AgentClient agent, Scrape first) {}
+    private record Server(String address, AgentClient agent, ScrapedMetrics first) {}
 
     /** Scrapes the servers at {@code addresses} for the first time. */
-    ServerMeter(RemoteTarget target, List<String> addresses, Consumer<String> warnings) throws InterruptedException {
+    RemoteServerMeter(RemoteTarget target, List<String> addresses, Consumer<String> warnings) throws InterruptedException {
         this.warnings = warnings;
         for (String address : addresses) {
             try {
                 AgentClient agent = target.clientOf(address);
-                servers.add(new Server(address, agent, Scrape.parse(agent.text(PATH))));
+                servers.add(new Server(address, agent, ScrapedMetrics.parse(agent.text(PATH))));
             } catch (OperatingFault fault) {
                 leaveOut(address, String.valueOf(fault.getMessage()));
             }
@@ -45,13 +45,13 @@ final class ServerMeter {
 
     /** What the servers have done since; null if the leader is not among them. */
     RemoteReport.@Nullable Servers measure() throws InterruptedException {
-        Scrape all = new Scrape(Map.of());
-        Scrape leader = null;
+        ScrapedMetrics all = new ScrapedMetrics(Map.of());
+        ScrapedMetrics leader = null;
         int count = 0;
         for (Server server : servers) {
             try {
-                Scrape last = Scrape.parse(server.agent().text(PATH));
-                Scrape gained = last.since(server.first());
+                ScrapedMetrics last = ScrapedMetrics.parse(server.agent().text(PATH));
+                ScrapedMetrics gained = last.since(server.first());
                 if (gained.sum(START) != 0) {
                     leaveOut(server.address(), "it has restarted");
                     continue;
@@ -79,7 +79,7 @@ final class ServerMeter {
     }
 
     /** Whichever server leads times the plans, but every server times its own disk. */
-    private static List<RemoteReport.Stage> stages(Scrape all, Scrape leader) {
+    private static List<RemoteReport.Stage> stages(ScrapedMetrics all, ScrapedMetrics leader) {
         List<RemoteReport.Stage> stages = new ArrayList<>();
         for (Stage stage : Stage.values()) {
             RemoteReport.Stage found = (stage == Stage.FORCE ? leader : all)
