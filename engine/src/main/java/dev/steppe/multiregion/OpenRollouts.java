@@ -3,7 +3,6 @@ package dev.steppe.multiregion;
 import dev.steppe.deadline.DeadlineQueue;
 import dev.steppe.model.job.JobKey;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

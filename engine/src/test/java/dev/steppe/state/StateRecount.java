@@ -14,9 +14,6 @@ import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.History;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.state.page.Rows;
-import dev.steppe.state.table.AllocationPages;
-import dev.steppe.state.table.EvaluationPages;
-import dev.steppe.state.table.JobPages;
 import dev.steppe.state.table.ColumnHashes;
 import dev.steppe.state.table.JobRow;
 import dev.steppe.state.table.JobSlot;
@@ -64,8 +61,7 @@ public final class StateRecount {
                 sum(
                         state.evaluations(),
                         ordinal -> state.follows(ApplyRule.HASHES_SHAPES)
-                                ? ColumnHashes.of(
-                                        state.evaluationAt(ordinal).record())
+                                ? ColumnHashes.of(state.evaluationAt(ordinal).record())
                                 : RowHash.of(state.evaluationAt(ordinal).record())),
                 sum(
                         state.deployments(),

@@ -27,7 +27,8 @@ final class RemoteServerMeter {
     private record Server(String address, AgentClient agent, ScrapedMetrics first) {}
 
     /** Scrapes the servers at {@code addresses} for the first time. */
-    RemoteServerMeter(RemoteTarget target, List<String> addresses, Consumer<String> warnings) throws InterruptedException {
+    RemoteServerMeter(RemoteTarget target, List<String> addresses, Consumer<String> warnings)
+            throws InterruptedException {
         this.warnings = warnings;
         for (String address : addresses) {
             try {

@@ -1,9 +1,8 @@
 package dev.steppe.benchmarks.api;
 
-import dev.steppe.agent.remote.AgentClient;
-import java.nio.ByteBuffer;
 import dev.steppe.agent.config.AgentConfigReader;
 import dev.steppe.agent.process.AgentProcess;
+import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.benchmarks.fixture.Positional;
@@ -13,14 +12,9 @@ import dev.steppe.meter.ProcessorMeter;
 import dev.steppe.meter.Usage;
 import dev.steppe.server.ServerWorld;
 import dev.steppe.transport.tcp.PortReservations;
-import java.io.BufferedReader;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -128,7 +122,8 @@ public final class AclCostMain extends BenchmarkProgram {
     }
 
     private static String clientSecret(AgentClient agent) throws OperatingFault, InterruptedException {
-        AgentClient manager = agent.withToken(agent.put("/v1/acl/bootstrap", "").path("SecretID").asText());
+        AgentClient manager = agent.withToken(
+                agent.put("/v1/acl/bootstrap", "").path("SecretID").asText());
         manager.put("/v1/acl/policy/own", POLICY);
         return manager.put("/v1/acl/token", TOKEN).path("SecretID").asText();
     }

@@ -1,7 +1,7 @@
 package dev.steppe.benchmarks.api;
 
-import dev.steppe.base.OperatingFault;
 import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
 import java.net.URI;
 import java.net.URISyntaxException;
 import picocli.CommandLine.ITypeConverter;
@@ -30,7 +30,8 @@ final class AgentAddress implements ITypeConverter<String> {
     /** Fails unless a node is ready, since a benchmark would wait in vain for its placements. */
     static void requireNodes(AgentClient agent) throws OperatingFault, InterruptedException {
         if (!agent.text("/v1/nodes").contains("\"Status\":\"ready\"")) {
-            throw new OperatingFault("the agent at " + agent.address() + " has no ready node: start it with --dev --nodes 200");
+            throw new OperatingFault(
+                    "the agent at " + agent.address() + " has no ready node: start it with --dev --nodes 200");
         }
     }
 

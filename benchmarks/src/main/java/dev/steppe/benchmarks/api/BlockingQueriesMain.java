@@ -1,7 +1,7 @@
 package dev.steppe.benchmarks.api;
 
-import dev.steppe.base.OperatingFault;
 import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.benchmarks.fixture.Positional;
 import dev.steppe.console.Range;
@@ -94,7 +94,8 @@ public final class BlockingQueriesMain extends BenchmarkProgram {
     }
 
     /** Blocking queries that wait for the next change of what is at {@code path}. */
-    private HeldConnections held(AgentClient agent, String path) throws IOException, InterruptedException, OperatingFault {
+    private HeldConnections held(AgentClient agent, String path)
+            throws IOException, InterruptedException, OperatingFault {
         HeldConnections others = new HeldConnections(agent.address());
         long index = settledIndex(agent, path);
         for (int i = 0; i < heldCount; i++) {
@@ -108,7 +109,8 @@ public final class BlockingQueriesMain extends BenchmarkProgram {
     }
 
     /** The index of what is at {@code path}, once it has not changed for a second. */
-    private static long settledIndex(AgentClient agent, String path) throws IOException, InterruptedException, OperatingFault {
+    private static long settledIndex(AgentClient agent, String path)
+            throws IOException, InterruptedException, OperatingFault {
         long index = 0;
         long next = agent.getText(path).index();
         while (next > index) {
@@ -118,7 +120,8 @@ public final class BlockingQueriesMain extends BenchmarkProgram {
         return index;
     }
 
-    private void place(AgentClient agent, List<Double> tookMs) throws IOException, InterruptedException, OperatingFault {
+    private void place(AgentClient agent, List<Double> tookMs)
+            throws IOException, InterruptedException, OperatingFault {
         for (int i = 0; i < jobsPerTurn; i++) {
             long startNs = System.nanoTime();
             String allocations = "/v1/job/" + submit(agent) + "/allocations";

@@ -1,8 +1,8 @@
 package dev.steppe.benchmarks.api;
 
-import dev.steppe.base.OperatingFault;
-import dev.steppe.agent.remote.AgentClient;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.console.Range;
 import dev.steppe.jobspec.Jackson;
@@ -136,7 +136,8 @@ public final class CatalogMain extends BenchmarkProgram {
         }
     }
 
-    private void hold(HeldConnections readers, AgentClient agent) throws IOException, InterruptedException, OperatingFault {
+    private void hold(HeldConnections readers, AgentClient agent)
+            throws IOException, InterruptedException, OperatingFault {
         long[] indexes = new long[serviceCount];
         for (int i = 0; i < serviceCount; i++) {
             indexes[i] = await(agent, "/v1/service/service-" + i, rows -> rows.size() == instanceCount);
@@ -196,8 +197,11 @@ public final class CatalogMain extends BenchmarkProgram {
         });
     }
 
-    private void place(AgentClient agent, String id, String service) throws IOException, InterruptedException, OperatingFault {
-        String evaluation = agent.put("/v1/jobs", format(JOB, id, instanceCount, service)).path("EvalID").asText();
+    private void place(AgentClient agent, String id, String service)
+            throws IOException, InterruptedException, OperatingFault {
+        String evaluation = agent.put("/v1/jobs", format(JOB, id, instanceCount, service))
+                .path("EvalID")
+                .asText();
         await(
                 agent,
                 "/v1/evaluation/" + evaluation,

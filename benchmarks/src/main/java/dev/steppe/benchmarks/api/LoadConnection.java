@@ -54,7 +54,8 @@ final class LoadConnection implements AutoCloseable {
 
     /** The bytes of a request; each of {@code headers} is a line such as {@code Name: value}. */
     static byte[] request(URI agent, String method, String path, String body, String... headers) {
-        StringBuilder text = new StringBuilder(method + " " + path + " " + VERSION + "\r\nHost: " + agent.getAuthority());
+        StringBuilder text =
+                new StringBuilder(method + " " + path + " " + VERSION + "\r\nHost: " + agent.getAuthority());
         for (String header : headers) {
             text.append("\r\n").append(header);
         }

@@ -1,16 +1,13 @@
 package dev.steppe.benchmarks.api;
 
-import dev.steppe.base.OperatingFault;
 import dev.steppe.agent.remote.AgentClient;
-import java.nio.ByteBuffer;
+import dev.steppe.base.OperatingFault;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,7 +99,8 @@ final class OpenPage implements AutoCloseable {
         return closed.getCount() > 0;
     }
 
-    private void repeat(String path, long everyMs, boolean hasEvents) throws IOException, InterruptedException, OperatingFault {
+    private void repeat(String path, long everyMs, boolean hasEvents)
+            throws IOException, InterruptedException, OperatingFault {
         Semaphore isOutdated = new Semaphore(0);
         if (hasEvents) {
             outdated.add(isOutdated);

@@ -1,7 +1,7 @@
 package dev.steppe.benchmarks.api;
 
-import dev.steppe.base.OperatingFault;
 import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.console.Range;
 import java.io.IOException;
@@ -109,8 +109,7 @@ public final class OpenPagesMain extends BenchmarkProgram {
         List<OpenPage> pages = new ArrayList<>();
         try {
             for (int i = 0; i < openCount; i++) {
-                pages.add(new OpenPage(
-                        api, views.get(i % views.size()).replace("NODES_INDEX", nodesIndex), traffic));
+                pages.add(new OpenPage(api, views.get(i % views.size()).replace("NODES_INDEX", nodesIndex), traffic));
             }
             Thread.sleep(SETTLE_MS);
             traffic.requestCount().reset();
@@ -137,15 +136,15 @@ public final class OpenPagesMain extends BenchmarkProgram {
 
     /** Every turn begins without jobs. */
     private static void collect(AgentClient api) throws IOException, InterruptedException, OperatingFault {
-        for (long sinceNs = System.nanoTime();
-                api.text("/v1/jobs?per_page=1").contains("ID"); ) {
+        for (long sinceNs = System.nanoTime(); api.text("/v1/jobs?per_page=1").contains("ID"); ) {
             api.put("/v1/system/gc", "");
             Thread.sleep(SETTLE_MS);
             pause(sinceNs, "the jobs of the previous turn were not collected: lower --seconds");
         }
     }
 
-    private static void pause(long sinceNs, String timeoutMessage) throws IOException, InterruptedException, OperatingFault {
+    private static void pause(long sinceNs, String timeoutMessage)
+            throws IOException, InterruptedException, OperatingFault {
         if (System.nanoTime() - sinceNs > TIMEOUT_NS) {
             throw new IOException(timeoutMessage);
         }

@@ -1,18 +1,13 @@
 package dev.steppe.benchmarks.api;
 
-import dev.steppe.agent.remote.AgentClient;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.bench.ServerGroup;
 import dev.steppe.meter.ProcessorMeter;
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.Socket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,8 +61,7 @@ final class RegionUnderLoad implements AutoCloseable {
                 .start();
         AgentClient api = AgentClient.of(address, "", "");
         pool = await("the nodes", () -> {
-            JsonNode jobs =
-                    new JsonMapper().readTree(api.text("/v1/jobs?per_page=1"));
+            JsonNode jobs = new JsonMapper().readTree(api.text("/v1/jobs?per_page=1"));
             return jobs.path(0).path("NodePool").asText();
         });
     }
@@ -126,10 +120,7 @@ final class RegionUnderLoad implements AutoCloseable {
         AgentClient api = AgentClient.of(address, "", "");
         await(
                 "the evaluations",
-                () -> api.text("/v1/evaluations?status=pending&per_page=1")
-                                .startsWith("[]")
-                        ? "none"
-                        : "");
+                () -> api.text("/v1/evaluations?status=pending&per_page=1").startsWith("[]") ? "none" : "");
     }
 
     /** Requests {@code path} on so many connections, and discards the responses. */

@@ -1,8 +1,8 @@
 package dev.steppe.benchmarks.api;
 
-import dev.steppe.base.OperatingFault;
-import dev.steppe.agent.remote.AgentClient;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.benchmarks.fixture.Positional;
 import dev.steppe.console.Range;
@@ -68,7 +68,8 @@ public final class RollingJobsMain extends BenchmarkProgram {
     }
 
     /** Rolls out a version of the first {@code count} jobs; returns when it runs everywhere. */
-    private void roll(AgentClient agent, int count, long version) throws IOException, InterruptedException, OperatingFault {
+    private void roll(AgentClient agent, int count, long version)
+            throws IOException, InterruptedException, OperatingFault {
         long[] submitted = new long[count];
         for (int job = 0; job < count; job++) {
             submitted[job] = submit(agent, job, version);
@@ -78,7 +79,8 @@ public final class RollingJobsMain extends BenchmarkProgram {
         }
     }
 
-    private long submit(AgentClient agent, int job, long version) throws IOException, InterruptedException, OperatingFault {
+    private long submit(AgentClient agent, int job, long version)
+            throws IOException, InterruptedException, OperatingFault {
         JsonNode response = agent.put("/v1/jobs", String.format(Locale.ROOT, """
             {"Job": {"ID": "web-%1$02d", "Type": "service", "TaskGroups": [{"Name": "app", "Count": %3$d,
              "Update": {"MaxParallel": 2, "HealthCheck": "task_states", "MinHealthyTime": 100000000,

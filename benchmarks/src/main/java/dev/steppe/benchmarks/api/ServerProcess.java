@@ -1,8 +1,8 @@
 package dev.steppe.benchmarks.api;
 
-import dev.steppe.agent.remote.AgentClient;
 import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
+import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.meter.ProcessorMeter;
 import dev.steppe.transport.tcp.PortReservations;
@@ -110,7 +110,8 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** An agent that is only a client; returns at once. */
-    static ServerProcess clientOf(ServerProcess server, Path program) throws IOException, InterruptedException, OperatingFault {
+    static ServerProcess clientOf(ServerProcess server, Path program)
+            throws IOException, InterruptedException, OperatingFault {
         return configured(program, client(program, "\"127.0.0.1:" + (server.port + 1) + "\""));
     }
 
@@ -122,7 +123,8 @@ final class ServerProcess implements AutoCloseable {
         return CLIENT.formatted(servers, program.endsWith("nomad") ? NOMAD_CLIENT : "");
     }
 
-    private static ServerProcess configured(Path program, String roles) throws IOException, InterruptedException, OperatingFault {
+    private static ServerProcess configured(Path program, String roles)
+            throws IOException, InterruptedException, OperatingFault {
         Path directory = Files.createTempDirectory("steppe-agent");
         for (Path entered : List.of(directory, Files.createDirectory(directory.resolve("data")))) {
             Files.setPosixFilePermissions(entered, PosixFilePermissions.fromString("rwxr-xr-x")); // by users of tasks
@@ -143,7 +145,8 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** A development agent of Steppe, whose simulated nodes run each allocation to its end. */
-    static ServerProcess withNodes(Path program, int nodeCount) throws IOException, InterruptedException, OperatingFault {
+    static ServerProcess withNodes(Path program, int nodeCount)
+            throws IOException, InterruptedException, OperatingFault {
         Path directory = Files.createTempDirectory("steppe-submissions");
         int port = PortReservations.reserve(3);
         List<String> command = command(program, "agent", "--dev", "--no-client", "--nodes=" + nodeCount);
@@ -163,7 +166,8 @@ final class ServerProcess implements AutoCloseable {
         return command;
     }
 
-    private static ServerProcess leading(ServerProcess server) throws IOException, InterruptedException, OperatingFault {
+    private static ServerProcess leading(ServerProcess server)
+            throws IOException, InterruptedException, OperatingFault {
         try {
             server.awaitLeader();
             return server;

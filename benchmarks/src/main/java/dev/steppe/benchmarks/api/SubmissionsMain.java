@@ -176,7 +176,8 @@ public final class SubmissionsMain extends BenchmarkProgram {
     }
 
     /** Submits jobs, and returns the index after which no allocation has changed for a while. */
-    private long runToEnd(ServerProcess server, SubmissionLoop loop) throws IOException, InterruptedException, OperatingFault {
+    private long runToEnd(ServerProcess server, SubmissionLoop loop)
+            throws IOException, InterruptedException, OperatingFault {
         loop.run(Math.min(COST_CONNECTIONS, jobCount), jobCount, Long.MAX_VALUE);
         long index = -1;
         for (long next = 0; next > index; ) {

@@ -1,7 +1,7 @@
 package dev.steppe.benchmarks.api;
 
-import dev.steppe.base.OperatingFault;
 import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.base.OperatingFault;
 import dev.steppe.benchmarks.fixture.BenchmarkProgram;
 import dev.steppe.benchmarks.fixture.Positional;
 import dev.steppe.console.Range;
@@ -164,11 +164,13 @@ public final class TasksMain extends BenchmarkProgram {
         await(server, "/v1/nodes", "\"Status\":\"ready\"");
     }
 
-    private void awaitAll(AgentClient server, String job, String status) throws IOException, InterruptedException, OperatingFault {
+    private void awaitAll(AgentClient server, String job, String status)
+            throws IOException, InterruptedException, OperatingFault {
         await(server, "/v1/job/" + job + "/summary", "\"" + status + "\":" + taskCount);
     }
 
-    private static void await(AgentClient server, String path, String text) throws IOException, InterruptedException, OperatingFault {
+    private static void await(AgentClient server, String path, String text)
+            throws IOException, InterruptedException, OperatingFault {
         long startNs = System.nanoTime();
         AgentClient.TextReply latest = server.getText(path);
         while (!latest.text().contains(text)) {

@@ -3,9 +3,9 @@ package dev.steppe.benchmarks.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.dev.DevAgent;
 import dev.steppe.agent.dev.DevOptions;
+import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.server.ServerWorld;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package dev.steppe.state.table;
 
 import dev.steppe.base.Invariant;
 import dev.steppe.model.job.NamedAmounts;
-import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.PlaceColumns;
 import dev.steppe.state.page.Cells;

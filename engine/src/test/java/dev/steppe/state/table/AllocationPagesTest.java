@@ -89,8 +89,7 @@ final class AllocationPagesTest {
             for (AnyRecords.Change<Allocation> change : any.changes(row)) {
                 storesAndReturns(row);
                 storesAndReturns(change.value());
-                assertNotEquals(
-                        ColumnHashes.of(row), ColumnHashes.of(change.value()), change.member());
+                assertNotEquals(ColumnHashes.of(row), ColumnHashes.of(change.value()), change.member());
             }
         }
     }

@@ -58,10 +58,7 @@ final class EvaluationPagesTest {
             Evaluation row = round % 2 == 0 ? anyPlain() : any.next(Evaluation.class);
             for (AnyRecords.Change<Evaluation> change : any.changes(row)) {
                 storesAndReturns(change.value());
-                assertNotEquals(
-                        ColumnHashes.of(row),
-                        ColumnHashes.of(change.value()),
-                        change.member());
+                assertNotEquals(ColumnHashes.of(row), ColumnHashes.of(change.value()), change.member());
             }
         }
     }

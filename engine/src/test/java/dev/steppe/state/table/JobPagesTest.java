@@ -92,9 +92,7 @@ final class JobPagesTest {
                 assertEquals(change.value(), table.find(change.value().key()).current());
                 if (!change.member().startsWith("spec.")) { // The specification enters by its own hash.
                     assertNotEquals(
-                            ColumnHashes.of(slotOf(row)),
-                            ColumnHashes.of(slotOf(change.value())),
-                            change.member());
+                            ColumnHashes.of(slotOf(row)), ColumnHashes.of(slotOf(change.value())), change.member());
                 }
             }
         }
