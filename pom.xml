@@ -125,7 +125,7 @@
     <steppe.test.apart.skip>${skipTests}</steppe.test.apart.skip>
     <!-- When the jars that only tests and the sim command need are made. -->
     <steppe.fixtures.phase>process-test-classes</steppe.fixtures.phase>
-    <!-- When the jars of Javadoc are made. No test needs them, so only the profiles checks and program do. -->
+    <!-- When the jars of Javadoc are made. No test needs them, so only the profiles checks, program and release do. -->
     <steppe.javadoc.phase>none</steppe.javadoc.phase>
     <!-- JUnit tags. Surefire reads these two names itself, so -Dgroups=… and -DexcludedGroups=… work on the command line. -->
     <groups/>
@@ -1114,6 +1114,9 @@
     <profile>
       <!-- For .ci/release: sources and Javadoc of the programs too, which have no API. -->
       <id>release</id>
+      <properties>
+        <steppe.javadoc.phase>verify</steppe.javadoc.phase>
+      </properties>
       <build>
         <plugins>
           <plugin>

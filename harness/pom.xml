@@ -467,8 +467,11 @@
       </build>
     </profile>
     <profile>
-      <!-- For .ci/release: the CycloneDX list of the libraries in steppe.jar. -->
-      <id>libraries</id>
+      <!-- For .ci/release: packages that are equal in every build, and the list of the libraries in them. -->
+      <id>release</id>
+      <properties>
+        <steppe.dist.trained>false</steppe.dist.trained>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -478,8 +481,6 @@
             <executions>
               <execution>
                 <id>libraries</id>
-                <!-- The plugin resolves the jars of other modules' tests, which only this phase makes known. -->
-                <phase>test-compile</phase>
                 <goals>
                   <goal>makeBom</goal>
                 </goals>
