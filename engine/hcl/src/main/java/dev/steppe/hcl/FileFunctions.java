@@ -16,20 +16,22 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Functions of files and their names. Relative names start at the working directory. */
 final class FileFunctions {
     private static final int VISITED_MAX = 100_000;
+    private static final String ONLY_LOCAL = "reads files, which is only possible on the machine of the user";
 
     private FileFunctions() {}
 
-    static void addTo(Functions functions, boolean readsFiles) {
+    static void addTo(Functions functions, boolean readsFiles, Map<String, String> givenFiles) {
         functions.add("basename", 1, 1, args -> new Text(name(args.text(0))));
         functions.add("dirname", 1, 1, args -> new Text(directory(args.text(0))));
         Functions.Function refused = args -> {
-            throw args.fault("reads files, which is only possible on the machine of the user; write the text instead");
+            throw args.fault(ONLY_LOCAL + "; write the text instead");
         };
         functions.add(
                 "abspath",
@@ -49,14 +51,27 @@ final class FileFunctions {
                             boolean isAtHome = path.equals("~") || path.startsWith("~/");
                             return new Text(isAtHome ? System.getProperty("user.home") + path.substring(1) : path);
                         });
-        functions.add("file", 1, 1, !readsFiles ? refused : FileFunctions::text);
+        functions.add("file", 1, 1, readsFiles ? FileFunctions::text : args -> new Text(given(args, givenFiles)));
         functions.add(
                 "filebase64",
                 1,
                 1,
-                !readsFiles ? refused : args -> new Text(Base64.getEncoder().encodeToString(bytes(args))));
+                args -> new Text(Base64.getEncoder()
+                        .encodeToString(
+                                readsFiles
+                                        ? bytes(args)
+                                        : given(args, givenFiles).getBytes(StandardCharsets.UTF_8))));
         functions.add("fileexists", 1, 1, !readsFiles ? refused : args -> new Bool(Files.isRegularFile(path(args))));
         functions.add("fileset", 2, 2, !readsFiles ? refused : FileFunctions::matching);
+    }
+
+    private static String given(Arguments arguments, Map<String, String> files) throws HclFault {
+        String text = files.get(arguments.text(0));
+        if (text == null) {
+            throw arguments.fault(
+                    ONLY_LOCAL + "; write the text instead, or send " + Excerpt.of(arguments.text(0)) + " along");
+        }
+        return text;
     }
 
     private static String name(String path) {

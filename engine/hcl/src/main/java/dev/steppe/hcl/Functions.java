@@ -20,7 +20,7 @@ public final class Functions {
 
     private final TreeMap<String, Entry> entries = new TreeMap<>();
 
-    private Functions(boolean readsFiles) {
+    private Functions(boolean readsFiles, Map<String, String> givenFiles) {
         NumberFunctions.addTo(this);
         TextFunctions.addTo(this);
         CollectionFunctions.addTo(this);
@@ -28,7 +28,7 @@ public final class Functions {
         DateFunctions.addTo(this);
         HashFunctions.addTo(this);
         NetworkFunctions.addTo(this);
-        FileFunctions.addTo(this, readsFiles);
+        FileFunctions.addTo(this, readsFiles, givenFiles);
         addConversions();
     }
 
@@ -44,12 +44,19 @@ public final class Functions {
 
     /** All functions, for a file of the user who runs this program: it may read other files. */
     public static Functions withFiles() {
-        return new Functions(true);
+        return new Functions(true, Map.of());
     }
 
     /** For a text from elsewhere: functions that touch the file system are refused. */
     public static Functions withoutFiles() {
-        return new Functions(false);
+        return withGivenFiles(Map.of());
+    }
+
+    /**
+     * The same, but {@code file()} and {@code filebase64()} read these texts, by the names that the expressions use.
+     */
+    public static Functions withGivenFiles(Map<String, String> files) {
+        return new Functions(false, Map.copyOf(files));
     }
 
     /** Short forms of {@code convert}, as Terraform has them. */

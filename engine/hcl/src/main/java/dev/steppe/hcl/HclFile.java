@@ -105,14 +105,54 @@ public final class HclFile {
         if (!isJson(file)) {
             HclBody body = parse(file);
             if (!body.blocks().isEmpty()) {
-                Block first = body.blocks().get(0);
-                throw new HclFault(
-                        first.place(),
-                        "A file of variables has no blocks; write " + Excerpt.of(first.type()) + " = VALUE");
+                throw noAssignment(body.blocks().get(0));
             }
             return List.copyOf(body.attributes().values());
         }
-        HclBody fields = ofFields(JsonSyntax.parse(decoded(file)));
+        return assignments(JsonSyntax.parse(decoded(file)));
+    }
+
+    /**
+     * The attributes of several files of variables that follow each other in one text, in their order. Each file is in
+     * HCL or JSON, and may set a name that an earlier file has set.
+     */
+    public static List<Attribute> parseJoinedAssignments(byte[] files) throws HclFault {
+        String text = decoded(files);
+        return new HclFile(text, false).joinedAssignments(text.toCharArray());
+    }
+
+    private List<Attribute> joinedAssignments(char[] text) throws HclFault {
+        List<Attribute> all = new ArrayList<>();
+        for (skipLines(); !cursor.isEnd(); skipLines()) {
+            if (cursor.sees("{")) {
+                JsonSyntax.Prefix object =
+                        JsonSyntax.parseAt(text, cursor.offset(), cursor.place().line());
+                all.addAll(assignments(object.value()));
+                cursor.moveTo(object.endOffset());
+            } else {
+                Map<String, Attribute> attributes = new LinkedHashMap<>();
+                List<Block> blocks = new ArrayList<>();
+                item(attributes, blocks, new ArrayList<>());
+                if (!blocks.isEmpty()) {
+                    throw noAssignment(blocks.get(0));
+                }
+                all.addAll(attributes.values());
+            }
+            cursor.skip();
+            if (!cursor.isEnd() && !cursor.sees("\n")) {
+                throw cursor.fault("A new line must begin before " + cursor.shown());
+            }
+        }
+        return all;
+    }
+
+    private static HclFault noAssignment(Block block) {
+        return new HclFault(
+                block.place(), "A file of variables has no blocks; write " + Excerpt.of(block.type()) + " = VALUE");
+    }
+
+    private static List<Attribute> assignments(Expression object) throws HclFault {
+        HclBody fields = ofFields(object);
         if (!fields.overridden().isEmpty()) {
             throw setTwice(fields, fields.overridden().get(0));
         }

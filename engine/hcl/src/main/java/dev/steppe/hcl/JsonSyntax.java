@@ -23,28 +23,43 @@ final class JsonSyntax {
             .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
             .build();
 
-    private JsonSyntax() {}
+    private final int firstLine;
+
+    private JsonSyntax(int firstLine) {
+        this.firstLine = firstLine;
+    }
 
     /** The value in {@code text}, which is not empty. */
     static Expression parse(String text) throws HclFault {
-        try (JsonParser parser = FACTORY.createParser(text)) {
+        return new JsonSyntax(1).first(text.toCharArray(), 0, true).value();
+    }
+
+    /** A value, and the offset behind it. */
+    record Prefix(Expression value, int endOffset) {}
+
+    /** The value that begins at {@code offset} of {@code text}, on {@code line}. Any text may follow it. */
+    static Prefix parseAt(char[] text, int offset, int line) throws HclFault {
+        return new JsonSyntax(line).first(text, offset, false);
+    }
+
+    private Prefix first(char[] text, int offset, boolean isWhole) throws HclFault {
+        try (JsonParser parser = FACTORY.createParser(text, offset, text.length - offset)) {
             parser.nextToken();
             Expression value = value(parser, 1);
-            if (parser.nextToken() != null) {
+            int endOffset = offset + (int) parser.currentLocation().getCharOffset();
+            if (isWhole && parser.nextToken() != null) {
                 throw new HclFault(place(parser), "The file goes on after its last brace; remove that");
             }
-            return value;
+            return new Prefix(value, endOffset);
         } catch (JsonProcessingException e) {
             JsonLocation at = e.getLocation();
-            throw new HclFault(
-                    at == null ? Place.START : new Place(at.getLineNr(), at.getColumnNr()),
-                    "The file is not JSON: " + JsonValues.reason(e));
+            throw new HclFault(at == null ? Place.START : place(at), "The file is not JSON: " + JsonValues.reason(e));
         } catch (IOException e) {
             throw Invariant.broken("reading from memory failed", e.toString());
         }
     }
 
-    private static Expression value(JsonParser parser, int depth) throws IOException, HclFault {
+    private Expression value(JsonParser parser, int depth) throws IOException, HclFault {
         Place place = place(parser);
         if (depth > Cursor.DEPTH_MAX) {
             throw new HclFault(place, "The file is nested deeper than " + Cursor.DEPTH_MAX + " levels; flatten it");
@@ -83,8 +98,11 @@ final class JsonSyntax {
         };
     }
 
-    private static Place place(JsonParser parser) {
-        JsonLocation at = parser.currentTokenLocation();
-        return new Place(at.getLineNr(), at.getColumnNr());
+    private Place place(JsonParser parser) {
+        return place(parser.currentTokenLocation());
+    }
+
+    private Place place(JsonLocation at) {
+        return new Place(firstLine - 1 + at.getLineNr(), at.getColumnNr());
     }
 }

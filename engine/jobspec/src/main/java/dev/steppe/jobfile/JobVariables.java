@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * @param environment of the process; {@code NOMAD_VAR_x} is the value of variable {@code x}
  * @param files of assignments, in HCL or JSON
  * @param assignments by name, as typed
- * @param text the content of one more file, after {@code files}; empty = none
+ * @param text the contents of more files, after {@code files}, each beginning on a new line; empty = none
  */
 public record JobVariables(
         SortedMap<String, String> environment, List<Path> files, Map<String, String> assignments, String text) {

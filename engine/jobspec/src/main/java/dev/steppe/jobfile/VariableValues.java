@@ -59,7 +59,7 @@ final class VariableValues implements Scope.Namespace {
         }
         given.files().forEach(this::read);
         if (!given.text().isBlank()) {
-            read("Variables", given.text().getBytes(StandardCharsets.UTF_8));
+            read("Variables", given.text().getBytes(StandardCharsets.UTF_8), true);
         }
         given.assignments().forEach((name, text) -> {
             Variable variable = declared.get(name);
@@ -101,15 +101,16 @@ final class VariableValues implements Scope.Namespace {
 
     private void read(Path file) {
         try {
-            read(file.toString(), HclFile.load(file));
+            read(file.toString(), HclFile.load(file), false);
         } catch (IOException e) {
             findings.add(new HclProblem(file.toString(), Place.START, "The file cannot be read; name a readable file"));
         }
     }
 
-    private void read(String source, byte[] content) {
+    private void read(String source, byte[] content, boolean isJoined) {
         try {
-            for (Attribute attribute : HclFile.parseAssignments(content)) {
+            for (Attribute attribute :
+                    isJoined ? HclFile.parseJoinedAssignments(content) : HclFile.parseAssignments(content)) {
                 Variable variable = declared.get(attribute.name());
                 if (variable == null) {
                     findings.add(new HclProblem(source, attribute.place(), undeclared(attribute.name())));

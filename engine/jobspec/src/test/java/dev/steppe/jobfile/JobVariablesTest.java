@@ -63,6 +63,19 @@ final class JobVariablesTest {
         assertEquals("typed", region(JOB, given(environment, List.of(first, second), typed)));
     }
 
+    @Test
+    void textMayJoinFilesOfBothFormatsAndTheLastValueWins() throws Exception {
+        String joined = "v = \"a\"\r\nv = \"b\"\n\n\uFEFF{\"v\":\n \"c\"} // json\n{\"v\": \"d\"}\n";
+        assertEquals("d", region(JOB, JobVariables.ofText(joined)));
+        assertEquals("e", region(JOB, JobVariables.ofText(joined + "v = \"e\"")));
+        assertEquals(
+                "Variables: The job file has no variable w; did you mean v? (line 8, column 2)",
+                region(JOB, JobVariables.ofText(joined + "{\n \"w\": 1}"))
+                        .lines()
+                        .findFirst()
+                        .orElseThrow());
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             type = string           | 007          | "007"

@@ -2,7 +2,9 @@ package dev.steppe.agent.routes.job;
 
 import static dev.steppe.agent.http.HttpStatus.BAD_REQUEST;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
 import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiJob;
 import dev.steppe.agent.object.ApiJson;
@@ -20,19 +22,49 @@ import dev.steppe.jobspec.JobDocumentWriter;
 import dev.steppe.model.acl.Capability;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The route that turns a job file in HCL into JSON, for clients that cannot. The file may not read other files. */
+/**
+ * The route that turns a job file in HCL into JSON, for clients that cannot. The file reads only files that the request
+ * has.
+ */
 public final class ParseRoute {
     public static final String PATH = "/v1/jobs/parse";
+
+    private static final String ENVIRONMENT_PREFIX = "NOMAD_VAR_";
+    private static final ObjectReader EXACT_NUMBERS =
+            ApiJson.MAPPER.reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
     private ParseRoute() {}
 
     public static Route route() {
         return Route.write("PUT", PATH, "turns a job file in HCL into a job in JSON", ApiJob.class, ParseRoute::parse)
                 .needs(Rule.of(Capability.PARSE_JOB).or(Rule.of(Capability.REGISTER_JOB)))
-                .reading(Field.text("JobHCL"), Field.text("Variables"), Field.flag("Canonicalize"));
+                .reading(
+                        Field.text("JobHCL"),
+                        Field.text("Variables"),
+                        Field.object("VariableFlags"),
+                        Field.object("Environment"),
+                        Field.object("Files"),
+                        Field.flag("Canonicalize"));
+    }
+
+    private static JobVariables variables(JsonNode body) {
+        SortedMap<String, String> environment = Call.texts(body, "Environment");
+        for (String name : environment.keySet()) {
+            if (!name.startsWith(ENVIRONMENT_PREFIX)) {
+                throw new RequestRefused(
+                        BAD_REQUEST, "Environment." + name + " sets no variable: begin it with " + ENVIRONMENT_PREFIX);
+            }
+        }
+        return new JobVariables(
+                environment,
+                List.of(),
+                Call.texts(body, "VariableFlags"),
+                body.path("Variables").asText(""));
     }
 
     private static CompletionStage<Written> parse(Call call) {
@@ -43,15 +75,15 @@ public final class ParseRoute {
         JobFileReading reading = JobFileReader.read(
                 "JobHCL",
                 body.path("JobHCL").asText().getBytes(StandardCharsets.UTF_8),
-                JobVariables.ofText(body.path("Variables").asText("")),
-                Functions.withoutFiles());
+                variables(body),
+                Functions.withGivenFiles(Call.texts(body, "Files")));
         if (!(reading instanceof JobFileReading.Accepted accepted)) {
             throw new RequestRefused(BAD_REQUEST, String.join("\n", ((JobFileReading.Refused) reading).messages()));
         }
         try {
             JsonNode job = body.path("Canonicalize").asBoolean()
-                    ? ApiJson.MAPPER.readTree(JobDocumentWriter.write(accepted.job()))
-                    : ApiJson.MAPPER.readTree(accepted.document()).path("Job");
+                    ? EXACT_NUMBERS.readTree(JobDocumentWriter.write(accepted.job()))
+                    : EXACT_NUMBERS.readTree(accepted.document()).path("Job");
             return CompletableFuture.completedFuture(new Written(0, job));
         } catch (IOException | OperatingFault e) {
             throw new IllegalStateException("a document that was written cannot be read", e);
