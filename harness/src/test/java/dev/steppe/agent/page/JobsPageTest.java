@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -113,6 +114,135 @@ final class JobsPageTest {
         page.type(FILE, job("pasted", "region = \"west\"", ""));
         page.click("Plan");
         page.awaitText(".notice", "names region west, but the job that you edit is in east");
+    }
+
+    /** The submission is what nomad sends for NOMAD_VAR_ values, two variable files and two -var options. */
+    @Test
+    void editsAJobWithValuesFromEverySource(Page page, Site site) throws Exception {
+        page.allowFailedRequests();
+        String file = """
+                variable "zones" { type = list(string) }
+                variable "labels" { type = map(string) }
+                variable "shadowed" {}
+                variable "release" {}
+                """
+                + job(
+                        "valued",
+                        "datacenters = var.zones\nmeta = merge(var.labels, {s = var.shadowed, r = var.release})",
+                        "");
+        String flags = """
+                "zones": "[\\"dc1\\"]", "labels": "{k = \\"v\\"}", "release": "3\"""";
+        String variables = Page.quoted("release = 1\nshadowed = \"first\"\n{\"shadowed\": \"file\"}\n\n");
+        String source = Page.quoted("\uFEFF" + file.replace("\n", "\r\n"));
+        JsonNode job = site.write(
+                "/v1/jobs/parse",
+                "{\"JobHCL\": %s, \"Variables\": %s, \"VariableFlags\": {%s}}".formatted(source, variables, flags));
+        assertEquals(
+                "{\"k\":\"v\",\"r\":\"3\",\"s\":\"file\"}", job.path("Meta").toString());
+        site.write("/v1/jobs", """
+                {"Job": %s, "Submission": {"Source": %s, "Format": "hcl2", "Variables": %s,
+                  "VariableFlags": {%s, "shadowed": "environment", "undeclared": "x"}}}
+                """.formatted(job, source, variables, flags));
+        page.open(site.url("/ui/run?job=valued"));
+        page.click("Plan");
+        page.awaitText("The specification is unchanged.");
+        page.checkLayout("editor-values");
+
+        page.open(site.url("/ui/run"));
+        page.type(FILE, job("reader", "meta { text = file(\"conf/a.txt\") }", ""));
+        page.click("Add a value");
+        page.type("[aria-label=Name]", "conf/a.txt");
+        page.type("[aria-label=Value]", "two\nlines");
+        page.eval("((kind) => { kind.value = 'file'; kind.dispatchEvent(new Event('change')); })"
+                + "(document.querySelector('[aria-label=Kind]'))");
+        page.click("Plan");
+        page.click("Run");
+        page.confirm("Run");
+        assertEquals(
+                "two\nlines",
+                site.api().await("/v1/job/reader").at("/Meta/text").asText());
+
+        page.open(site.url("/ui/run"));
+        page.type(FILE, """
+                \uFEFF// A comment.
+                {"job": {"ID": "exact", "TaskGroups": [{"Name": "g", "Count": 0,
+                  "Tasks": [{"Name": "t", "Driver": "mine", "Config": {"seed": 9007199254740993}}]}]}}""");
+        page.click("Plan");
+        page.click("Run");
+        page.confirm("Run");
+        assertEquals(
+                9007199254740993L,
+                site.api()
+                        .await("/v1/job/exact")
+                        .at("/TaskGroups/0/Tasks/0/Config/seed")
+                        .asLong());
+    }
+
+    @Test
+    @Tag("extended")
+    void startsEveryKindOfJobThatItHasStopped(Page page, Site site) throws Exception {
+        page.allowFailedRequests();
+        String batch = """
+                job "%s" {
+                  type = "batch"
+                  datacenters = ["nowhere"]
+                  %s
+                  task "t" {
+                    driver = "docker"
+                    config { image = "a" }
+                  }
+                }
+                """;
+        site.run(job("again", "", ""));
+        site.run(job("again-here", OF_TWO_REGIONS, ""));
+        site.run(job("again-everywhere", OF_TWO_REGIONS, ""));
+        site.run(batch.formatted("again-periodic", "periodic { crons = [\"0 0 1 1 *\"] }"));
+        site.run(batch.formatted("again-parameterized", "parameterized {}"));
+        String child = site.write("/v1/job/again-parameterized/dispatch", "{}")
+                .path("DispatchedJobID")
+                .asText();
+        site.api("west")
+                .await(
+                        "/v1/job/again-everywhere",
+                        job -> job.path("Status").asText().equals("running"));
+        for (String id :
+                List.of("again", "again-here", "again-everywhere", "again-periodic", "again-parameterized", child)) {
+            String stop =
+                    id.equals("again-here") ? "Stop here" : id.equals("again-everywhere") ? "Stop everywhere" : "Stop";
+            page.open(site.url("/ui/jobs/" + id.replace("/", "%2F") + "@default"));
+            page.click(stop);
+            page.confirm(stop.equals("Stop here") ? "Stop" : stop);
+            page.awaitText(".page-head", "stopped");
+            page.click("Start");
+            page.confirm("Start");
+            page.awaitText(".page-head .status", id.equals(child) ? "waiting" : "running");
+        }
+        site.api("west")
+                .await(
+                        "/v1/job/again-everywhere",
+                        job -> job.path("Status").asText().equals("running")
+                                && !job.path("Stop").asBoolean());
+
+        site.api().done("DELETE", "/v1/job/again", "");
+        page.open(site.url("/ui/run?job=again"));
+        page.click("Plan");
+        page.click("Run");
+        page.confirm("Run");
+        site.api().await("/v1/job/again", job -> !job.path("Stop").asBoolean());
+    }
+
+    @Test
+    @Tag("extended")
+    void namesARolloutThatHasFailedInAnotherRegion(Page page, Site site) throws Exception {
+        page.allowFailedRequests(); // Simulated tasks have no logs.
+        site.run(PageJobs.approved("abroad", "west", "west", "north"));
+        page.open(site.url("/ui/"));
+        page.awaitText(".attention", "abroad");
+        page.checkLayout("attention-regions");
+        page.click("abroad");
+        page.awaitText("What went wrong in abroad.app");
+        assertEquals("?region=west", page.eval("location.search").asText());
+        site.api("west").done("DELETE", "/v1/job/abroad?purge=true&global=true", "");
     }
 
     @Test

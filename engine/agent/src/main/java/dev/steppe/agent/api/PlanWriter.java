@@ -107,7 +107,8 @@ public final class PlanWriter {
         return counts;
     }
 
-    private static @Nullable String nextLaunch(Job job, long nowMs) {
+    /** The first time of the job's timetable after {@code nowMs}; null if it has none. */
+    public static @Nullable String nextLaunch(Job job, long nowMs) {
         Lineage.Periodic periodic = job.lineage().periodic();
         if (periodic == null || !periodic.enabled()) {
             return null;

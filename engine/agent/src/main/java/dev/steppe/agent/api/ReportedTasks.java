@@ -90,6 +90,22 @@ public final class ReportedTasks {
         return isWaiting ? ClientStatus.PENDING : status;
     }
 
+    /** Whether a task of the allocation has ended and waits to be started again. */
+    static boolean awaitsRestart(KeyValue stored) {
+        String text = stored.value().text();
+        try {
+            return text.contains("\"State\":\"pending\"")
+                    && ApiJson.MAPPER.readTree(text).valueStream().anyMatch(ReportedTasks::awaitsRestart);
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    private static boolean awaitsRestart(JsonNode task) {
+        return task.path("State").asText().equals("pending")
+                && task.path("Restarts").asLong() > 0;
+    }
+
     /** The address that the client has stored; {@link NetworkStatus#NONE} if none, or if it cannot be read. */
     static NetworkStatus network(@Nullable KeyValue stored) {
         try {

@@ -11,6 +11,7 @@ import dev.steppe.agent.routes.acl.AclTokenRoutes;
 import dev.steppe.agent.routes.acl.ReplicationHealth;
 import dev.steppe.agent.routes.acl.ReplicationRoutes;
 import dev.steppe.agent.routes.acl.RevocationCheck;
+import dev.steppe.agent.routes.job.ConditionRoutes;
 import dev.steppe.agent.routes.job.DeploymentRoutes;
 import dev.steppe.agent.routes.job.JobReads;
 import dev.steppe.agent.routes.job.JobWrites;
@@ -70,6 +71,7 @@ public final class ApiRoutes {
         CertificateWatch certificates = options.certificates();
         List<Route> routes = new ArrayList<>();
         routes.addAll(JobReads.routes());
+        routes.addAll(new ConditionRoutes(wallClock).routes());
         routes.addAll(new JobWrites(wallClock, options.strategyDefaults()).routes());
         routes.add(ParseRoute.route());
         Rehearser rehearser = ServiceLoader.load(Rehearser.class).findFirst().orElse(null);

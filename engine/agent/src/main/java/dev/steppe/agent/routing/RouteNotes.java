@@ -29,7 +29,20 @@ public final class RouteNotes {
                             + " 207 unless all were accepted. Each job is checked, authorized and audited as if it"
                             + " had come alone. Jobs are committed in any order, so send two versions of one job in"
                             + " two requests. A body that is no JSON submits nothing."),
-            entry("PUT /v1/jobs/parse", "`Variables` has the form of a variable file."),
+            entry(
+                    "PUT /v1/jobs/parse",
+                    "`JobHCL` may also be JSON. `Variables` has one or more variable files, each beginning on a new"
+                            + " line; a later value wins. `VariableFlags` has values by name, as `-var` gives them,"
+                            + " and `Environment` by names that begin with `NOMAD_VAR_`. `Files` has the texts that"
+                            + " `file()` and `filebase64()` read, by name; the agent's disk is never read."),
+            entry(
+                    "GET /v1/jobs/conditions",
+                    "A child is listed only with `parent`, or if its parent is gone or does not match `search`."
+                            + " `Counts` ignores `condition`. A page has 50 jobs by default, and at most 1,000."
+                            + " `Reason`, `AllocationID` and `FaultTime` need `read-job`."),
+            entry(
+                    "GET /v1/jobs/attention",
+                    "Lists the worst first: 50 jobs by default, and at most 1,000. A parent stands for its children."),
             entry(
                     "PUT /v1/job/{job}/plan",
                     "With `\"Explain\": true`, the response has `Unplaced`, as from `/v1/job/{job}/placement`."
@@ -202,6 +215,9 @@ public final class RouteNotes {
                     "`N|KEY` selects N of the instances that pass the filter. Rendezvous hashing lets a key"
                             + " keep its instances."),
             entry("command", "The command and its arguments, as a JSON list. An action takes none."),
+            entry(
+                    "condition",
+                    "Selects the jobs that are `failed`, `degraded`, `waiting`, `running`, `complete` or `stopped`."),
             entry("diff_tag", "Compares each version with the version that has this tag."),
             entry("diff_version", "Compares each version with this version."),
             entry("diffs", "`true` adds the differences between versions."),
@@ -224,7 +240,7 @@ public final class RouteNotes {
                     "A blocking query waits until its result has changed after this log entry. An event stream"
                             + " begins at this entry."),
             entry("job", "Selects the rows of this job."),
-            entry("limit", "The most bytes of a file, or the most jobs for each node pool of the queue."),
+            entry("limit", "The most bytes of a file, or the most jobs; in the queue, of each node pool."),
             entry(
                     "local",
                     "`true` keeps the server from querying the archives of other servers, or the members of"
@@ -256,6 +272,7 @@ public final class RouteNotes {
             entry("offset", "The first byte, counted from `origin`."),
             entry("origin", "`start`, or `end` to count `offset` backwards."),
             entry("os", "`true` adds each node's operating system."),
+            entry("parent", "Lists the children of this job, newest first."),
             entry("path", "A path in the allocation's directory, or the directory of a volume."),
             entry("per_page", "The most rows of a page."),
             entry("plain", "`true` sends the bytes themselves, instead of frames of JSON."),
@@ -284,7 +301,7 @@ public final class RouteNotes {
             entry(
                     "type",
                     "For logs, `stdout` or `stderr`. For health, `server` or `client`. For volumes, `host` or"
-                            + " `csi`; for plugins, `csi`. For scaling policies, their type."),
+                            + " `csi`; for plugins, `csi`. For jobs and scaling policies, their type."),
             entry("version", "The version of the job."),
             entry("wait", "How long a blocking query waits, at most 5 minutes."));
 

@@ -62,6 +62,7 @@ public final class RegionFeed {
     private final JobOrder jobOrder = new JobOrder();
     private final ScalingPolicies scalingPolicies = new ScalingPolicies();
     private final StatusCounts counts;
+    private final JobConditions conditions;
     private final ServiceCatalog catalog;
     private CatalogChanges catalogChanges = CatalogChanges.NONE;
     private final Supplier<StateView> published;
@@ -83,6 +84,7 @@ public final class RegionFeed {
         state = new RegionState(
                 new RegionRows(access.region(), view, new PublicIds(access.region()), times),
                 new Changes(view.tableIndexes(), ServiceCatalog.sourceIndex(view)));
+        conditions = new JobConditions(state.rows());
     }
 
     /** The newest state that readers may see. */
@@ -103,6 +105,11 @@ public final class RegionFeed {
     /** The numbers of rows, as of {@link #state} or later. Any thread. */
     public StatusCounts counts() {
         return counts;
+    }
+
+    /** The conditions of the jobs, as of {@link #state} or later. Any thread. */
+    public JobConditions conditions() {
+        return conditions;
     }
 
     /** The scaling policies in the feed's states. Any thread. */
@@ -206,6 +213,7 @@ public final class RegionFeed {
         RegionRows rows = before.rows();
         RegionState next = new RegionState(new RegionRows(rows.region(), view, rows.ids(), rows.times()), changes);
         counts.onView(view, isNext);
+        conditions.onView(next.rows(), isNext);
         scalingPolicies.onState(next);
         state = next;
         blockingQueries.onState(next, isNext && blockingQueries.hasRowReads() ? touched(view) : null);

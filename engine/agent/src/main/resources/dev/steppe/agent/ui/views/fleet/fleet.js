@@ -40,8 +40,8 @@ function nodesOf({ Nodes: nodes, Allocations: allocations, Allocated: allocated 
 }
 
 /** Reads `/v1/fleet`. The server repeats names and capacities only after a node has changed. */
-export const useFleetColumns = (options) =>
-  useRead('/v1/fleet', { ...options, deltaQuery: (fleet) => ({ nodes_index: fleet.NodesIndex }) });
+export const useFleetColumns = (options, isWanted = true) =>
+  useRead(isWanted ? '/v1/fleet' : null, { ...options, deltaQuery: (fleet) => ({ nodes_index: fleet.NodesIndex }) });
 
 /** A read whose data are all nodes. */
 export function useFleet() {

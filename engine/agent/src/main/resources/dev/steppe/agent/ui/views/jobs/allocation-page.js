@@ -8,7 +8,8 @@ import { useRead } from '../../frame/live.js';
 import { href } from '../../frame/router.js';
 import { can } from '../../frame/session.js';
 import { AllocationStatus, hasEnded } from './allocations.js';
-import { Logs } from './logs.js';
+import { Failure, hasFailed } from './failure.js';
+import { Logs, mayReadLogs } from './logs.js';
 import { IdLink, NodeLink, When, crumbsOf, evaluationHref } from './parts.js';
 
 const USE_REFRESH_MS = 2000;
@@ -42,15 +43,16 @@ function Allocation({ allocation, task }) {
   const ports = allocation.AllocatedResources.Shared.Ports;
   // Simulated tasks have no events, and no logs.
   const logged = tasks.filter(([, state]) => state.Events?.length > 0).map(([name]) => name);
-  const mayReadLogs = can('read-logs', allocation.Namespace) || can('read-fs', allocation.Namespace);
   return html`
+    ${hasFailed(allocation) && html`<${Failure} allocation=${allocation} />`}
     <div class="grid">
       <${Details} allocation=${allocation} />
       ${allocation.ClientStatus === 'running' && html`<${Use} allocation=${allocation} />`}
       ${ports.length > 0 && html`<${Ports} ports=${ports} />`}
     </div>
     ${hasServices && html`<${Services} id=${allocation.ID} />`}
-    ${mayReadLogs && logged.length > 0 && html`<${Logs} allocation=${allocation} tasks=${logged} first=${task} />`}
+    ${mayReadLogs(allocation) && logged.length > 0 && html`
+      <${Logs} allocation=${allocation} tasks=${logged} first=${task} />`}
     ${tasks.map(([name, state]) => html`<${Task} key=${name} name=${name} state=${state} />`)}`;
 }
 

@@ -3,11 +3,12 @@ import { html, useEffect, useRef, useState } from '../../frame/preact.js';
 import { Card, Notice, Page } from '../../frame/components.js';
 import { href } from '../../frame/router.js';
 import { can, session } from '../../frame/session.js';
-import { check, load, messagesOf, plan } from './job-file.js';
+import { NO_FILE, check, load, messagesOf, plan } from './job-file.js';
+import { Select } from './parts.js';
 import { Plans } from './plan.js';
 import { Rehearsal } from './rehearsal.js';
 
-const NO_FILE = { text: '', variables: '' };
+const KINDS = [['flag', '-var'], ['environment', 'NOMAD_VAR_'], ['file', 'file()']];
 
 /** The last pasted file survives a visit to another view, but not a reload or another token: it may hold secrets. */
 let draft = { file: NO_FILE };
@@ -28,9 +29,10 @@ export function Editor({ query, region, namespace }) {
   const textarea = useRef();
   useEffect(() => {
     if (query.job) {
-      load(query.job, page.namespace).then(setFile, (error) => setResult({ file, errors: messagesOf(error.message) }));
+      load(query.job, page, query.as === 'json')
+        .then(setFile, (error) => setResult({ file, errors: messagesOf(error.message) }));
     }
-  }, [query.job]);
+  }, [query.job, query.as]);
 
   const examine = (withPlans) => async () => {
     setResult({ file, isBusy: true });
@@ -46,6 +48,8 @@ export function Editor({ query, region, namespace }) {
   const isIdle = !isBusy && file.text.trim() !== '';
   return html`
     <${Page} title=${query.job ? `Edit ${query.job}` : 'Run a job'} crumbs=${[['Jobs', href(['jobs'])]]}
+      actions=${query.job && !query.as && html`
+        <a class="button" href=${href(['run'], { job: query.job, as: 'json' })}>Edit as JSON</a>`}
       subtitle="Region ${region} and namespace ${page.namespace}${query.job ? '' : ', unless the file names others'}">
       ${!can('plan-job', '*') ? html`<${Notice} tone="wait">This token may not plan jobs.<//>` : html`
         <${Card}>
@@ -53,6 +57,7 @@ export function Editor({ query, region, namespace }) {
             <${Source} textarea=${textarea} text=${file.text} errors=${errors}
               onInput=${(text) => setFile({ ...file, text })} />
             <${Variables} text=${file.variables} onInput=${(variables) => setFile({ ...file, variables })} />
+            <${Values} rows=${file.values} onChange=${(values) => setFile({ ...file, values })} />
             <div class="row">
               <button class=${plans ? '' : 'primary'} disabled=${!isIdle} onClick=${examine(true)}>Plan</button>
               <button disabled=${!isIdle} onClick=${examine(false)}>Validate</button>
@@ -86,10 +91,32 @@ function Source({ textarea, text, errors, onInput }) {
 function Variables({ text, onInput }) {
   return html`
     <label class="job-variables">
-      <span class="muted small">Variables, as in a variable file</span>
+      <span class="muted small">Variable files, in HCL or JSON; a later value wins</span>
       <textarea class="mono" name="variables" rows="2" placeholder='port = "8080"' spellcheck=${false}
         autocapitalize="off" value=${text} onInput=${(event) => onInput(event.target.value)} />
     </label>`;
+}
+
+/** What a command takes from its options, its environment and the files that the job reads. */
+function Values({ rows, onChange }) {
+  const line = (row, at) => {
+    const set = (field, value) => onChange(rows.with(at, { ...row, [field]: value }));
+    return html`
+      <div class="job-value">
+        <${Select} label="Kind" value=${row.kind} options=${KINDS} onChange=${(kind) => set('kind', kind)} />
+        <input class="mono" aria-label="Name" placeholder="name" spellcheck=${false} autocapitalize="off"
+          value=${row.name} onInput=${(event) => set('name', event.target.value)} />
+        <textarea class="mono" aria-label="Value" placeholder="value" rows="1" spellcheck=${false}
+          autocapitalize="off" value=${row.value} onInput=${(event) => set('value', event.target.value)} />
+        <button onClick=${() => onChange(rows.toSpliced(at, 1))}>Remove</button>
+      </div>`;
+  };
+  return html`
+    ${rows.map(line)}
+    <div class="row">
+      <button onClick=${() => onChange([...rows, { kind: 'flag', name: '', value: '' }])}>Add a value</button>
+      <span class="muted small">As with -var or NOMAD_VAR_, or the text of a file that the job reads.</span>
+    </div>`;
 }
 
 function selectLine(textarea, number) {

@@ -1,9 +1,17 @@
 // The requests behind the editor: from the text of a job file to its plan and its submission.
-import { path, request } from '../../frame/api.js';
+import { exchange, path, request, urlOf } from '../../frame/api.js';
+import { can } from '../../frame/session.js';
+
+export const NO_FILE = { text: '', variables: '', values: [] };
 
 export const regionsOf = (job) => job.Multiregion?.Regions?.map((region) => region.Name) ?? [];
 
-const isJson = (text) => text.trimStart().startsWith('{');
+/** The agent decides the same way: by the first character behind blanks and comments. */
+function isJson(text) {
+  const [first] = text.replace(/\/\*[^]*?(\*\/|$)|(#|\/\/).*/g, '').trimStart();
+  return first === '{';
+}
+
 const linesOf = (text) => (text ?? '').split('\n').filter((line) => line.trim());
 
 /** The messages in `text`; one about the job file has its `line`. */
@@ -14,13 +22,30 @@ export function messagesOf(text) {
   });
 }
 
-function parseJson(text) {
-  try {
-    const document = JSON.parse(text);
+/** A number keeps its digits, which a double may not, if the browser can do that. */
+const parseExactly = (text) => JSON.parse(text, (key, value, context) =>
+  (typeof value === 'number' && context && String(value) !== context.source ? JSON.rawJSON(context.source) : value));
+
+async function requestExactly(method, url, query, body) {
+  return parseExactly((await exchange(method, urlOf(url, query), { body })).text);
+}
+
+/** The values of one kind, by name. */
+const valuesOf = (file, kind, prefix = '') => Object.fromEntries(
+  file.values.filter((row) => row.kind === kind && row.name).map(({ name, value }) => [prefix + name, value]));
+
+function parse(file, namespace) {
+  if (isJson(file.text) && !can('parse-job', namespace) && !can('register-job', namespace)) {
+    const document = parseExactly(file.text.trim());
     return document.Job ?? document;
-  } catch (error) {
-    throw new Error(`JobHCL: ${error.message}`); // Browsers end it with line and column, as the agent does.
   }
+  return requestExactly('PUT', '/v1/jobs/parse', { namespace }, {
+    JobHCL: file.text,
+    Variables: file.variables,
+    VariableFlags: valuesOf(file, 'flag'),
+    Environment: valuesOf(file, 'environment', 'NOMAD_VAR_'),
+    Files: valuesOf(file, 'file'),
+  });
 }
 
 function requireSame(setting, ofFile, ofJob) {
@@ -35,10 +60,7 @@ function requireSame(setting, ofFile, ofJob) {
  * page's, as they do for the commands. If `page.isEdit`, they must be the page's.
  */
 export async function check(file, page) {
-  const body = { JobHCL: file.text, Variables: file.variables };
-  const job = isJson(file.text)
-    ? parseJson(file.text)
-    : await request('PUT', '/v1/jobs/parse', { query: { namespace: page.namespace }, body });
+  const job = await parse(file, page.namespace);
   const regions = regionsOf(job);
   const named = job.Region && job.Region !== 'global' ? job.Region : page.region;
   const region = regions.length === 0 || regions.includes(named) ? named : regions[0];
@@ -69,24 +91,44 @@ export function run({ file, job, query }, plans) {
   const condition = regionsOf(job).length > 0
     ? { CheckIndexes: Object.fromEntries(plans.map(({ region, CheckIndex }) => [region, CheckIndex])) }
     : { EnforceIndex: true, JobModifyIndex: plans[0].JobModifyIndex };
+  const flags = { ...valuesOf(file, 'environment'), ...valuesOf(file, 'flag') };
   const source = isJson(file.text)
     ? { Source: file.text, Format: 'json' }
-    : { Source: file.text, Format: 'hcl2', Variables: file.variables };
+    : { Source: file.text, Format: 'hcl2', Variables: file.variables, VariableFlags: flags };
   return request('PUT', '/v1/jobs', { query, body: { Job: job, Submission: source, ...condition } });
 }
 
-/** The file of a stored job; the job itself if its file is not kept. */
-export async function load(id, namespace) {
-  const query = { namespace };
-  try {
-    const source = await request('GET', path`/v1/job/${id}/submission`, { query });
-    const flags = Object.entries(source.VariableFlags ?? {})
-      .map(([name, value]) => `${name} = ${JSON.stringify(value)}`);
-    return { text: source.Source, variables: [source.Variables, ...flags].filter(Boolean).join('\n') };
-  } catch (error) {
-    if (error.status !== 404) {
-      throw error;
-    }
-    return { text: JSON.stringify(await request('GET', path`/v1/job/${id}`, { query }), null, 2), variables: '' };
+/** The file of a stored job; the job itself if its file is not kept, or `asJson`. */
+export async function load(id, page, asJson) {
+  const query = { namespace: page.namespace };
+  const source = !asJson && await request('GET', path`/v1/job/${id}/submission`, { query })
+    .catch((error) => (error.status === 404 ? null : Promise.reject(error)));
+  if (!source) {
+    const job = await requestExactly('GET', path`/v1/job/${id}`, query);
+    return { ...NO_FILE, text: JSON.stringify({ ...job, Stop: false }, null, 2) };
   }
+  const values = Object.entries(source.VariableFlags ?? {}).map(([name, value]) => ({ kind: 'flag', name, value }));
+  const file = { text: source.Source, variables: source.Variables, values };
+  return isJson(file.text) ? { ...NO_FILE, text: file.text } : withOrigins(file, page);
+}
+
+/**
+ * The nomad command stores the values of NOMAD_VAR_ among those of -var, although they may be undeclared, and yield to
+ * variable files. A value counts as one of the environment if the file then differs less from the stored job.
+ */
+async function withOrigins(stored, page) {
+  const moved = (file, name) =>
+    ({ ...file, values: file.values.map((row) => (row.name === name ? { ...row, kind: 'environment' } : row)) });
+  const differences = (file) => check(file, page).then(plan)
+    .then((plans) => JSON.stringify(plans.map(({ Diff }) => Diff)).split(/"Type":"(?!None)/).length, () => Infinity);
+  const refusal = stored.values.length > 0 && await check(stored, page).then(() => '', (error) => error.message);
+  let file = stored;
+  for (const { name } of stored.values) {
+    file = refusal.includes(`--var ${name}: `) ? moved(file, name) : file;
+  }
+  for (const { name } of file.values.filter((row) => row.kind === 'flag' && stored.variables.includes(row.name))) {
+    const other = moved(file, name);
+    file = await differences(other) < await differences(file) ? other : file;
+  }
+  return file;
 }

@@ -1,15 +1,17 @@
-// The list of jobs. The server searches and pages, so the number of jobs does not matter here.
+// The list of jobs. The server filters and pages, so the number of jobs does not matter here.
 import { html, useEffect, useState } from '../../frame/preact.js';
 import { Ago, Card, Loaded, Page, Search, Table, Tabs } from '../../frame/components.js';
 import { count, plural } from '../../frame/format.js';
 import { useRead } from '../../frame/live.js';
-import { href, jobHref, setQuery } from '../../frame/router.js';
+import { href, jobHref, queryString, setQuery } from '../../frame/router.js';
 import { can } from '../../frame/session.js';
-import { JobStatus, PAGE_ROWS, Pager, Progress, When } from './parts.js';
+import { CONDITIONS, JobStatus, NextLaunch, PAGE_ROWS, Pager, Progress, Select, When, sum } from './parts.js';
 
 const TYPING_PAUSE_MS = 200;
 const REFRESH_MS = 5000;
 const QUEUE_PLACES_MAX = 200;
+const UNFOLDED_MAX = 5;
+const TYPES = [['', 'All types'], ...['service', 'batch', 'system', 'sysbatch'].map((type) => [type, type])];
 
 export function JobList({ query, namespace }) {
   const search = query.search ?? '';
@@ -18,13 +20,16 @@ export function JobList({ query, namespace }) {
   return html`
     <${Page} title="Jobs" actions=${run}>
       <${Tabs} tabs=${[
-        ['All', href(['jobs'], { search }), !showsQueue],
-        ['Waiting', href(['jobs'], { search, show: 'waiting' }), showsQueue],
+        ['Jobs', href(['jobs'], { search }), !showsQueue],
+        ['Queue', href(['jobs'], { search, show: 'waiting' }), showsQueue],
       ]} />
       <div class="row">
         <${Search} label="Search jobs" value=${search} onInput=${(text) => setQuery({ search: text, page: '' })} />
+        ${!showsQueue && html`
+          <${Select} label="Type" value=${query.type ?? ''} options=${TYPES}
+            onChange=${(type) => setQuery({ type, page: '' })} />`}
       </div>
-      <${showsQueue ? WaitingJobs : AllJobs} namespace=${namespace} search=${search} page=${query.page} />
+      <${showsQueue ? WaitingJobs : AllJobs} namespace=${namespace} search=${search} query=${query} />
     <//>`;
 }
 
@@ -37,42 +42,80 @@ function useAfterPause(text) {
   return settled;
 }
 
+/** No topic: in a busy region, events would repeat the read every second. */
+const useJobs = (query) => useRead('/v1/jobs/conditions', { query, everyMs: REFRESH_MS });
+
 function kindOf(job) {
   return job.Periodic ? `${job.Type}, periodic` : job.ParameterizedJob ? `${job.Type}, parameterized` : job.Type;
 }
 
-function allocationsOf({ Periodic, ParameterizedJob, JobSummary: { Summary, Children } }) {
-  return Periodic || ParameterizedJob
-    ? plural(Children.Pending + Children.Running, 'active launch', 'active launches')
-    : html`<${Progress} groups=${Object.values(Summary)} />`;
+const link = (job, label = job.ID) => html`<a href=${jobHref(job.ID, job.Namespace)}>${label}</a>`;
+
+function Name({ job }) {
+  const [isOpen, setOpen] = useState(false);
+  const total = sum(Object.values(job.Launches), Number);
+  return html`
+    ${link(job)}
+    <div class="muted small">${job.Reason}</div>
+    ${job.NextLaunch && html`<div class="muted small"><${NextLaunch} time=${job.NextLaunch} /></div>`}
+    ${total > 0 && html`
+      <details class="small" onToggle=${(event) => setOpen(event.target.open)}>
+        <summary>${plural(total, 'launch', 'launches')}</summary>
+        ${isOpen && html`<${NewestLaunches} parent=${job} />`}
+      </details>`}`;
+}
+
+function NewestLaunches({ parent }) {
+  const read = useJobs({ namespace: parent.Namespace, parent: parent.ID, per_page: UNFOLDED_MAX });
+  return html`
+    <div class="job-launches">
+      <${Loaded} read=${read}>${({ Jobs: jobs }) => jobs.map((job) => html`
+        <div class="row">${link(job, job.ID.slice(parent.ID.length + 1))}<${JobStatus} job=${job} /></div>`)}
+      <//>
+      ${read.nextToken && link(parent, 'All launches')}
+    </div>`;
+}
+
+function allocationsOf(job) {
+  const launches = Object.entries(job.Launches).map(([condition, amount]) => `${count(amount)} ${condition}`);
+  return job.Periodic || job.ParameterizedJob
+    ? html`<span class="small">${launches.length > 0 ? launches.join(', ') : 'no launches'}</span>`
+    : html`<${Progress} groups=${job.Groups} />`;
 }
 
 const JOB_COLUMNS = [
-  { title: 'Job', cell: (job) => html`<a href=${jobHref(job.ID, job.Namespace)}>${job.ID}</a>` },
+  { title: 'Job', cell: (job) => html`<${Name} job=${job} />` },
+  { title: 'Status', cell: (job) => html`<${JobStatus} job=${job} />` },
   { title: 'Namespace', optional: true, cell: (job) => job.Namespace },
   { title: 'Type', optional: true, cell: kindOf },
-  { title: 'Status', cell: (job) => html`<${JobStatus} job=${job} />` },
-  { title: 'Allocations', cell: allocationsOf },
+  { title: 'Allocations', optional: true, cell: allocationsOf },
   { title: 'Priority', optional: true, numeric: true, cell: (job) => job.Priority },
   { title: 'Submitted', optional: true, cell: (job) => html`<${When} nanos=${job.SubmitTime} />` },
 ];
 
-/** A page of jobs: those that contain `search`, or begin with `prefix`. */
-export function AllJobs({ namespace, search = '', prefix, page, hrefOf }) {
-  const read = useRead('/v1/jobs', {
-    query: { namespace, prefix, search: useAfterPause(search), per_page: PAGE_ROWS, next_token: page },
-    everyMs: REFRESH_MS, // No topic: in a busy region, events would repeat the read every second.
+/** A page of the jobs that the address selects; with `parent`, of the launches of that job. */
+export function AllJobs({ namespace, search = '', parent, query }) {
+  const { status = '', type, page } = query;
+  const read = useJobs({
+    namespace, parent, type, condition: status, search: useAfterPause(search), per_page: PAGE_ROWS, next_token: page,
   });
-  const empty = search ? `No job's ID contains “${search}”.` : 'There are no jobs.';
+  const hrefWith = (changes) => location.pathname + queryString({ ...query, ...changes });
+  const counts = read.data?.Counts;
+  const choice = (value) => html`
+    <a class="button" href=${hrefWith({ status: value, page: '' })} aria-current=${value === status ? 'true' : null}>
+      ${value || 'all'}${' '}
+      <span class="muted">${counts && count(value ? counts[value] ?? 0 : sum(Object.values(counts), Number))}</span>
+    </a>`;
+  const empty = search || status || type ? 'No job matches.' : `There are no ${parent ? 'launches' : 'jobs'}.`;
   return html`
-    <${Card} flush>
-      <${Loaded} read=${read}>${(jobs) => html`
+    <nav class="row job-filter" aria-label="Status">${['', ...Object.keys(CONDITIONS)].map(choice)}</nav>
+    <${Card} title=${parent && 'Launches, newest first'} flush>
+      <${Loaded} read=${read}>${({ Jobs: jobs }) => html`
         <${Table} rows=${jobs} rowKey=${(job) => `${job.Namespace} ${job.ID}`} columns=${JOB_COLUMNS}
           empty=${empty} />`}
       <//>
     <//>
-    <${Pager} page=${page} nextToken=${read.nextToken}
-      hrefOf=${hrefOf ?? ((token) => href(['jobs'], { search, page: token }))} />`;
+    <${Pager} page=${page} nextToken=${read.nextToken} hrefOf=${(token) => hrefWith({ page: token })} />`;
 }
 
 const QUEUE_COLUMNS = [

@@ -1,13 +1,14 @@
-// The first tab of a job: what is not placed, the deployment under way, and the groups.
+// The first tab of a job: what went wrong, what is not placed, the deployment under way, and the groups.
 import { html } from '../../frame/preact.js';
 import { path } from '../../frame/api.js';
-import { Card, Facts, Loaded, Table } from '../../frame/components.js';
+import { Card, Facts, Loaded, Notice, Table } from '../../frame/components.js';
 import { count, mebibytes, megahertz } from '../../frame/format.js';
 import { useRead } from '../../frame/live.js';
-import { href, jobHref } from '../../frame/router.js';
+import { jobHref } from '../../frame/router.js';
 import { Deployment } from './deployments.js';
+import { FailureOf } from './failure.js';
 import { AllJobs } from './job-list.js';
-import { Progress, When, ofJob, sum } from './parts.js';
+import { CONDITIONS, NextLaunch, Progress, When, isFaulty, isParent, ofJob, sum } from './parts.js';
 import { Unplaced } from './placement.js';
 
 /** The server plans the job again for each read, and capacity changes without an event of this job. */
@@ -15,18 +16,21 @@ const PLACEMENT_REFRESH_MS = 10000;
 
 const runsOnEveryNode = (job) => job.Type === 'system' || job.Type === 'sysbatch';
 
-export function JobOverview({ job, query }) {
+export function JobOverview({ job, condition, query }) {
   const summary = useRead(path`/v1/job/${job.ID}/summary`, ofJob(job, 'Allocation', 'Evaluation')).data?.Summary;
   const deployment = useRead(path`/v1/job/${job.ID}/deployment`, ofJob(job, 'Deployment')).data;
   const mayLackNodes = runsOnEveryNode(job) || Object.values(summary ?? {}).some((group) => group.Queued > 0);
-  const isParent = (job.Periodic || job.ParameterizedJob) && !job.ParentID;
   return html`
-    ${mayLackNodes && !isParent && html`<${Placement} job=${job} />`}
+    ${condition?.Reason && html`
+      <${Notice} tone=${condition.FaultTime && !isFaulty(condition) ? 'wait' : CONDITIONS[condition.Condition]}>
+        ${condition.Reason}
+      <//>`}
+    ${condition?.NextLaunch && html`<p><${NextLaunch} time=${condition.NextLaunch} /></p>`}
+    ${condition?.AllocationID && html`<${FailureOf} id=${condition.AllocationID} />`}
+    ${mayLackNodes && !isParent(job) && html`<${Placement} job=${job} />`}
     ${deployment && html`<${Deployment} deployment=${deployment} />`}
+    ${isParent(job) && html`<${AllJobs} namespace=${job.Namespace} parent=${job.ID} query=${query} />`}
     <${Groups} job=${job} summary=${summary} />
-    ${isParent && html`
-      <${AllJobs} namespace=${job.Namespace} prefix="${job.ID}/" page=${query.page}
-        hrefOf=${(page) => href(['jobs', `${job.ID}@${job.Namespace}`], { page })} />`}
     <${Details} job=${job} />`;
 }
 

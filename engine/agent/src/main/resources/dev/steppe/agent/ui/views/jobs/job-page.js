@@ -11,8 +11,10 @@ import { JobDeployments } from './deployments.js';
 import { JobEvaluations } from './evaluations.js';
 import { regionsOf } from './job-file.js';
 import { JobOverview } from './job-overview.js';
-import { JobStatus, ofJob } from './parts.js';
+import { JobStatus, isFaulty, isParent, ofJob } from './parts.js';
 import { JobVersions } from './versions.js';
+
+const CONDITION_REFRESH_MS = 5000;
 
 const TABS = [
   { segment: '', label: 'Overview', view: JobOverview },
@@ -40,31 +42,49 @@ function Job({ params, query, region, namespace }) {
   const key = { ID: params.job, Namespace: namespace };
   const read = useRead(path`/v1/job/${key.ID}`, ofJob(key, 'Job', 'Evaluation', 'Allocation'));
   const job = read.data;
+  // A parent has no event when a launch ends, or when the time of the next one has passed.
+  const condition = useRead(path`/v1/job/${key.ID}/condition`, {
+    ...ofJob(key, 'Job', 'Evaluation', 'Allocation', 'Deployment'),
+    everyMs: CONDITION_REFRESH_MS,
+  }).data;
   const current = TABS.find((tab) => tab.segment === params.rest[0]) ?? TABS[0];
   const tabs = TABS.map(({ segment, label }) =>
     [label, segment ? jobHref(key.ID, namespace, segment) : jobHref(key.ID, namespace), segment === current.segment]);
   return html`
     <${Page} title=${key.ID} crumbs=${[['Jobs', href(['jobs'])]]}
-      badge=${job && html`<${JobStatus} job=${job} />`}
+      badge=${condition && html`<${JobStatus} job=${condition} />`}
       subtitle=${job && `Version ${job.Version} of a ${job.Type} job in namespace ${namespace}`}
-      actions=${job && html`<${JobActions} job=${job} region=${region} />`}>
+      actions=${job && html`<${JobActions} job=${job} condition=${condition} region=${region} />`}>
       <${Loaded} read=${read}>${() => html`
         <${Tabs} tabs=${tabs} />
-        <${current.view} key=${key.ID} job=${job} query=${query} />`}
+        <${current.view} key=${key.ID} job=${job} condition=${condition} query=${query} />`}
       <//>
     <//>`;
 }
 
-function JobActions({ job, region }) {
+function JobActions({ job, condition, region }) {
   const namespace = job.Namespace;
   const regions = regionsOf(job);
   const stop = (global) => () => request('DELETE', path`/v1/job/${job.ID}`, { query: { namespace, global } });
   const effect = (place) => `The allocations of ${job.ID} stop in ${place}. Its versions are kept.`;
   const mayStop = !job.Stop && can('deregister-job', namespace);
+  const change = (verb, body) => () => request('PUT', path`/v1/job/${job.ID}/${verb}`, { query: { namespace }, body });
+  const mayStart = job.Stop && can('revert-job', namespace) && (regions.length === 0 || isGlobal());
+  const mayRetry = !isParent(job) && condition && isFaulty(condition) && can('evaluate-job', namespace);
+  const start = regions.length > 0
+    ? `Version ${job.Version} of region ${region} is rolled out to ${regions.join(', ')}.`
+    : `Version ${job.Version} ${isParent(job) ? 'launches jobs' : 'runs'} again in region ${region}.`;
   return html`
     ${regions.length > 0 && html`<a class="button" href=${href(['rollouts', `${job.ID}@${namespace}`])}>Rollout</a>`}
     ${can('plan-job', namespace) && !job.ParentID && html`
       <a class="button" href=${href(['run'], { job: job.ID, namespace })}>Edit</a>`}
+    ${mayRetry && html`
+      <${Action} label="Reschedule" title="Reschedule ${job.ID}?" done="The job is evaluated"
+        body="Failed allocations are replaced now, whatever their delays and attempts."
+        action=${change('evaluate', { EvalOptions: { ForceReschedule: true } })} />`}
+    ${mayStart && html`
+      <${Action} label="Start" primary title="Start ${job.ID}?" body=${start} done="The job starts"
+        action=${change('revert', { JobVersion: job.Version, EnforcePriorVersion: job.Version })} />`}
     ${mayStop && html`
       <${Action} label=${regions.length > 0 ? 'Stop here' : 'Stop'} danger title="Stop ${job.ID}?"
         body=${effect(`region ${region}`)} verb="Stop" action=${stop()} done="The job stops" />`}

@@ -3,6 +3,7 @@ import { html, useEffect, useLayoutEffect, useRef, useState } from '../../frame/
 import { path, stream } from '../../frame/api.js';
 import { Card, Notice } from '../../frame/components.js';
 import { useVisible } from '../../frame/live.js';
+import { can } from '../../frame/session.js';
 import { hasEnded } from './allocations.js';
 import { Select } from './parts.js';
 
@@ -11,6 +12,10 @@ const REDRAW_MS = 150;
 const RETRY_MS = 3000;
 const BOTTOM_SLACK_PX = 24;
 const TERMINAL_COLOURS = /\x1b\[[0-9;]{0,32}m/g;
+
+export const mayReadLogs = ({ Namespace: namespace }) => can('read-logs', namespace) || can('read-fs', namespace);
+
+export const withoutColours = (text) => text.replace(TERMINAL_COLOURS, '');
 
 /** The end of `text`, from the start of a line if it has one. */
 function tailOf(text) {
@@ -36,7 +41,7 @@ function useLog(allocation, task, type, isFollowing) {
     let timer;
     const show = (error) => {
       timer = undefined;
-      const plain = text.replace(TERMINAL_COLOURS, '');
+      const plain = withoutColours(text);
       setLog((shown) => ({ task, type, error, text: error && !text ? shown.text : plain }));
     };
     const follow = async () => {

@@ -30,8 +30,24 @@ export function NodeLink({ id, name }) {
   return can('node:read') ? html`<a href=${href(['clients', id])}>${label}</a>` : label;
 }
 
-export function JobStatus({ job }) {
-  return job.Stop ? html`<${Status} status="dead" label="stopped" />` : html`<${Status} status=${job.Status} />`;
+/** The tone of each condition of a job. */
+export const CONDITIONS = {
+  failed: 'bad', degraded: 'wait', waiting: 'idle', running: 'busy', complete: 'ok', stopped: 'idle',
+};
+
+export const isParent = (job) => Boolean(job.Periodic || (job.ParameterizedJob && !job.Dispatched));
+
+export const isFaulty = (job) => job.Condition === 'failed' || job.Condition === 'degraded';
+
+export function JobStatus({ job: { Condition: condition } }) {
+  const shape = { degraded: 'warning', waiting: 'wait', stopped: 'stopped' }[condition];
+  return html`<${Status} status=${condition} tone=${CONDITIONS[condition]} shape=${shape} />`;
+}
+
+export function NextLaunch({ time }) {
+  const ms = Date.parse(time);
+  const text = new Date(ms).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'long' });
+  return html`Next launch: <time datetime=${time}>${text}</time>`;
 }
 
 const SEGMENTS = [

@@ -7,7 +7,7 @@ import { href, navigate } from '../../frame/router.js';
 import { can, isGlobal } from '../../frame/session.js';
 import { Diff } from './diff.js';
 import { regionsOf, run } from './job-file.js';
-import { sum } from './parts.js';
+import { NextLaunch, sum } from './parts.js';
 import { Unplaced } from './placement.js';
 
 const EFFECTS = [
@@ -70,8 +70,7 @@ function RegionPlan({ plan }) {
           ? html`<${Status} status="blocked" label="does not fit" />`
           : html`<${Status} status="successful" label="fits" />`}
         <span>${effectsOf([plan])}</span>
-        ${plan.NextPeriodicLaunch && html`
-          <span>Next launch: ${new Date(plan.NextPeriodicLaunch).toLocaleString()}</span>`}
+        ${plan.NextPeriodicLaunch && html`<span><${NextLaunch} time=${plan.NextPeriodicLaunch} /></span>`}
       </div>
       ${preempted.length > 0 && html`<${Notice} tone="wait">Preempts allocations of ${preempted.join(', ')}.<//>`}
       ${plan.Unplaced.length > 0 && html`<${Unplaced} groups=${plan.Unplaced} queue=${plan.Queue} />`}

@@ -10,15 +10,17 @@ import { DeploymentTable, newestRollouts, RolloutStrip, useDeployments } from '.
 import { LogProblems, LogStatus } from '../servers/health.js';
 import { useLeaderScrapes } from '../servers/metrics.js';
 import { Voters } from '../servers/servers.js';
+import { AttentionCard } from './attention.js';
 import { FleetCard } from './fleet-card.js';
 
 const ROLLOUTS_MAX = 3;
 const ROWS_MAX = 5;
 const QUEUE_EVERY_MS = 5_000;
 
-export function Overview({ region, namespace }) {
+export function Overview({ region, namespace, query }) {
   return html`
     <${Page} title="Overview" subtitle=${html`<${Freshness} region=${region} />`}>
+      <${AttentionCard} region=${region} namespace=${query.namespace || '*'} />
       ${can('read-job', namespace) && html`<${RolloutsCard} namespace=${namespace} />`}
       <div class="grid">
         ${can('read-job') && html`<${QueueCard} />`}

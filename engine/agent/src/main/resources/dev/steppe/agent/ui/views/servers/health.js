@@ -42,7 +42,7 @@ export function quorumOf(scrape) {
 }
 
 /** `{ tone, text }` for everything that needs attention. */
-function problemsOf(scrape) {
+export function problemsOf(scrape) {
   const problems = FAULTS.filter(([name]) => scrape.value(name) === 1).map(([, tone, text]) => ({ tone, text }));
   const warn = (text) => problems.push({ tone: 'wait', text });
   for (const { name, silentS } of followersOf(scrape).filter((follower) => follower.isSilent)) {

@@ -1,0 +1,296 @@
+package dev.steppe.agent.state;
+
+import static dev.steppe.agent.api.JobCondition.Kind.COMPLETE;
+import static dev.steppe.agent.api.JobCondition.Kind.DEGRADED;
+import static dev.steppe.agent.api.JobCondition.Kind.FAILED;
+import static dev.steppe.agent.api.JobCondition.Kind.RUNNING;
+import static dev.steppe.agent.api.JobCondition.Kind.STOPPED;
+import static dev.steppe.agent.api.JobCondition.Kind.WAITING;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.steppe.agent.api.EntryTimes;
+import dev.steppe.agent.api.JobCondition;
+import dev.steppe.agent.api.JobCondition.Kind;
+import dev.steppe.agent.api.RegionRows;
+import dev.steppe.base.OperatingFault;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.gateway.GatewayMessage;
+import dev.steppe.jobfile.JobFileReader;
+import dev.steppe.jobfile.JobVariables;
+import dev.steppe.jobspec.PublicIds;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.server.SteppedRegion;
+import dev.steppe.state.StateStore;
+import dev.steppe.state.StateView;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class JobConditionsTest {
+    private static final String NO_RETRY = "reschedule {\nattempts = 0\nunlimited = false\n}\n";
+    private static final String NO_DEPLOYMENT = "update { max_parallel = 0 }\n";
+    private static final String PARAMETERIZED = "parameterized {}\n" + NO_RETRY;
+
+    private final JobConditions conditions = new JobConditions(rows(new StateStore().view()));
+    private SteppedRegion region;
+    private boolean isFollowing = true;
+
+    private static RegionRows rows(StateView view) {
+        return new RegionRows("east", view, new PublicIds("east"), new EntryTimes());
+    }
+
+    @BeforeEach
+    void open() throws OperatingFault {
+        region = SteppedRegion.builder()
+                .views(view -> conditions.onView(rows(view), isFollowing))
+                .open();
+        Resources size = new Resources(1_000, 100_000, 100_000);
+        write(new Command.RegisterNodes(List.of(Node.of("a", "dc1", size), Node.of("b", "dc1", size))));
+    }
+
+    @AfterEach
+    void close() {
+        region.close();
+    }
+
+    private void write(Command command) {
+        region.write(command);
+        region.settle();
+    }
+
+    private void submit(String id, String type, int count, int cpuMhz, String blocks) {
+        String file = """
+                job "%s" {
+                  type = "%s"
+                  %s
+                  group "g" {
+                    count = %d
+                    task "t" {
+                      driver = "exec"
+                      config { command = "true" }
+                      resources { cpu = %d }
+                    }
+                  }
+                }
+                """.formatted(id, type, blocks, count, cpuMhz);
+        write(new Command.SubmitJob(
+                JobFileReader.read(id, file.getBytes(StandardCharsets.UTF_8), JobVariables.NONE)
+                        .orElseThrow(),
+                Command.ANY_INDEX,
+                System.currentTimeMillis()));
+    }
+
+    private List<Allocation> live(String id) {
+        return region.view().cursorOfJob(JobKey.of(id)).liveRecords();
+    }
+
+    private void report(Allocation row, ClientStatus status, Health health) {
+        write(new Command.ReportAllocations(row.nodeId(), List.of(new Report(row.id(), status, health))));
+    }
+
+    private void report(String id, ClientStatus status) {
+        live(id).forEach(row -> report(row, status, status == ClientStatus.FAILED ? Health.UNKNOWN : Health.HEALTHY));
+    }
+
+    private Allocation failOne(String id) {
+        Allocation row = live(id).get(0);
+        report(row, ClientStatus.FAILED, row.status().health());
+        return row;
+    }
+
+    private JobCondition condition(String id) {
+        return conditions.read(table -> table.get(JobKey.of(id)).condition());
+    }
+
+    private void assertIs(Kind kind, String reason, String id) {
+        assertEquals(
+                kind + " " + reason, condition(id).kind() + " " + condition(id).reason());
+    }
+
+    private String newestLaunch(String parent) {
+        return conditions.read(table ->
+                table.launchesOf(JobKey.of(parent)).iterator().next().key().id());
+    }
+
+    @Test
+    void tellsApartTheJobsThatNomadCallsDead() {
+        submit("crashed", "service", 1, 10, NO_RETRY + NO_DEPLOYMENT);
+        submit("finished", "batch", 2, 10, "");
+        submit("zero", "service", 0, 10, "");
+        submit("halted", "service", 1, 10, "");
+        assertIs(WAITING, "", "crashed");
+        Allocation crashed = failOne("crashed");
+        report("finished", ClientStatus.COMPLETE);
+        write(new Command.StopJob(JobKey.of("halted")));
+
+        assertIs(FAILED, "1 allocation has failed.", "crashed");
+        assertEquals(crashed.id(), condition("crashed").allocation());
+        assertIs(COMPLETE, "", "finished");
+        assertIs(STOPPED, "Its count is 0.", "zero");
+        assertIs(STOPPED, "", "halted");
+    }
+
+    @Test
+    void serviceIsDegradedUntilTheReplacementRuns() {
+        submit("web", "service", 2, 10, NO_DEPLOYMENT);
+        report("web", ClientStatus.RUNNING);
+        failOne("web");
+        assertIs(DEGRADED, "1 allocation has failed.", "web");
+
+        write(new Command.EvaluateJob(JobKey.of("web"), true));
+        assertEquals(2, live("web").size());
+        assertIs(DEGRADED, "1 allocation has failed.", "web");
+
+        report("web", ClientStatus.RUNNING);
+        assertIs(RUNNING, "", "web");
+        assertNull(condition("web").allocation());
+    }
+
+    @Test
+    void lackOfCapacityDegradesOnlyAServiceThatRunsInPart() {
+        submit("part", "service", 3, 600, NO_DEPLOYMENT);
+        submit("none", "service", 1, 5_000, "");
+        report("part", ClientStatus.RUNNING);
+        assertIs(DEGRADED, "Allocations wait in the queue.", "part");
+        assertIs(WAITING, "", "none");
+
+        write(new Command.PurgeJob(JobKey.of("part"), 0));
+        write(new Command.PurgeJob(JobKey.of("none"), 0));
+        submit("array", "batch", 3, 600, "");
+        report("array", ClientStatus.RUNNING);
+        assertIs(RUNNING, "", "array");
+    }
+
+    @Test
+    void batchJobFailsIfPartOfItsWorkHasAndCompletesAfterARetry() {
+        submit("work", "batch", 2, 10, NO_RETRY);
+        report("work", ClientStatus.RUNNING);
+        failOne("work");
+        assertIs(DEGRADED, "1 allocation has failed.", "work");
+        report("work", ClientStatus.COMPLETE);
+        assertIs(FAILED, "1 allocation has failed.", "work");
+
+        write(new Command.EvaluateJob(JobKey.of("work"), true));
+        report("work", ClientStatus.COMPLETE);
+        assertIs(COMPLETE, "", "work");
+    }
+
+    @Test
+    void systemJobIsDegradedOnlyOnNodesThatShouldRunIt() {
+        submit("daemon", "system", 1, 10, "");
+        submit("check", "sysbatch", 1, 10, "");
+        submit("nowhere", "system", 1, 10, "datacenters = [\"dc9\"]");
+        report("daemon", ClientStatus.RUNNING);
+        report("check", ClientStatus.COMPLETE);
+        assertIs(RUNNING, "", "daemon");
+        assertIs(COMPLETE, "", "check");
+        assertIs(WAITING, "No node suits it.", "nowhere");
+
+        Allocation failed = failOne("daemon");
+        assertIs(DEGRADED, "1 allocation has failed.", "daemon");
+        write(new Command.SetNodeStatus(List.of(failed.nodeId()), NodeStatus.DOWN));
+        assertIs(RUNNING, "", "daemon");
+    }
+
+    @Test
+    void failedDeploymentIsRememberedThroughItsRollbackUntilTheNextVersion() {
+        String update = "update {\nauto_revert = true\nprogress_deadline = \"0s\"\n}";
+        submit("web", "service", 1, 10, update);
+        report("web", ClientStatus.RUNNING);
+        submit("web", "service", 1, 20, update);
+        Allocation bad = live("web").get(0);
+        report(bad, ClientStatus.RUNNING, Health.UNHEALTHY);
+        report("web", ClientStatus.RUNNING);
+
+        assertIs(
+                RUNNING,
+                "The deployment of version 1 has failed: an allocation is unhealthy. "
+                        + "The job runs the specification of version 0.",
+                "web");
+        assertEquals(bad.id(), condition("web").allocation());
+
+        submit("web", "service", 1, 30, update);
+        report("web", ClientStatus.RUNNING);
+        assertIs(RUNNING, "", "web");
+    }
+
+    @Test
+    void periodicJobFollowsItsLastResultAndParameterizedJobAllOfThem() {
+        submit("nightly", "batch", 1, 10, "periodic { crons = [\"0 0 1 1 *\"] }\n" + NO_RETRY);
+        write(new Command.LaunchPeriodic(JobKey.of("nightly"), 1_000));
+        Allocation failed = failOne(newestLaunch("nightly"));
+        write(new Command.LaunchPeriodic(JobKey.of("nightly"), 2_000));
+        assertIs(FAILED, "Its last launch has failed.", "nightly");
+        assertEquals(failed.id(), condition("nightly").allocation());
+        report(newestLaunch("nightly"), ClientStatus.COMPLETE);
+        assertIs(RUNNING, "", "nightly");
+
+        submit("convert", "batch", 1, 10, PARAMETERIZED);
+        write(new Command.DispatchJob(JobKey.of("convert"), new TreeMap<>(), Opaque.NONE, 1_000));
+        String first = newestLaunch("convert");
+        failOne(first);
+        write(new Command.DispatchJob(JobKey.of("convert"), new TreeMap<>(), Opaque.NONE, 2_000));
+        report(newestLaunch("convert"), ClientStatus.COMPLETE);
+        assertIs(DEGRADED, "Failures in 1 of 2 launches.", "convert");
+        write(new Command.PurgeJob(JobKey.of(first), 0));
+        assertIs(RUNNING, "", "convert");
+    }
+
+    @Test
+    void judgesOnlyTheJobsThatHaveChanged() {
+        IntStream.range(0, 50).forEach(i -> submit("j" + i, "batch", 1, 10, ""));
+        condition("j7");
+        report("j7", ClientStatus.COMPLETE);
+
+        assertIs(COMPLETE, "", "j7");
+        assertEquals(51, conditions.read(JobConditions.Table::judgedCount));
+    }
+
+    @Test
+    void agreesWithANewTableThroughPurgesCollectionsAndGaps() {
+        List<String> types = List.of("service", "service", "system", "sysbatch", "batch", "batch");
+        SplittableRandom random = new SplittableRandom(1);
+        for (int step = 0; step < 500; step++) {
+            int number = random.nextInt(types.size());
+            String id = "j" + number;
+            isFollowing = step % 100 != 99;
+            switch (random.nextInt(12)) {
+                case 0 -> write(new Command.StopJob(JobKey.of(id)));
+                case 1 -> write(new Command.PurgeJob(JobKey.of(id), 0));
+                case 2, 3 -> report(id, ClientStatus.RUNNING);
+                case 4 -> report(id, ClientStatus.COMPLETE);
+                case 5 -> report(id, ClientStatus.FAILED);
+                case 6 -> {
+                    var unused = region.request(GatewayMessage.Collect::new);
+                    region.settle();
+                }
+                case 7 ->
+                    write(new Command.SetNodeStatus(
+                            List.of("a"), random.nextBoolean() ? NodeStatus.DOWN : NodeStatus.READY));
+                case 8 -> write(new Command.DispatchJob(JobKey.of("j5"), new TreeMap<>(), Opaque.NONE, step));
+                default -> submit(id, types.get(number), 1, random.nextInt(50, 400), number == 5 ? PARAMETERIZED : "");
+            }
+            if (random.nextInt(3) == 0) {
+                assertEquals(entries(new JobConditions(rows(region.view()))), entries(conditions), "step " + step);
+            }
+        }
+    }
+
+    private static List<JobConditions.Entry> entries(JobConditions source) {
+        return source.read(table -> List.copyOf(table.all()));
+    }
+}
