@@ -26,8 +26,13 @@ final class ArchitectureTest extends ArchitectureContract {
             client.artifact    | IO | client.archive client.files download
             client.qemu        | IO | client.driver client.files client.process
             client.vault       | IO | client.driver client.provider connect
-            client             | IO | client.archive client.artifact client.consul client.driver client.files client.fingerprint client.network client.provider client.template client.vault connect download
-            client.session     | IO | client client.driver client.link client.network client.provider download
+            client.machine     | IO | client.driver
+            client.disk        | IO | client.archive client.driver client.files download
+            client.health      | IO | client.driver client.provider connect
+            client.setup       | IO | client.artifact client.driver client.files client.network client.provider client.template
+            client             | IO | client.archive client.artifact client.disk client.driver client.files client.fingerprint client.health client.machine client.network client.provider client.setup client.vault download
+            client.jobcheck    | IO | client client.artifact client.consul client.disk client.driver client.health client.network client.provider client.setup client.template
+            client.session     | IO | client client.disk client.driver client.link client.network client.provider client.setup download
             """);
     }
 }

@@ -1,7 +1,7 @@
 package dev.steppe.benchmarks.api;
 
-import dev.steppe.client.CachedJobCheck;
-import dev.steppe.client.JobCheck;
+import dev.steppe.client.jobcheck.CachedJobCheck;
+import dev.steppe.client.jobcheck.JobCheck;
 import dev.steppe.jobspec.JobBody;
 import dev.steppe.jobspec.JobFinding;
 import dev.steppe.jobspec.JobReading;

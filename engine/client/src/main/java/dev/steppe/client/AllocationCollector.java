@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.client.disk.DiskUsage;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.Reclaim;
 import dev.steppe.client.driver.TaskDriver;

@@ -1,5 +1,8 @@
 package dev.steppe.client;
 
+import dev.steppe.client.disk.DiskUsage;
+import dev.steppe.client.disk.FileTree;
+import dev.steppe.client.disk.TaskDirectories;
 import dev.steppe.client.files.TaskFiles;
 import dev.steppe.model.placement.AllocationId;
 import java.io.IOException;

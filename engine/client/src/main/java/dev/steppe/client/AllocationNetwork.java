@@ -6,6 +6,7 @@ import dev.steppe.client.network.AllocationNetworks;
 import dev.steppe.client.network.NetworkOffer;
 import dev.steppe.client.network.NetworkRequest;
 import dev.steppe.client.network.NetworkStatus;
+import dev.steppe.client.setup.TaskNetwork;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

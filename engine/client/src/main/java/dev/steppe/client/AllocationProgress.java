@@ -1,10 +1,10 @@
 package dev.steppe.client;
 
 import dev.steppe.client.provider.ServiceInstance;
+import dev.steppe.client.setup.WrittenTemplate;
 import dev.steppe.model.placement.Allocation.Health;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param isStopping whether it was told to stop
  * @param description why it does not run; empty if it does
  * @param healthOf the deployment that {@code health} is for
- * @param bootId the {@link BootId} in which a server last wanted the allocation; null in records of earlier releases
+ * @param bootId the {@code BootId} in which a server last wanted the allocation; null in records of earlier releases
  * @param isCanary as in the assignment, whose stored form has no room for it
  * @param services that are registered, by their ids; null in records of earlier releases
  * @param hasNomadAddresses false if an earlier release began it; see {@link TaskSetup#ports}
@@ -77,51 +77,6 @@ record AllocationProgress(
                     && !isPaused
                     && templates.isEmpty()
                     && restartsMs.isEmpty();
-        }
-    }
-
-    /**
-     * A template that was written.
-     *
-     * @param readHash of the values that it has read; empty if its file is not what {@code textHash} says
-     * @param textHash of what it wrote
-     * @param isWatching whether it is to be written again when variables of the servers change
-     * @param readsProviders whether it is to be written again when data of providers change
-     * @param variables that it has set; they may be secret, so only records of earlier releases have them
-     * @param missing not null while its file is yet to be written, or is lost
-     */
-    record WrittenTemplate(
-            String readHash,
-            String textHash,
-            boolean isWatching,
-            boolean readsProviders,
-            SortedMap<String, String> variables,
-            @Nullable String missing) {
-        /** A template that was never written. */
-        static final WrittenTemplate NONE = new WrittenTemplate("", "", false, false, new TreeMap<>(), "its file");
-
-        /** The same, whose file has to be written again. */
-        WrittenTemplate lost() {
-            return new WrittenTemplate(readHash, textHash, isWatching, readsProviders, NONE.variables, NONE.missing);
-        }
-
-        /** The same, whose file has a newer text. It is written again, even if the data return to what they were. */
-        WrittenTemplate overwritten() {
-            return new WrittenTemplate("", textHash, isWatching, readsProviders, variables, missing);
-        }
-
-        WrittenTemplate withVariables(SortedMap<String, String> newVariables) {
-            return new WrittenTemplate(readHash, textHash, isWatching, readsProviders, newVariables, missing);
-        }
-
-        WrittenTemplate withoutVariables() {
-            return withVariables(NONE.variables);
-        }
-
-        /** The same after a rendering that has failed; its sources may still make the next one succeed. */
-        WrittenTemplate alsoWatching(boolean ofServers, boolean ofProviders) {
-            return new WrittenTemplate(
-                    readHash, textHash, isWatching || ofServers, readsProviders || ofProviders, variables, missing);
         }
     }
 }

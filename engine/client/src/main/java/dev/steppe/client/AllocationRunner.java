@@ -2,6 +2,10 @@ package dev.steppe.client;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.AllocationProgress.TaskProgress;
+import dev.steppe.client.disk.DiskSnapshot;
+import dev.steppe.client.disk.TaskDirectories;
+import dev.steppe.client.health.HealthTracker;
+import dev.steppe.client.machine.EventLoop;
 import dev.steppe.jobspec.GroupSettings;
 import dev.steppe.jobspec.GroupSettingsReader;
 import dev.steppe.model.job.JobType;

@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import dev.steppe.client.AllocationProgress.ServiceProgress;
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.health.Endpoint;
 import dev.steppe.client.provider.Provider;
 import dev.steppe.client.provider.ResolvedCheck;
 import dev.steppe.client.provider.ServiceInstance;

@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectReader;
+import dev.steppe.client.machine.RecordFiles;
 import dev.steppe.codec.BasicCodecs;
 import dev.steppe.codec.JobCodecs;
 import dev.steppe.codec.MalformedBytes;

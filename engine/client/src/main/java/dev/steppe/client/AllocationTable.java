@@ -2,7 +2,9 @@ package dev.steppe.client;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.AllocationStore.Stored;
+import dev.steppe.client.disk.TaskDirectories;
 import dev.steppe.client.driver.RunningTask;
+import dev.steppe.client.machine.EventLoop;
 import dev.steppe.client.provider.Workload;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.placement.Allocation.ClientStatus;

@@ -1,5 +1,7 @@
 package dev.steppe.client;
 
+import dev.steppe.client.disk.DiskSnapshot;
+import dev.steppe.client.machine.OpenCalls;
 import dev.steppe.model.placement.AllocationId;
 import java.io.IOException;
 import java.io.OutputStream;

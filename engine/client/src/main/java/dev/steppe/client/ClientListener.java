@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import dev.steppe.base.Api;
 import dev.steppe.base.Internal;
+import dev.steppe.client.disk.DiskPeers;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.provider.Identities;
 import dev.steppe.client.provider.Provider;

@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import dev.steppe.client.driver.TaskStats;
 import dev.steppe.client.fingerprint.MachineCounters;
+import dev.steppe.client.machine.Measurement;
 import dev.steppe.model.node.Node;
 import java.util.List;
 import java.util.SortedMap;

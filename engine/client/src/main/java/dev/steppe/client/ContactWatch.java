@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.client.machine.EventLoop;
 import java.util.Collection;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,9 @@ import static java.net.HttpURLConnection.HTTP_NOT_IMPLEMENTED;
 import static java.net.HttpURLConnection.HTTP_OK;
 
 import dev.steppe.client.archive.UnfitContentException;
+import dev.steppe.client.disk.DiskSnapshot;
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.machine.Transfer;
 import dev.steppe.download.ResponseStream;
 import dev.steppe.gateway.Predecessor;
 import dev.steppe.model.placement.AllocationId;

@@ -106,12 +106,12 @@ public final class DriverPolicies {
     }
 
     /** Whether there are nodes, and none offers the driver. */
-    boolean lacks(String driver) {
+    public boolean lacks(String driver) {
         return !byDriver.isEmpty() && !byDriver.containsKey(driver);
     }
 
     /** The refusal of one node, if every node with the driver would refuse the task. */
-    Optional<DriverFault> refusal(DriverValidator driver, TaskLaunch launch) {
+    public Optional<DriverFault> refusal(DriverValidator driver, TaskLaunch launch) {
         DriverFault first = null;
         for (Map<String, String> policy : byDriver.getOrDefault(driver.name(), List.of())) {
             try {

@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import dev.steppe.client.files.EscapingPathException;
 import dev.steppe.client.files.LogFiles;
+import dev.steppe.client.machine.EventLoop;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;

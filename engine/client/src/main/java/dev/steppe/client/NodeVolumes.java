@@ -2,6 +2,8 @@ package dev.steppe.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.client.disk.FileTree;
+import dev.steppe.client.machine.CheckedFile;
 import dev.steppe.jobspec.Jackson;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;

@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.TaskDriver;
+import dev.steppe.client.machine.ClientMachine;
 import java.lang.System.Logger.Level;
 import java.util.Collection;
 import java.util.List;

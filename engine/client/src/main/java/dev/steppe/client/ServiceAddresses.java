@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.TaskLaunch;
+import dev.steppe.client.health.Endpoint;
 import dev.steppe.jobspec.GroupSettings.AddressMode;
 import dev.steppe.jobspec.GroupSettings.Check;
 import dev.steppe.model.job.need.TaskLife.Phase;

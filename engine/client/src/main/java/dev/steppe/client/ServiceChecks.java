@@ -2,6 +2,8 @@ package dev.steppe.client;
 
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.RunningTask;
+import dev.steppe.client.health.HealthProbe;
+import dev.steppe.client.machine.EventLoop;
 import dev.steppe.client.provider.ResolvedCheck;
 import dev.steppe.client.provider.ServiceInstance.Health;
 import dev.steppe.jobspec.GroupSettings;

@@ -1,8 +1,11 @@
 package dev.steppe.client;
 
+import dev.steppe.client.disk.TaskDirectories;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
+import dev.steppe.client.health.Endpoint;
 import dev.steppe.client.network.NetworkStatus;
+import dev.steppe.client.setup.TaskEnvironment;
 import dev.steppe.jobspec.GroupSettings;
 import dev.steppe.jobspec.GroupSettings.Labels;
 import dev.steppe.jobspec.GroupSettings.Service;
@@ -80,6 +83,14 @@ public final class SimulatedServices {
         long memoryBytes = (long) task.memoryMb() << 20;
         TaskLimits limits = new TaskLimits(task.cpuMhz(), task.cpuMhz(), List.of(), memoryBytes, memoryBytes);
         return new TaskEnvironment(
-                allocation, task, node, region, DIRECTORIES.of(task.name()), ports, NetworkStatus.NONE, limits, true);
+                new TaskEnvironment.Assignment(allocation.id(), allocation.slot(), allocation.job(), allocation.held()),
+                task,
+                node,
+                region,
+                DIRECTORIES.of(task.name()),
+                ports,
+                NetworkStatus.NONE,
+                limits,
+                true);
     }
 }

@@ -1,9 +1,11 @@
 package dev.steppe.client;
 
-import dev.steppe.client.Prerequisite.Supply;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.files.TaskFiles;
 import dev.steppe.client.provider.TaskApi;
+import dev.steppe.client.setup.Prerequisite;
+import dev.steppe.client.setup.Prerequisite.Supply;
+import dev.steppe.client.setup.TaskEnvironment;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -17,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  * socket if it cannot be made. Owned by the client's thread.
  */
 final class TaskApiSocket implements Prerequisite {
-    /** The variable with its address. */
-    static final String VARIABLE = "NOMAD_UNIX_ADDR";
-
     private static final String PATH = "secrets/api.sock";
     private static final int PATH_MAX_BYTES = 107;
 
@@ -49,7 +48,8 @@ final class TaskApiSocket implements Prerequisite {
             } else if (fault != null) {
                 task.record("Task Setup", "The task has no " + PATH + ": " + TaskRunner.message(fault));
             }
-            receiver.supply(new Supply(opened == null ? Map.of() : Map.of(VARIABLE, opened.address()), List.of()));
+            receiver.supply(new Supply(
+                    opened == null ? Map.of() : Map.of(TaskEnvironment.API_SOCKET, opened.address()), List.of()));
         }));
     }
 

@@ -1,6 +1,7 @@
 package dev.steppe.client;
 
 import dev.steppe.client.TaskState.Phase;
+import dev.steppe.client.disk.DiskUsage;
 import dev.steppe.client.driver.TaskExit;
 import dev.steppe.jobspec.Times;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package dev.steppe.client;
 
 import dev.steppe.client.driver.RunningTask;
+import dev.steppe.client.health.HealthProbe;
 import dev.steppe.jobspec.GroupSettings.Change;
 import java.util.List;
 

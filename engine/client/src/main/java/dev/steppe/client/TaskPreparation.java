@@ -1,5 +1,6 @@
 package dev.steppe.client;
 
+import dev.steppe.client.machine.Transfer;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,9 @@
 package dev.steppe.client;
 
-import dev.steppe.client.AllocationProgress.WrittenTemplate;
-import dev.steppe.client.Prerequisite.Supply;
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.setup.Prerequisite;
+import dev.steppe.client.setup.Prerequisite.Supply;
+import dev.steppe.client.setup.WrittenTemplate;
 import dev.steppe.jobspec.GroupSettings.Change;
 import dev.steppe.jobspec.TaskIdentity;
 import dev.steppe.jobspec.TaskVault;

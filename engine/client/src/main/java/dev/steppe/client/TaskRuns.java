@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import dev.steppe.client.AllocationProgress.TaskProgress;
 import dev.steppe.client.ClientParts.Outcome;
+import dev.steppe.client.disk.TaskFileNames;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskDriver;

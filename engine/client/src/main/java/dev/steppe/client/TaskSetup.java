@@ -1,8 +1,8 @@
 package dev.steppe.client;
 
 import dev.steppe.base.OperatingFault;
-import dev.steppe.client.AllocationProgress.WrittenTemplate;
 import dev.steppe.client.artifact.ArtifactFault;
+import dev.steppe.client.disk.TaskDirectories;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.LogLimits;
 import dev.steppe.client.driver.TaskDriver;
@@ -13,6 +13,13 @@ import dev.steppe.client.files.EscapingPathException;
 import dev.steppe.client.files.Owner;
 import dev.steppe.client.files.SecretsDirectory;
 import dev.steppe.client.files.TaskFiles;
+import dev.steppe.client.setup.Prerequisite;
+import dev.steppe.client.setup.TaskEnvironment;
+import dev.steppe.client.setup.TaskNetwork;
+import dev.steppe.client.setup.TaskRules;
+import dev.steppe.client.setup.TemplateFiles;
+import dev.steppe.client.setup.TemplateInputs;
+import dev.steppe.client.setup.WrittenTemplate;
 import dev.steppe.jobspec.DispatchedPayload;
 import dev.steppe.jobspec.GroupSettings;
 import dev.steppe.jobspec.GroupSettings.Artifact;
@@ -357,7 +364,7 @@ final class TaskSetup {
     /** @param isForTask whether paths are as the task sees them */
     private TaskEnvironment variables(boolean isForTask) throws DriverFault {
         return new TaskEnvironment(
-                allocation,
+                new TaskEnvironment.Assignment(allocation.id(), allocation.slot(), allocation.job(), allocation.held()),
                 task,
                 parts.node(),
                 parts.config().region(),

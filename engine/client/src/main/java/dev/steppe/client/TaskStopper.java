@@ -1,6 +1,7 @@
 package dev.steppe.client;
 
 import dev.steppe.client.driver.RunningTask;
+import dev.steppe.client.machine.EventLoop;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package dev.steppe.client;
 
-import dev.steppe.client.provider.DataQuery;
 import dev.steppe.client.provider.DataResult;
 import dev.steppe.client.provider.Provider;
+import dev.steppe.client.setup.TemplateInputs.Query;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,27 +15,12 @@ import org.jspecify.annotations.Nullable;
  * data. Owned by the client's thread.
  */
 final class TemplateQueries {
-    /** Most queries that the templates of a task make in one rendering. */
-    static final int QUERIES_MAX = 1_000;
-
     private final ClientParts parts;
     private final TaskRunner task;
     private final Listener listener;
     private final Map<Query, Followed> followed = new LinkedHashMap<>();
     /** What the latest rendering of all templates has read. */
     private Set<Query> needed = Set.of();
-
-    /** A query, and the name of the provider that answers it. */
-    record Query(String provider, DataQuery data) {
-        /** For events. Further arguments may be secret. */
-        @Override
-        public String toString() {
-            return data.function()
-                    + (data.arguments().isEmpty() || data.arguments().get(0).isEmpty()
-                            ? ""
-                            : " \"" + data.arguments().get(0) + "\"");
-        }
-    }
 
     /** Learns of results, on the client's thread. */
     interface Listener {

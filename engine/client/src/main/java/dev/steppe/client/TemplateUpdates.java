@@ -1,7 +1,11 @@
 package dev.steppe.client;
 
-import dev.steppe.client.AllocationProgress.WrittenTemplate;
 import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.machine.EventLoop;
+import dev.steppe.client.setup.TemplateFiles;
+import dev.steppe.client.setup.TemplateInputs;
+import dev.steppe.client.setup.TemplateVariables;
+import dev.steppe.client.setup.WrittenTemplate;
 import dev.steppe.jobspec.GroupSettings.Change;
 import dev.steppe.jobspec.GroupSettings.Settling;
 import dev.steppe.jobspec.GroupSettings.Template;
@@ -159,7 +163,7 @@ final class TemplateUpdates implements TemplateQueries.Listener {
 
     /** The task may read these variables of the servers now; null if they are to be requested. */
     void variablesChanged(@Nullable Map<String, Map<String, String>> items) {
-        variables = new TemplateVariables(parts.servers(), task.allocation(), task.name(), items);
+        variables = newVariables(items);
         if (areWatchingVariables() || isAnyMissing()) {
             settle();
         }
@@ -241,7 +245,7 @@ final class TemplateUpdates implements TemplateQueries.Listener {
                 && (prerequisites.areSupplied() || task.history().hasStarted())) {
             isDue = false;
             if (variables == null) {
-                variables = new TemplateVariables(parts.servers(), task.allocation(), task.name(), null);
+                variables = newVariables(null);
             }
             TemplateInputs inputs = new TemplateInputs(
                     parts.providers(),
@@ -363,5 +367,16 @@ final class TemplateUpdates implements TemplateQueries.Listener {
         known = written;
         notifier.notify(changes, "Template re-rendered");
         task.changed();
+    }
+
+    private TemplateVariables newVariables(@Nullable Map<String, Map<String, String>> own) {
+        AssignedAllocation allocation = task.allocation();
+        String name = task.name();
+        return new TemplateVariables(
+                (path, isOwn) -> parts.servers().variables(allocation.id(), name, path, isOwn),
+                allocation.job(),
+                allocation.group().name(),
+                name,
+                own);
     }
 }

@@ -3,6 +3,8 @@ package dev.steppe.client;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskStats;
 import dev.steppe.client.fingerprint.MachineCounters;
+import dev.steppe.client.machine.Measurement;
+import dev.steppe.client.machine.Sampler;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.AllocationId;
 import java.nio.file.Path;

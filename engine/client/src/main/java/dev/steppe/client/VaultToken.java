@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.provider.Providers;
+import dev.steppe.client.setup.Prerequisite;
 import dev.steppe.client.vault.TokenListener;
 import dev.steppe.client.vault.VaultProvider;
 import dev.steppe.jobspec.GroupSettings.Change;

@@ -3,10 +3,9 @@
  *
  * <p>{@link dev.steppe.client.ClientRuntime} is the entry point: it is told what to run, and reports states, events and
  * health to a {@link dev.steppe.client.ClientListener}. One thread owns all state; what may block runs on a few
- * workers. Threads, files and sockets are reached only through {@link dev.steppe.client.ClientMachine}. Tasks go on
- * when the client ends, and the next one finds them. Servers ask {@link dev.steppe.client.JobCheck} what a client would
- * make of a job. Not here: the connection to servers, and how a task is run, which is for
- * {@link dev.steppe.client.driver.TaskDriver}.
+ * workers. Threads, files and sockets are reached only through {@link dev.steppe.client.machine.ClientMachine}. Tasks
+ * go on when the client ends, and the next one finds them. Not here: the connection to servers
+ * ({@code client.session}), and how a task is run ({@code client.driver}).
  */
 @NullMarked
 package dev.steppe.client;

@@ -23,10 +23,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /** A client with real processes, whose clock moves only by hand. Closing it kills what it runs. */
-final class ClientFixture implements AutoCloseable {
+public final class ClientFixture implements AutoCloseable {
     private static final Node NODE = Node.of("n1", "dc1", new Resources(0, 0, 0));
 
-    final ReportLog reports = new ReportLog();
+    public final ReportLog reports = new ReportLog();
     final ManualClock clock = new ManualClock(TimeUnit.DAYS.toNanos(20_000));
     /** How far the wall clock was set from the monotonic one. */
     final AtomicLong wallOffsetMs = new AtomicLong();
@@ -49,7 +49,7 @@ final class ClientFixture implements AutoCloseable {
         this(ClientConfig.in(directory).withVolumes(volumes), engine);
     }
 
-    ClientFixture(Path directory, ClientSettings settings) throws OperatingFault {
+    public ClientFixture(Path directory, ClientSettings settings) throws OperatingFault {
         this(ClientConfig.in(directory).withSettings(settings), "");
     }
 
@@ -60,12 +60,12 @@ final class ClientFixture implements AutoCloseable {
         client = ClientRuntime.open(config, NODE, reports);
     }
 
-    ClientRuntime client() {
+    public ClientRuntime client() {
         return client;
     }
 
     /** Ends the client, does something, and opens another one. */
-    void restart(Runnable meanwhile) throws OperatingFault {
+    public void restart(Runnable meanwhile) throws OperatingFault {
         client.close();
         reports.clear();
         try {
@@ -75,7 +75,7 @@ final class ClientFixture implements AutoCloseable {
         }
     }
 
-    Path directory(AllocationId id) {
+    public Path directory(AllocationId id) {
         return config.directory().resolve("allocations").resolve(id.toString());
     }
 
@@ -103,7 +103,7 @@ final class ClientFixture implements AutoCloseable {
     }
 
     /** A job as people write it. */
-    static Job job(String json) {
+    public static Job job(String json) {
         JobReading reading = JobDocumentReader.read(json.getBytes(StandardCharsets.UTF_8));
         if (reading instanceof JobReading.Accepted accepted) {
             return accepted.job();
@@ -112,7 +112,7 @@ final class ClientFixture implements AutoCloseable {
     }
 
     /** A job with one group of these tasks, each a JSON object without its braces. */
-    static Job job(String type, String... tasks) {
+    public static Job job(String type, String... tasks) {
         return job("{'ID': 'shop', 'Type': 'TYPE', 'TaskGroups': [{'Name': 'web', 'Tasks': [{"
                         .replace('\'', '"')
                         .replace("TYPE", type)
@@ -121,14 +121,14 @@ final class ClientFixture implements AutoCloseable {
     }
 
     /** The fields of a task that runs a shell script; {@code others} begins with a comma, and may use single quotes. */
-    static String script(String name, String script, String others) {
+    public static String script(String name, String script, String others) {
         String quoted = script.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
         return ("'Name': '" + name + "', 'Driver': 'raw_exec'").replace('\'', '"')
                 + ", \"Config\": {\"command\": \"sh\", \"args\": [\"-c\", \"" + quoted + "\"]}"
                 + others.replace('\'', '"');
     }
 
-    AllocationId run(Job job, String group, Held held) {
+    public AllocationId run(Job job, String group, Held held) {
         AllocationId id = new AllocationId(1, nextId++);
         run(new AssignedAllocation(id, new Slot(job.key(), group, 0), job, held));
         return id;
@@ -149,16 +149,16 @@ final class ClientFixture implements AutoCloseable {
         client.forget(id);
     }
 
-    AllocationUpdate await(AllocationId id, Predicate<AllocationUpdate> expected) throws InterruptedException {
+    public AllocationUpdate await(AllocationId id, Predicate<AllocationUpdate> expected) throws InterruptedException {
         return reports.await(id, expected);
     }
 
-    AllocationUpdate await(AllocationId id, ClientStatus status) throws InterruptedException {
+    public AllocationUpdate await(AllocationId id, ClientStatus status) throws InterruptedException {
         return await(id, update -> update.status() == status);
     }
 
     /** Waits until a task has written this and nothing else. */
-    void awaitOutput(AllocationId id, String task, String expected) {
+    public void awaitOutput(AllocationId id, String task, String expected) {
         Eventually.equal(expected, () -> output(id, task));
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.client.driver.DriverStatus;
 import dev.steppe.client.driver.DriverValidator;
+import dev.steppe.client.jobcheck.CachedJobCheck;
 import dev.steppe.jobspec.JobFinding;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.Resources;

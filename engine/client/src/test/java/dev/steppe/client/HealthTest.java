@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.steppe.client.health.HealthTracker;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.policy.HealthSource;
 import dev.steppe.model.job.policy.Update;

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /** Keeps the latest report of each allocation, and lets a test wait for the one that it expects. */
-final class ReportLog implements ClientListener {
+public final class ReportLog implements ClientListener {
 
     private final Map<AllocationId, AllocationUpdate> latest = new HashMap<>();
 
@@ -23,7 +23,7 @@ final class ReportLog implements ClientListener {
     private Map<String, Map<String, String>> variables = Map.of();
 
     /** What every task may read from now on. */
-    synchronized void variables(Map<String, Map<String, String>> newVariables) {
+    public synchronized void variables(Map<String, Map<String, String>> newVariables) {
         variables = newVariables;
     }
 
@@ -50,7 +50,7 @@ final class ReportLog implements ClientListener {
     }
 
     /** For each request of a path, how many were on their way with it. */
-    synchronized List<Integer> inFlightCounts() {
+    public synchronized List<Integer> inFlightCounts() {
         return List.copyOf(inFlightCounts);
     }
 

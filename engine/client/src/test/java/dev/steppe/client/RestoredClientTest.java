@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.client.disk.FileTree;
+import dev.steppe.client.machine.RecordDirectory;
 import dev.steppe.jobspec.Jackson;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;

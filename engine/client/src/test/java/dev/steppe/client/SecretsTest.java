@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.steppe.client.disk.FileTree;
+import dev.steppe.client.disk.TaskDirectories;
 import dev.steppe.client.files.EscapingPathException;
 import dev.steppe.client.files.Owner;
 import dev.steppe.client.files.SecretsDirectory;

@@ -3,6 +3,7 @@ package dev.steppe.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import dev.steppe.client.jobcheck.JobCheck;
 import dev.steppe.hcl.Functions;
 import dev.steppe.jobfile.JobFileReader;
 import dev.steppe.jobfile.JobFileReading;

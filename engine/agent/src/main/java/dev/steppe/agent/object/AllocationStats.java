@@ -1,8 +1,8 @@
 package dev.steppe.agent.object;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.steppe.client.Measurement;
 import dev.steppe.client.driver.TaskStats;
+import dev.steppe.client.machine.Measurement;
 import dev.steppe.jobspec.Times;
 import dev.steppe.model.placement.Allocation;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package dev.steppe.agent.object;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.steppe.client.Measurement;
 import dev.steppe.client.fingerprint.MachineCounters;
 import dev.steppe.client.fingerprint.MachineCounters.Processor;
+import dev.steppe.client.machine.Measurement;
 import dev.steppe.jobspec.Times;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;

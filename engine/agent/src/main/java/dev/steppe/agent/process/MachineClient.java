@@ -6,7 +6,7 @@ import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.ClientConfig;
 import dev.steppe.client.ClientListener;
 import dev.steppe.client.ClientRuntime;
-import dev.steppe.client.DiskPeers;
+import dev.steppe.client.disk.DiskPeers;
 import dev.steppe.client.provider.Identities;
 import dev.steppe.client.provider.Provider;
 import dev.steppe.client.provider.TaskApi;

@@ -1,8 +1,8 @@
 package dev.steppe.agent.variable;
 
 import dev.steppe.base.OperatingFault;
-import dev.steppe.client.TemplateVariables;
-import dev.steppe.client.TemplateVariables.Reads;
+import dev.steppe.client.setup.TemplateVariables;
+import dev.steppe.client.setup.TemplateVariables.Reads;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Variable;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.steppe.client.Measurement;
 import dev.steppe.client.driver.TaskStats;
 import dev.steppe.client.fingerprint.MachineCounters;
+import dev.steppe.client.machine.Measurement;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.steppe.client.session;
 
-import dev.steppe.client.DiskPeers;
+import dev.steppe.client.disk.DiskPeers;
 import dev.steppe.client.link.ServerRequests;
 import dev.steppe.download.ResponseStream;
 import dev.steppe.gateway.GatewayMessage;

@@ -1,9 +1,9 @@
 package dev.steppe.client.session;
 
 import dev.steppe.client.ClientRuntime;
-import dev.steppe.client.TemplateVariables;
 import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.link.ServerRequests;
+import dev.steppe.client.setup.TemplateVariables;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.VariablesMark;
 import dev.steppe.model.placement.AllocationId;

@@ -2,12 +2,12 @@ package dev.steppe.sim.region;
 
 import dev.steppe.check.InvariantViolated;
 import dev.steppe.client.ClientConfig;
-import dev.steppe.client.ClientMachine;
 import dev.steppe.client.ClientRuntime;
-import dev.steppe.client.EventLoop;
-import dev.steppe.client.RecordFiles;
 import dev.steppe.client.driver.DriverStatus;
 import dev.steppe.client.driver.TaskDriver;
+import dev.steppe.client.machine.ClientMachine;
+import dev.steppe.client.machine.EventLoop;
+import dev.steppe.client.machine.RecordFiles;
 import dev.steppe.client.session.ClientSession;
 import dev.steppe.model.placement.AllocationId;
 import java.io.IOException;

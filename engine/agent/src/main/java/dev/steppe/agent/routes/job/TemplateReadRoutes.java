@@ -13,7 +13,7 @@ import dev.steppe.agent.routing.Rule;
 import dev.steppe.agent.state.Found;
 import dev.steppe.agent.state.RegionState.Table;
 import dev.steppe.agent.variable.VariablePath;
-import dev.steppe.client.TemplateVariables;
+import dev.steppe.client.setup.TemplateVariables;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
 import dev.steppe.keyvalue.Tables;

@@ -3,8 +3,8 @@ package dev.steppe.agent.routes.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.steppe.client.CachedJobCheck;
-import dev.steppe.client.JobCheck;
+import dev.steppe.client.jobcheck.CachedJobCheck;
+import dev.steppe.client.jobcheck.JobCheck;
 import dev.steppe.jobspec.JobBody;
 import dev.steppe.jobspec.JobReading;
 import dev.steppe.jobspec.JobRequest;

@@ -1,0 +1,137 @@
+package dev.steppe.client.health;
+
+import dev.steppe.client.driver.DriverFault;
+import dev.steppe.client.driver.ExecCommand;
+import dev.steppe.client.driver.ExecSession;
+import dev.steppe.client.driver.RunningTask;
+import dev.steppe.client.provider.ResolvedCheck;
+import dev.steppe.connect.HostAddresses;
+import dev.steppe.jobspec.GroupSettings.Check;
+import dev.steppe.jobspec.GroupSettings.Request;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** Probes once whether a service works. Called by workers, which it blocks for the check's time-out at most. */
+public final class HealthProbe {
+    private static final int OUTPUT_MAX_BYTES = 1_024;
+    private static final int TOO_MANY_REQUESTS = 429;
+
+    private HealthProbe() {}
+
+    /**
+     * What a check answered.
+     *
+     * @param isWarning whether the service says that it works, but not well: a script by the exit code 1, an HTTP
+     *     server by the status 429
+     * @param output a few words, or what a script wrote
+     */
+    public record Result(boolean passes, boolean isWarning, String output) {
+        public static Result failed(String output) {
+            return new Result(false, false, output);
+        }
+    }
+
+    /**
+     * Runs a check once.
+     *
+     * @param task in which a script runs; null if it does not run
+     */
+    public static Result probe(ResolvedCheck target, @Nullable RunningTask task) {
+        Check check = target.check();
+        try {
+            if (target.isScript()) {
+                return task == null
+                        ? Result.failed("the task does not run")
+                        : script(check.command(), check.timeoutMs(), task);
+            }
+            if (target.port() <= 0) {
+                return Result.failed("the check has no port; name one by PortLabel");
+            }
+            return switch (check.kind()) {
+                case "http" -> http(target);
+                case "grpc" -> grpc(target);
+                default -> tcp(target);
+            };
+        } catch (IOException | DriverFault | IllegalArgumentException e) {
+            return Result.failed(String.valueOf(e.getMessage()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Result.failed("the client ends");
+        }
+    }
+
+    /** The port that a label gives as a number; -1 if it does not. */
+    static int portNumber(String label) {
+        boolean isNumber =
+                !label.isEmpty() && label.length() <= 5 && label.chars().allMatch(c -> c >= '0' && c <= '9');
+        return isNumber && Integer.parseInt(label) < 1 << 16 ? Integer.parseInt(label) : -1;
+    }
+
+    private static Result grpc(ResolvedCheck target) throws IOException, InterruptedException {
+        String status = GrpcCheck.status(
+                target.check().request(),
+                InetSocketAddress.createUnresolved(target.address(), target.port()),
+                target.check().timeoutMs());
+        return new Result(status.equals(GrpcCheck.SERVING), false, "gRPC " + target.endpoint() + ": " + status);
+    }
+
+    private static Result tcp(ResolvedCheck target) throws IOException {
+        HostAddresses.of(target.address(), target.port())
+                .connect(target.check().timeoutMs())
+                .close();
+        return new Result(true, false, "connected to " + target.endpoint());
+    }
+
+    private static Result http(ResolvedCheck target) throws IOException, InterruptedException {
+        Request request = target.check().request();
+        URI uri = URI.create(target.url());
+        int status = new HttpCheck(request, timeoutMs(target.check())).status(uri);
+        return new Result(
+                status >= 200 && status < 300,
+                status == TOO_MANY_REQUESTS,
+                "HTTP " + request.method() + " " + uri + ": " + status);
+    }
+
+    /** Runs a command beside a task. Passes if its exit code is 0. */
+    public static Result script(List<String> command, long timeoutMs, RunningTask task)
+            throws DriverFault, InterruptedException {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        ExecSession session = task.exec(new ExecCommand(command, false), (isError, bytes) -> {
+            synchronized (output) {
+                output.write(bytes, 0, Math.min(bytes.length, OUTPUT_MAX_BYTES - output.size()));
+            }
+        });
+        try {
+            session.input().close();
+            Integer code = session.exit().toCompletableFuture().get(timeoutMs, TimeUnit.MILLISECONDS);
+            synchronized (output) {
+                return new Result(
+                        code == 0,
+                        code == 1,
+                        output.toString(StandardCharsets.UTF_8).strip());
+            }
+        } catch (TimeoutException e) {
+            session.kill();
+            return Result.failed("the script did not end within " + timeoutMs + " ms");
+        } catch (InterruptedException e) {
+            session.kill();
+            throw e;
+        } catch (ExecutionException | IOException e) {
+            session.kill();
+            return Result.failed(Optional.ofNullable(e.getMessage()).orElse(e.toString()));
+        }
+    }
+
+    private static int timeoutMs(Check check) {
+        return (int) Math.min(Integer.MAX_VALUE, check.timeoutMs());
+    }
+}
