@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * Counts refused plans by node, and decides which node becomes ineligible. Owned by {@link PlanApplier}; forgets the
  * nodes with the oldest refusals first. A fault of the whole fleet must not close all nodes: after ten at once, one
- * more may follow every six minutes. See {@code engine/docs/reference/evaluations.md}, Nodes that keep refusing.
+ * more may follow every six minutes. See {@code engine/docs/reference/evaluations.md}, Lost races.
  */
 final class RejectionTracker {
     private static final int NODES_MAX = 50;

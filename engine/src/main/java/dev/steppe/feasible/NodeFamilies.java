@@ -18,8 +18,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Groups nodes into numbered families: nodes of one family have the same results for all requirements except unique
  * ones. They share datacenter, pool, drivers, networks, healthy devices and the values of the targets that the
- * requirements name ({@code engine/docs/reference/feasibility.md#what-is-remembered}). Owned by one
- * {@link FeasibilityMemo}.
+ * requirements name. Owned by one {@link FeasibilityMemo}.
+ *
+ * <p>With checks of an embedder, they also share a computed class. A broken driver on one node therefore excludes no
+ * other node. The report of a job that must wait counts a family together; it reads every node if there are such
+ * checks, or if a constraint compares a {@code unique.} target by another operator than {@code =}.
  */
 final class NodeFamilies {
     private static final int EXAMPLES_MAX = 256;

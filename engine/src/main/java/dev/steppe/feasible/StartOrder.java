@@ -29,6 +29,14 @@ import org.jspecify.annotations.Nullable;
  * Which allocations that are shutting down must end before a new one may start
  * ({@code engine/docs/reference/capacity.md#start-order}). Created for one view and used by one thread; it caches what
  * the allocations of a node or job have in common.
+ *
+ * <p>New allocations get a node's memory and shares of devices in the order of their placement. If a waiting successor
+ * is stopped, its replacement may wait instead.
+ *
+ * <p>Servers enforce the order by withholding an allocation from its client, because a predecessor may be on another
+ * node, and so that clients need not know the rule. That costs the client one more request after the wait. A client
+ * must report starts and ends before it requests more work. After its node was down, it first stops whatever is no
+ * longer assigned to it.
  */
 public final class StartOrder {
     /** How long after the kill timeout an end is awaited from a client that has never reported task states. */

@@ -33,9 +33,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes the verified parts of one plan ({@code engine/docs/reference/evaluations.md#plan-verification}). Used once.
- */
+/** Writes the verified parts of one plan ({@code engine/docs/reference/evaluations.md#lost-races}). Used once. */
 final class PlanEffect {
     private static final String EVICTED = "makes room for a more important one";
 

@@ -34,6 +34,9 @@ import java.util.TreeMap;
  * unhealthy unless it completed and its job runs to completion. For a stopped allocation the status is stored and the
  * health ignored. A job gets one evaluation if a desired allocation ended or one reconnected
  * ({@code engine/docs/reference/allocations.md#client-reports}).
+ *
+ * <p>Only the region sets lost and unknown. Health stays until the next report. If the node of a stopped allocation was
+ * removed and has registered again, only its end is recorded. The end of an outdated allocation also evaluates the job.
  */
 final class ReportCommands {
     private final EntryTx entry;

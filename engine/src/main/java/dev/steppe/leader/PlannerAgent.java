@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * One planner on an agent of its own. It plans its leases one after the other on an {@link AppendedView} that is new
  * enough, submits each plan to the applier, and concludes the evaluation when the plan is committed. Meanwhile it plans
  * the next lease, on top of its plans in flight. It never blocks: each duty cycle makes at most one step.
+ *
+ * <p>If an embedder's code throws twice, the evaluation concludes with the exception as its placement failure.
  */
 final class PlannerAgent implements WakeableAgent {
     /** Leases that a planner holds at a time; one commit takes as long as many small plans. */
@@ -278,8 +280,7 @@ final class PlannerAgent implements WakeableAgent {
 
     /**
      * Makes the next step. An exception that is not a broken invariant, such as one of an embedder's own scorer, ends
-     * the evaluation with a conclusion that describes it, or null if it cannot be described; see
-     * {@code engine/docs/reference/evaluations.md}, Leases.
+     * the evaluation with a conclusion that describes it, or null if it cannot be described.
      */
     private @Nullable Step plan(Work work) {
         AppendedView newest = appended.get();

@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * The evictions of one plan, and its placements from the first eviction on. Each placement chooses its victims by
  * itself, so a later victim may free enough for an earlier placement too; {@link #spare} takes such evictions back. See
  * {@code engine/docs/reference/preemption.md}. Owned by one {@link PlanDraft}.
+ *
+ * <p>Placements then move to the room that later victims have freed. What an all-at-once victim frees on other nodes is
+ * used before anything else is evicted. A plan remains valid if a victim ends before the plan is applied.
  */
 final class Evictions {
     private final ProposedState proposal;

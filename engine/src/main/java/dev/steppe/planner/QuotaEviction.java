@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Places an allocation that exceeds its quota, by preempting less important allocations under that quota; see
  * {@code engine/docs/reference/preemption.md}, Quotas. Stateless.
+ *
+ * <p>Victims that make room on the node count first. Under a large quota, some hundred allocations of the lowest
+ * priorities are compared, and more only if these do not suffice.
  */
 final class QuotaEviction {
     private QuotaEviction() {}

@@ -8,6 +8,9 @@ import java.util.Set;
 
 /**
  * The evaluation triggers that each type of job supports; see {@code engine/docs/reference/evaluations.md}, Triggers.
+ *
+ * <p>An evaluation with another trigger fails without a plan. {@code rolling-update} and {@code scheduled} are read
+ * from stored data, but never created.
  */
 final class SupportedTriggers {
     private static final Set<Trigger> OF_SYSTEM = EnumSet.of(

@@ -19,6 +19,9 @@ import org.agrona.collections.Long2ObjectHashMap;
  * of full nodes never are, and a node that is set aside leaves the index only if a search meets it.
  *
  * <p>Cells are compared in floating point, which is identical on every JVM from 17 on; no such value is stored.
+ *
+ * <p>Capacities that differ by less than a sixteenth share a grid, and by less than an eighth beyond the first 64
+ * sizes.
  */
 final class NodeIndex {
     private static final int CELLS = CapacityScale.STEPS * CapacityScale.STEPS;

@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Preemption is considered only if no node fits without it. Then the least loss decides, and the score only among
  * nodes with equal loss; the resources of the victims still count as used in that score. A node where the request fits
  * once allocations have finished shutting down is better than any loss.
+ *
+ * <p>Shards let parallel planners rarely collide, at the price of a slightly emptier node. If a constraint with
+ * {@code =} leaves at most 64 nodes, such as one name or rack, these are looked up and no others are examined.
  */
 public final class PlacementSearch {
     /** The request fits without preemption. */

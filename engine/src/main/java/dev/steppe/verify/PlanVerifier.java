@@ -25,10 +25,16 @@ import org.jspecify.annotations.Nullable;
  * An all-at-once plan is refused with its first refused row.
  *
  * <p>The quality of a plan is not verified: the score of a place within its range, which of several allocations are
- * stopped, and how much is left for later plans. See {@code engine/docs/reference/evaluations.md}, Plan verification.
+ * stopped, and how much is left for later plans. See {@code engine/docs/reference/evaluations.md}, Lost races.
  *
  * <p>A plan that loses a race is in the log too. Below apply level 2, a planner also verifies its own plan, only to see
  * whether that throws: servers of earlier releases would stop at it.
+ *
+ * <p>The whole plan is refused if its evaluation has concluded; if the job, its active deployment or its placement
+ * index has changed, so that two planners with one evaluation never both place; or if it stops, replaces or evicts an
+ * allocation that it may not change, or a part of an all-at-once job. A place is refused if its node is not ready, has
+ * changed or lacks capacity; if a constraint, a volume or another allocation of the job excludes the node; or if its
+ * name is not wanted, or its group would exceed its count or quota.
  */
 public final class PlanVerifier implements Verifier {
     private final NodeFreeCapacity capacity = new NodeFreeCapacity();

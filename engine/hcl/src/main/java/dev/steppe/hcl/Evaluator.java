@@ -30,7 +30,10 @@ import java.util.TreeMap;
  * itself, for the values that it reads, and for what it produces.
  */
 public final class Evaluator {
-    /** The steps that one file may take. */
+    /**
+     * The steps that one file may take. A character costs one step, a value 8 to 32, an iteration 64, and a
+     * {@code dynamic} block about 1,000.
+     */
     static final long STEPS_MAX = 1L << 24;
 
     private static final int EXPRESSION_STEPS = 4;

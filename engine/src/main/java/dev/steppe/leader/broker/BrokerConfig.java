@@ -1,7 +1,10 @@
 package dev.steppe.leader.broker;
 
 /**
- * Times and limits of the broker; see {@code engine/docs/reference/evaluations.md}, Leases.
+ * Times and limits of the broker.
+ *
+ * <p>By default a lease lasts 60 seconds. An evaluation is delivered again after 1 second and then after 20, and the
+ * follow-up of the third delivery runs 1 to 6 minutes later.
  *
  * @param leaseMs how long a planner may hold a lease without extending it; 1 and up
  * @param deliveriesMax after this many deliveries without a response the evaluation fails; 1 and up

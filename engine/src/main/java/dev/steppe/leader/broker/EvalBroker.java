@@ -34,7 +34,14 @@ import org.jspecify.annotations.Nullable;
  * that never reached the log therefore never counts. The exception is a woken evaluation that finds no node again,
  * whose row says that already.
  *
- * <p>See {@code engine/docs/reference/evaluations.md}, Order of planning, and {@code engine/docs/jobs/queue.md}.
+ * <p>See {@code engine/docs/jobs/queue.md}.
+ *
+ * <p>Evaluations are leased by job priority, then by age. An evaluation that was scheduled for a time, such as the end
+ * of a reschedule delay, is not cancelled for another one.
+ *
+ * <p>A lease is extended while its planner submits plans. An unfinished evaluation is delivered again, and after the
+ * last delivery it fails and gets a follow-up, staggered to avoid a rush; {@link BrokerConfig} has the times. A
+ * delivery does not count if the log declines its plan, as during a leadership transfer.
  */
 public final class EvalBroker {
     private final BrokerConfig config;

@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history of an allocation that later decisions depend on
- * ({@code engine/docs/reference/allocations.md#replacements}). Times are log time in milliseconds; 0 = not known.
+ * The history of an allocation that later decisions depend on ({@code engine/docs/reference/allocations.md#names}).
+ * Times are log time in milliseconds; 0 = not known.
  *
  * @param next allocation that replaces it; null if none
  * @param preemptedBy allocation that preempted it; null if none

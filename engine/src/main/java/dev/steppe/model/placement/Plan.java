@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changes that a planner proposes for one evaluation, and the versions of everything that it read. Takes effect
  * only after apply has verified it at the plan's own log index
- * ({@code engine/docs/reference/evaluations.md#plan-verification}).
+ * ({@code engine/docs/reference/evaluations.md#lost-races}).
  *
  * @param evalId the planned evaluation; must be pending and belong to this job
  * @param basis the state of the job that the planner read

@@ -5,7 +5,10 @@ import picocli.CommandLine.Option;
 
 /** {@code --planners}: how many planners plan concurrently. */
 final class PlannerOption {
-    @Option(names = "--planners", paramLabel = "N", description = "Planners that plan concurrently.")
+    @Option(
+            names = "--planners",
+            paramLabel = "N",
+            description = "Planners that plan concurrently. Default: 1; for load, half the processors, at most 8.")
     @Range(to = 64)
     private int count;
 

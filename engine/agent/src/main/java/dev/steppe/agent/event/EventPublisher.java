@@ -18,6 +18,9 @@ import java.util.function.ObjIntConsumer;
  * any thread; the work is done on an executor that runs one task at a time, and only while there are subscribers.
  *
  * <p>Each subscriber is a position in the buffer, and events are encoded as subscribers reach them.
+ *
+ * <p>A slow subscriber delays neither writes nor other subscribers. With several subscribers, events may wait a
+ * millisecond for each, 20 at most, and so share a write.
  */
 public final class EventPublisher {
     private static final int STREAMS_MAX = 1_000;

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Bounds the memory of transfers in flight. Each transfer has a lease; small and large leases have a pool each, and a
  * pool exceeds its capacity by one lease at most. A full pool revokes the leases whose peers have been silent longest,
  * so that stalled peers cannot keep others out. Small leases overflow into the large pool. Thread-safe.
+ *
+ * <p>A large lease is revoked only after a second without progress. Its upload then gets status 503, and its reader is
+ * disconnected.
  */
 public final class MemoryBudget {
     /** Largest lease of the small pool. */

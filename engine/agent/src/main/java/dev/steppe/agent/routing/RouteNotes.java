@@ -13,6 +13,15 @@ public final class RouteNotes {
     /** Rules, formats and limits of a route, by its method and path. */
     public static final Map<String, String> DETAILS = Map.ofEntries(
             entry(
+                    "PUT /v1/rollout/{job}/retry",
+                    "With `RolloutID`, this and the other verbs are refused unless that rollout is still"
+                            + " the newest."),
+            entry(
+                    "GET /v1/rollout/{job}",
+                    "A region's `DueMs` is -1 unless a deadline counts. None counts for healthy canaries"
+                            + " that await promotion, for an unreachable region, or for a stall while any region is"
+                            + " running or paused."),
+            entry(
                     "PUT /v1/jobs",
                     "`PreserveCounts` keeps counts within their `scaling` blocks, and loses no concurrent scaling."
                             + " `PreserveResources` keeps the resources of existing tasks. `EvalPriority` is from 1"
@@ -240,7 +249,7 @@ public final class RouteNotes {
                     "A blocking query waits until its result has changed after this log entry. An event stream"
                             + " begins at this entry."),
             entry("job", "Selects the rows of this job."),
-            entry("limit", "The most bytes of a file, or the most jobs; in the queue, of each node pool."),
+            entry("limit", "The most bytes of a file, or the most jobs of a list; in the queue, for each node pool."),
             entry(
                     "local",
                     "`true` keeps the server from querying the archives of other servers, or the members of"
@@ -272,7 +281,7 @@ public final class RouteNotes {
             entry("offset", "The first byte, counted from `origin`."),
             entry("origin", "`start`, or `end` to count `offset` backwards."),
             entry("os", "`true` adds each node's operating system."),
-            entry("parent", "Lists the children of this job, newest first."),
+            entry("parent", "Lists the launches of this job, newest first. It needs a single namespace."),
             entry("path", "A path in the allocation's directory, or the directory of a volume."),
             entry("per_page", "The most rows of a page."),
             entry("plain", "`true` sends the bytes themselves, instead of frames of JSON."),

@@ -20,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * The threads that compute responses. Each kind of work has a pool and a bounded queue of its own, so that it delays no
  * other kind: writes, reads, scans of whole tables, job files and large bodies. Thread-safe.
+ *
+ * <p>Writes and reads get a thread for every two processors, and scans one for every four.
  */
 final class ApiWorkers implements AutoCloseable {
     private static final int QUEUE_MAX = 10_000;

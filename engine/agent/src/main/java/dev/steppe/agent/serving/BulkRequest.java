@@ -25,7 +25,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Serves each job of a request as a request of its own, with its own checks, rights and audit lines, and collects the
- * responses ({@code engine/docs/reference/http-api.md#several-jobs-in-one-request}). Used once.
+ * responses ({@code engine/docs/reference/routes.md#jobs}). Used once.
  */
 final class BulkRequest {
     /** Jobs that are under way at a time, so that one request does not fill the queues of the leader. */
