@@ -6,7 +6,9 @@ import dev.steppe.cli.agent.ConfigCommand;
 import dev.steppe.cli.agent.LogCommand;
 import dev.steppe.cli.agent.TlsCommand;
 import dev.steppe.cli.operator.AclCommands;
+import dev.steppe.cli.operator.AgentHealthCommand;
 import dev.steppe.cli.operator.CommandGroup;
+import dev.steppe.cli.operator.MonitorCommand;
 import dev.steppe.cli.operator.StatusCommand;
 import dev.steppe.cli.operator.UiCommand;
 import dev.steppe.cli.tools.BenchCommand;
@@ -104,6 +106,8 @@ public final class SteppeMain implements Runnable {
             CommandGroup.Operators.class,
             CommandGroup.Systems.class,
             StatusCommand.class,
+            AgentHealthCommand.class,
+            MonitorCommand.class,
             UiCommand.class,
             CompletionCommand.class);
 
@@ -144,6 +148,9 @@ public final class SteppeMain implements Runnable {
 
     private static CommandLine with(List<Class<?>> commands) {
         CommandLine line = Console.commandLine(new SteppeMain(), commands);
+        CommandLine.IParameterExceptionHandler plain = line.getParameterExceptionHandler();
+        line.setParameterExceptionHandler(
+                (refusal, typed) -> plain.handleParseException(NomadCommands.explained(refusal), typed));
         // What stands behind the command of alloc exec belongs to that command.
         CommandLine allocations = line.getSubcommands().get("alloc");
         if (allocations != null) {

@@ -236,6 +236,30 @@ public final class AgentClient {
         throw refusal(response, "GET " + path);
     }
 
+    /** Sends any request, and returns the response whatever its status. The caller closes its body. */
+    public HttpResponse<InputStream> call(String method, String path, byte[] body)
+            throws OperatingFault, InterruptedException {
+        return send(
+                request(path).method(method, BodyPublishers.ofByteArray(body)).build());
+    }
+
+    /** The health of an agent, and whether the agent works. */
+    public record Health(boolean isOk, JsonNode json) {}
+
+    /** Reads the agent's health, which comes with status 500 if the agent does not work. */
+    public Health health() throws OperatingFault, InterruptedException {
+        String path = "/v1/agent/health";
+        HttpResponse<InputStream> response =
+                send(request("GET", path, null).timeout(RESPONSE_MAX).build());
+        boolean isOk = response.statusCode() == HTTP_OK;
+        boolean isJson =
+                response.headers().firstValue("Content-Type").orElse("").startsWith("application/json");
+        if (!isOk && !isJson) {
+            throw refusal(response, "GET " + path);
+        }
+        return new Health(isOk, json(response, "GET " + path));
+    }
+
     /** Sends a file of any size as the body of a PUT; returns the headers of the response. */
     public HttpHeaders upload(String path, Path file) throws OperatingFault, InterruptedException {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {

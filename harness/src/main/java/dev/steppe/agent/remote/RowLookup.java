@@ -40,6 +40,11 @@ public final class RowLookup {
 
     /** The whole row whose id begins with {@code digits}. */
     public JsonNode row(Kind kind, String digits) throws OperatingFault, InterruptedException {
+        return agent.read("/v1/" + kind.singular.replace(' ', '/') + "/" + id(kind, digits));
+    }
+
+    /** The whole id that begins with {@code digits}. */
+    public String id(Kind kind, String digits) throws OperatingFault, InterruptedException {
         String name = kind.singular;
         String list = "/v1/" + kind.plural.replace(' ', '/');
         List<String> ids = digits.isEmpty() ? List.of() : ids(list + "?prefix=" + AgentClient.encoded(digits));
@@ -51,7 +56,7 @@ public final class RowLookup {
             throw new OperatingFault(ids.size() + " " + kind.plural + " have ids that begin with " + digits + " ("
                     + some(ids) + "): write more digits");
         }
-        return agent.read("/v1/" + name.replace(' ', '/') + "/" + (ids.size() > 1 ? digits : ids.get(0)));
+        return ids.size() > 1 ? digits : ids.get(0);
     }
 
     /** The deployment whose id begins with {@code digits}, which must not have ended. */

@@ -97,6 +97,12 @@ abstract class ChangeCommand extends RemoteCommand {
     /** Waits until an evaluation has ended that only stops or moves allocations. Prints {@code done}. */
     int followEvaluation(AgentClient agent, String evaluationId, String done)
             throws OperatingFault, InterruptedException {
+        return followEvaluation(agent, evaluationId, done, Map.of());
+    }
+
+    /** The same for any evaluation, with further {@code fields} of the JSON document. */
+    int followEvaluation(AgentClient agent, String evaluationId, String done, Map<String, String> fields)
+            throws OperatingFault, InterruptedException {
         JsonNode json = isDetached || evaluationId.isEmpty()
                 ? null
                 : new ChangeFollower(agent, output()::progress).evaluation(evaluationId);
@@ -104,9 +110,10 @@ abstract class ChangeCommand extends RemoteCommand {
         String status = evaluation == null ? "accepted" : evaluation.stub().status();
         Map<String, PlacementFailure> failures = evaluation == null ? Map.of() : evaluation.failures();
         print(
-                root -> root.put("evaluationId", evaluationId)
-                        .put("status", status)
-                        .set("evaluation", json),
+                root -> {
+                    fields.forEach(root::put);
+                    root.put("evaluationId", evaluationId).put("status", status).set("evaluation", json);
+                },
                 text -> {
                     text.line(done + (evaluation == null ? ": accepted" : ""));
                     PlacementFailures.print(failures, text);

@@ -30,14 +30,24 @@ public abstract class CommandGroup implements Runnable {
                 JobPlanCommand.class,
                 JobValidateCommand.class,
                 JobStatusCommand.class,
+                JobInspectCommand.class,
+                JobHistoryCommand.class,
                 QueueCommand.class,
                 JobStopCommand.class,
+                JobStartCommand.class,
                 JobRevertCommand.class,
                 JobScaleCommand.class,
+                JobDispatchCommand.class,
+                PeriodicJobs.class,
+                JobEvalCommand.class,
                 JobActionCommand.class,
                 JobPromoteCommand.class
             })
     public static final class Jobs extends CommandGroup {}
+
+    /** {@code steppe job periodic} */
+    @Command(name = "periodic", description = "Launches periodic jobs.", subcommands = JobPeriodicForceCommand.class)
+    static final class PeriodicJobs extends CommandGroup {}
 
     /** {@code steppe node} */
     @Command(
@@ -47,6 +57,8 @@ public abstract class CommandGroup implements Runnable {
                 NodeStatusCommand.class,
                 NodeDrainCommand.class,
                 NodeEligibilityCommand.class,
+                RemovalCommands.NodePurge.class,
+                RemovalCommands.NodeFiles.class,
                 NodeMetadata.class,
                 NodePools.class
             })
@@ -121,19 +133,28 @@ public abstract class CommandGroup implements Runnable {
     /** {@code steppe volume} */
     @Command(
             name = "volume",
-            description = "Shows registered volumes.",
-            subcommands = {VolumeStatusCommand.class})
+            description = "Shows, creates and removes volumes.",
+            subcommands = {
+                VolumeStatusCommand.class,
+                VolumeCommands.Create.class,
+                VolumeCommands.Register.class,
+                VolumeCommands.Delete.class,
+                VolumeCommands.Deregister.class
+            })
     public static final class Volumes extends CommandGroup {}
 
     /** {@code steppe alloc} */
     @Command(
             name = "alloc",
-            description = "Shows allocations, reads their logs, and runs commands in them.",
+            description = "Shows, stops and restarts allocations, reads their logs, and runs commands in them.",
             subcommands = {
                 AllocStatusCommand.class,
                 AllocLogsCommand.class,
                 AllocStopCommand.class,
-                AllocExecCommand.class
+                AllocTasksCommand.Restart.class,
+                AllocTasksCommand.Signal.class,
+                AllocExecCommand.class,
+                RemovalCommands.AllocationFiles.class
             })
     public static final class Allocations extends CommandGroup {}
 
@@ -180,7 +201,7 @@ public abstract class CommandGroup implements Runnable {
     /** {@code steppe operator} */
     @Command(
             name = "operator",
-            description = "Changes the servers of a region and how it schedules, and saves its state.",
+            description = "Changes the servers of a region and how it schedules, saves its state, and calls any route.",
             subcommands = {
                 RaftGroup.class,
                 Autopilot.class,
@@ -189,7 +210,8 @@ public abstract class CommandGroup implements Runnable {
                 LimitCommand.class,
                 RebalanceCommand.class,
                 KeyringCommands.class,
-                VariablesKeyCommands.class
+                VariablesKeyCommands.class,
+                ApiCommand.class
             })
     public static final class Operators extends CommandGroup {}
 

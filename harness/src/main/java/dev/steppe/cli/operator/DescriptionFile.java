@@ -3,6 +3,7 @@ package dev.steppe.cli.operator;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.agent.config.ByteSize;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.hcl.HclDocument;
 import dev.steppe.hcl.HclProblem;
@@ -16,7 +17,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A file that describes a namespace, node pool or quota, in HCL or JSON, converted to what an agent takes. */
+/** A file that describes a namespace, node pool, quota or volume, in HCL or JSON, converted to what an agent takes. */
 final class DescriptionFile {
     private static final String STANDARD_INPUT = "-";
     private static final int INPUT_MAX_BYTES = 1 << 20;
@@ -108,6 +109,42 @@ final class DescriptionFile {
             }
             return json;
         });
+    }
+
+    /** The same for a host volume. The agent judges what Steppe does not support, as it does for Nomad's command. */
+    static ObjectNode hostVolume(String name) throws OperatingFault, IOException {
+        return read(name, root -> {
+            if (!root.text("type", "host").equals("host")) {
+                root.problem("type", "must be \"host\"; a CSI volume is registered through the Java API");
+            }
+            ObjectNode json = JsonNodeFactory.instance.objectNode();
+            json.put("ID", root.text("id", "")).put("Name", root.text("name", ""));
+            json.put("Namespace", root.text("namespace", "")).put("PluginID", root.text("plugin_id", ""));
+            json.put("NodeID", root.text("node_id", "")).put("NodePool", root.text("node_pool", ""));
+            json.put("HostPath", root.text("host_path", "")).put("CapacityBytes", bytes(root, "capacity"));
+            json.put("RequestedCapacityMinBytes", bytes(root, "capacity_min"));
+            json.put("RequestedCapacityMaxBytes", bytes(root, "capacity_max"));
+            root.textMap("parameters").forEach(json.putObject("Parameters")::put);
+            for (HclSection constraint : root.sections("constraint")) {
+                constraint.skipContent();
+                root.problem("constraint", "is not supported; name the node by node_id, or its pool by node_pool");
+            }
+            ArrayNode modes = json.putArray("RequestedCapabilities");
+            for (HclSection capability : root.sections("capability")) {
+                modes.addObject()
+                        .put("AccessMode", capability.text("access_mode", ""))
+                        .put("AttachmentMode", capability.text("attachment_mode", ""));
+            }
+            return json;
+        });
+    }
+
+    private static long bytes(HclSection section, String name) {
+        long bytes = ByteSize.parse(section.text(name, "0"));
+        if (bytes < 0) {
+            section.problem(name, ByteSize.VIOLATION);
+        }
+        return bytes;
     }
 
     private static long amount(HclSection section, String name) {

@@ -45,6 +45,16 @@ final class JobRunCommand extends ChangeCommand {
             })
     private String checkIndex = "";
 
+    @Option(
+            names = {"--preserve-counts", "-preserve-counts"},
+            description = "Keep the current count of each group, such as one that an autoscaler has set.")
+    private boolean preservesCounts;
+
+    @Option(
+            names = {"--preserve-resources", "-preserve-resources"},
+            description = "Keep the current resources of each task.")
+    private boolean preservesResources;
+
     JobRunCommand() {}
 
     @Override
@@ -57,7 +67,17 @@ final class JobRunCommand extends ChangeCommand {
             enforce(submission.body());
         }
         AgentClient own = agent.withDefaultNamespace(submission.job().key().namespace());
-        return follow(agent, submission, own.put("/v1/jobs", submission.body()));
+        return follow(agent, submission, own.put("/v1/jobs", body(submission)));
+    }
+
+    private ObjectNode body(Submission submission) {
+        if (preservesCounts) {
+            submission.body().put("PreserveCounts", true);
+        }
+        if (preservesResources) {
+            submission.body().put("PreserveResources", true);
+        }
+        return submission.body();
     }
 
     private int follow(AgentClient agent, Submission submission, JsonNode written)
@@ -82,8 +102,8 @@ final class JobRunCommand extends ChangeCommand {
         List<String> names =
                 Stream.concat(Stream.of(file.name()), moreFiles.stream()).toList();
         List<Submission> submissions = readAll(names, agent);
-        List<BulkSubmission.Outcome> outcomes = BulkSubmission.send(
-                agent, submissions.stream().map(Submission::body).toList());
+        List<BulkSubmission.Outcome> outcomes =
+                BulkSubmission.send(agent, submissions.stream().map(this::body).toList());
         int exitCode = 0;
         for (int i = 0; i < names.size(); i++) {
             if (!outcomes.get(i).error().isEmpty()) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A plan as text: the differences of the job, line by line, then what happens to the allocations of each group. */
 final class PlanText {
@@ -16,17 +17,8 @@ final class PlanText {
     private PlanText() {}
 
     static void print(JobPlan plan, ReportText text) {
-        JobDiff diff = plan.diff();
-        if (diff == null || diff.type().equals(JobDiff.NONE)) {
+        if (!printDiff(plan.diff(), text)) {
             text.line("the job would stay as it is");
-        } else {
-            part("job \"" + diff.id() + "\"", diff.type(), diff.content(), "", text);
-            for (JobDiff.OfGroup group : diff.taskGroups()) {
-                part("group \"" + group.name() + "\"", group.type(), group.content(), INDENT, text);
-                for (JobDiff.OfTask task : group.tasks()) {
-                    part("task \"" + task.name() + "\"", task.type(), task.content(), INDENT + INDENT, text);
-                }
-            }
         }
         plan.annotations().desiredTgUpdates().forEach((group, updates) -> {
             String counts = counts(updates)
@@ -38,6 +30,21 @@ final class PlanText {
         if (plan.queue() != null) {
             text.line("the job would wait as " + plan.queue().text());
         }
+    }
+
+    /** Prints the differences of two versions; false if there are none. */
+    static boolean printDiff(@Nullable JobDiff diff, ReportText text) {
+        if (diff == null || diff.type().equals(JobDiff.NONE)) {
+            return false;
+        }
+        part("job \"" + diff.id() + "\"", diff.type(), diff.content(), "", text);
+        for (JobDiff.OfGroup group : diff.taskGroups()) {
+            part("group \"" + group.name() + "\"", group.type(), group.content(), INDENT, text);
+            for (JobDiff.OfTask task : group.tasks()) {
+                part("task \"" + task.name() + "\"", task.type(), task.content(), INDENT + INDENT, text);
+            }
+        }
+        return true;
     }
 
     static boolean changesSomething(JobPlan plan) {

@@ -8,6 +8,8 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.console.Console;
 import dev.steppe.console.OutputOptions;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
@@ -24,6 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(mixinStandardHelpOptions = true, exitCodeOnInvalidInput = Console.USAGE_EXIT_CODE)
 abstract class RemoteCommand implements Callable<Integer> {
     private static final int SHORT_ID_CHARS = 8;
+    private static final int PIECE_BYTES = 1 << 16;
 
     @Spec
     private CommandSpec spec;
@@ -86,6 +89,26 @@ abstract class RemoteCommand implements Callable<Integer> {
     /** Prints the warnings in an agent's response to standard error. */
     void warn(JsonNode response) {
         response.path("Warnings").asText("").lines().forEach(line -> output.warn("warning: " + line));
+    }
+
+    /** Copies the body of a response to standard output as it arrives, and closes it. */
+    void passOn(InputStream body) throws OperatingFault, IOException {
+        try (body) {
+            OutputStream out = output.bytes();
+            byte[] piece = new byte[PIECE_BYTES];
+            for (int count = read(body, piece); count >= 0; count = read(body, piece)) {
+                out.write(piece, 0, count);
+                out.flush();
+            }
+        }
+    }
+
+    private int read(InputStream body, byte[] piece) throws OperatingFault {
+        try {
+            return body.read(piece);
+        } catch (IOException cut) {
+            throw new OperatingFault("the response of " + address + " broke off: check that the agent runs", cut);
+        }
     }
 
     /** The refusal of arguments that do not fit together. */

@@ -1,5 +1,6 @@
 package dev.steppe.cli.operator;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,11 @@ final class ReportText {
         if (entries != null) {
             entries.forEach((key, value) -> line(key + " = " + value));
         }
+    }
+
+    /** Prints indented JSON, which escapes control characters itself. */
+    void document(JsonNode json) {
+        out.println(json.toPrettyString());
     }
 
     static String onOff(boolean isOn) {

@@ -4,12 +4,10 @@ import dev.steppe.client.DiskConfig;
 import dev.steppe.client.artifact.ArtifactLimits;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 
 /** Reads what the {@code client} block says about ended allocations and about artifacts. */
 final class DiskSettings {
     private static final int ANY = Integer.MAX_VALUE;
-    private static final String PREFIXES = "kmgt";
 
     private DiskSettings() {}
 
@@ -60,20 +58,15 @@ final class DiskSettings {
 
     /** A size such as {@code 100GB} or {@code 1.5 GiB}; 0 stands for no limit. The default is whole GiB. */
     private static long limitBytes(ConfigSection section, String name, long whenAbsentBytes) {
-        String text = section.text(name, (whenAbsentBytes >> 30) + "GiB").toLowerCase(Locale.ROOT);
-        text = text.endsWith("b") ? text.substring(0, text.length() - 1) : text;
-        boolean isBinary = text.endsWith("i");
-        text = isBinary ? text.substring(0, text.length() - 1) : text;
-        int power = text.isEmpty() ? 0 : PREFIXES.indexOf(text.charAt(text.length() - 1)) + 1;
-        double count = number(power == 0 ? text : text.substring(0, text.length() - 1));
-        if (count < 0) {
-            section.problem(name, "must be a size such as 500MB or 2GiB");
+        long bytes = ByteSize.parse(section.text(name, (whenAbsentBytes >> 30) + "GiB"));
+        if (bytes < 0) {
+            section.problem(name, ByteSize.VIOLATION);
         }
-        return count <= 0 ? Long.MAX_VALUE : (long) (count * Math.pow(isBinary ? 1_024 : 1_000, power));
+        return bytes <= 0 ? Long.MAX_VALUE : bytes;
     }
 
     /** -1 if it is none. */
-    private static double number(String text) {
+    static double number(String text) {
         try {
             double number = Double.parseDouble(text);
             return Double.isFinite(number) ? number : -1;
