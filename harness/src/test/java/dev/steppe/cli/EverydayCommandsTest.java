@@ -198,7 +198,8 @@ final class EverydayCommandsTest {
         FutureTask<Integer> monitor;
         try (CheckedAgent own = new CheckedAgent(directory.resolve("monitored"), 1, "global")) {
             String address = "--address=" + own.address();
-            monitor = new FutureTask<>(() -> CommandRun.execute(out, new StringWriter(), "monitor", "-log-level=debug", address));
+            monitor = new FutureTask<>(
+                    () -> CommandRun.execute(out, new StringWriter(), "monitor", "-log-level=debug", address));
             new Thread(monitor, "monitor").start();
             Eventually.holds("the line is printed", () -> {
                 System.getLogger("dev.steppe").log(System.Logger.Level.DEBUG, "a line for the monitor");

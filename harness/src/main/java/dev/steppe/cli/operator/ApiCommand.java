@@ -19,8 +19,7 @@ import picocli.CommandLine.Parameters;
 /** {@code steppe operator api}: any route, with the address, token and certificates of the other commands. */
 @Command(
         name = "api",
-        description =
-                "Sends any request to the HTTP API, and prints the response. Exits with 1 if it is refused.")
+        description = "Sends any request to the HTTP API, and prints the response. Exits with 1 if it is refused.")
 final class ApiCommand extends RemoteCommand {
     private static final int BODY_MAX_BYTES = 64 << 20;
     private static final int FIRST_REFUSAL_STATUS = 300;

@@ -44,11 +44,17 @@ final class JobHistoryCommand extends RemoteCommand {
             description = "Also print the whole job of each version, as JSON.")
     private boolean isFull;
 
-    @Option(names = {"--version", "-version"}, paramLabel = "VERSION", description = "Only the version with this number or tag.")
+    @Option(
+            names = {"--version", "-version"},
+            paramLabel = "VERSION",
+            description = "Only the version with this number or tag.")
     private @Nullable String version;
 
     /** The standard options yield as a whole to a command's own {@code --version}. */
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help message and exit.")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help message and exit.")
     @SuppressWarnings("unused") // Read by picocli.
     private boolean wantsHelp;
 

@@ -28,7 +28,10 @@ final class JobInspectCommand extends RemoteCommand {
     private @Nullable String version;
 
     /** The standard options yield as a whole to a command's own {@code --version}. */
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help message and exit.")
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Show this help message and exit.")
     @SuppressWarnings("unused") // Read by picocli.
     private boolean wantsHelp;
 
