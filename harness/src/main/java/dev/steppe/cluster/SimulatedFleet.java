@@ -1,7 +1,6 @@
 package dev.steppe.cluster;
 
 import dev.steppe.client.AssignedAllocation;
-import dev.steppe.client.SimulatedServices;
 import dev.steppe.client.link.GatewayClient;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.RegisterNodes;

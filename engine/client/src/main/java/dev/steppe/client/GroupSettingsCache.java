@@ -9,13 +9,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the settings of a group once for all its allocations that arrive in a row. Owned by the client's thread. */
-final class GroupSettingsCache {
+public final class GroupSettingsCache {
     private @Nullable Entry latest;
 
     private record Entry(JobType type, TaskGroup group, GroupSettings settings, List<String> problems) {}
 
     /** As {@link GroupSettingsReader#read}. */
-    GroupSettings read(JobType type, TaskGroup group, List<String> problems) {
+    public GroupSettings read(JobType type, TaskGroup group, List<String> problems) {
         Entry entry = latest;
         if (entry == null || entry.type() != type || !entry.group().equals(group)) {
             List<String> found = new ArrayList<>();

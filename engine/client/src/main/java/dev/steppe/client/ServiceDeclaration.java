@@ -16,9 +16,9 @@ import java.util.stream.Stream;
  *
  * @param owner the task that declares it; empty for the group
  */
-record ServiceDeclaration(String owner, Service service) {
+public record ServiceDeclaration(String owner, Service service) {
     /** The services of the group, then those of its tasks. */
-    static List<ServiceDeclaration> allOf(GroupSettings settings) {
+    public static List<ServiceDeclaration> allOf(GroupSettings settings) {
         List<ServiceDeclaration> all = new ArrayList<>();
         settings.services().forEach(service -> all.add(new ServiceDeclaration("", service)));
         settings.tasks()
@@ -28,7 +28,7 @@ record ServiceDeclaration(String owner, Service service) {
     }
 
     /** The name before the variables of its task are replaced. */
-    String name(Job job, String group) {
+    public String name(Job job, String group) {
         return ServiceNames.of(job, group, owner).service(service.name());
     }
 
@@ -59,7 +59,7 @@ record ServiceDeclaration(String owner, Service service) {
      * The id that Nomad gives the service, which is added to {@code used}. Nomad refuses a second service of the same
      * name and port; here that gets a number.
      */
-    String id(String allocationId, String group, String name, String portLabel, Set<String> used) {
+    public String id(String allocationId, String group, String name, String portLabel, Set<String> used) {
         String plain = Registration.ID_PREFIX
                 + String.join("-", allocationId, owner.isEmpty() ? "group-" + group : owner, name, portLabel);
         String id = plain;

@@ -1,5 +1,9 @@
-package dev.steppe.client;
+package dev.steppe.cluster;
 
+import dev.steppe.client.AssignedAllocation;
+import dev.steppe.client.GroupSettingsCache;
+import dev.steppe.client.Registration;
+import dev.steppe.client.ServiceDeclaration;
 import dev.steppe.client.disk.TaskDirectories;
 import dev.steppe.client.driver.TaskLaunch;
 import dev.steppe.client.driver.TaskLimits;
@@ -23,19 +27,19 @@ import java.util.Set;
  * The registrations of allocations on simulated nodes, whose tasks all run and have no network of their own. Owned by
  * one thread.
  */
-public final class SimulatedServices {
+final class SimulatedServices {
     private static final String ADDRESS = "127.0.0.1";
     private static final TaskDirectories DIRECTORIES = new TaskDirectories(Path.of("/"));
 
     private final String region;
     private final GroupSettingsCache settingsCache = new GroupSettingsCache();
 
-    public SimulatedServices(String region) {
+    SimulatedServices(String region) {
         this.region = region;
     }
 
     /** Those for the catalog of the region; the checks of an unhealthy allocation fail. */
-    public List<Registration> of(AssignedAllocation allocation, Node node, boolean isHealthy) {
+    List<Registration> of(AssignedAllocation allocation, Node node, boolean isHealthy) {
         GroupSettings settings = settingsCache.read(allocation.job().type(), allocation.group(), new ArrayList<>());
         List<Registration> registrations = new ArrayList<>();
         Set<String> ids = new HashSet<>(); // look-up only
