@@ -102,7 +102,7 @@ final class OperatorCommand implements IntentOutbox.ResponseHandler {
             return Optional.empty();
         }
         if (!isMoved && !command.rolloutId().isEmpty() && !command.rolloutId().equals(rollout.rolloutId())) {
-            refuse("the newest rollout of job " + command.job() + " is " + rollout.rolloutId() + " (version "
+            refuse("job " + command.job() + " now has rollout " + rollout.rolloutId() + " (version "
                     + deployment.version().jobVersion() + "), not " + command.rolloutId()
                     + "; nothing was changed: look at the newest rollout first");
             return Optional.empty();

@@ -322,7 +322,7 @@ final class RolloutStrategyTest {
         world.runUntil("answered", () -> world.responses.containsKey(token));
         String refusal = assertInstanceOf(Effect.Reported.class, world.responses.get(token))
                 .refusal();
-        assertTrue(refusal.contains("is " + newer + " (version 2), not " + earlier), refusal);
+        assertTrue(refusal.contains("has rollout " + newer + " (version 2), not " + earlier), refusal);
         assertTrue(world.statuses(newer, TALK).stream().noneMatch(DeploymentStatus::isTerminal));
         report("tokyo", "abort", new TreeMap<>(Map.of("rollout", newer)));
         assertEquals(Collections.nCopies(4, DeploymentStatus.FAILED), world.statuses(newer, TALK));

@@ -10,7 +10,7 @@ import { MEASURES, amountsText, byFullness, groupsOf, shareOf, totalOf, useFleet
 import { FleetMap, Legend } from './fleet-map.js';
 
 const TABLE_ROWS = 25;
-const ORDERS = [['', 'In order of joining'], ['fullest', 'Fullest first'], ['emptiest', 'Emptiest first']];
+const ORDERS = [['', 'Cells in order of joining'], ['fullest', 'Fullest first'], ['emptiest', 'Emptiest first']];
 
 export function FleetPage({ query }) {
   return html`

@@ -19,6 +19,8 @@ const GOALS = [
   ['repair', 'Repair broken constraints'],
   ['room', 'Make room for a job'],
 ];
+/** The name of an amount is a measure too. */
+const MEASURES = ['count', 'cpu', 'memory', 'disk'];
 const TONES = { waiting: 'wait', moving: 'busy', done: 'ok', skipped: 'idle' };
 
 export function MovesPage() {
@@ -69,9 +71,10 @@ function GoalForm({ isBusy, onPlan, onChange }) {
           ${GOALS.map(([name, label]) => html`<option value=${name}>${label}</option>`)}
         </select>
       </label>
-      ${goal === 'even' && field('By count, cpu, memory, disk or an amount', 'Measure', { defaultValue: 'count' })}
+      ${goal === 'even' && field('By', 'Measure', { list: 'measures', required: false, placeholder: 'count' })}
       ${goal === 'room' && [field('Job', 'JobID'), field('Namespace', 'Namespace', { defaultValue: 'default' })]}
       ${field('Moves at most', 'MaxMoves', { type: 'number', min: 1, max: 10_000, defaultValue: 100 })}
+      <datalist id="measures">${MEASURES.map((name) => html`<option value=${name} />`)}</datalist>
       <button disabled=${isBusy}>${isBusy ? 'Planning…' : 'Plan'}</button>
     </form>`;
 }
