@@ -45,7 +45,7 @@ function Job({ params, query, region, namespace }) {
   // A parent has no event when a launch ends, or when the time of the next one has passed.
   const condition = useRead(path`/v1/job/${key.ID}/condition`, {
     ...ofJob(key, 'Job', 'Evaluation', 'Allocation', 'Deployment'),
-    everyMs: CONDITION_REFRESH_MS,
+    everyMs: job && isParent(job) ? CONDITION_REFRESH_MS : undefined,
   }).data;
   const current = TABS.find((tab) => tab.segment === params.rest[0]) ?? TABS[0];
   const tabs = TABS.map(({ segment, label }) =>

@@ -1,7 +1,6 @@
 // The first view: one card for each question that an operator has.
-import { Ago, Card, Empty, Loaded, Page, Stat } from '../../frame/components.js';
+import { Card, Empty, Loaded, Page, Stat } from '../../frame/components.js';
 import { count, latency, plural } from '../../frame/format.js';
-import { useFreshness } from '../../frame/freshness.js';
 import { useRead } from '../../frame/live.js';
 import { html } from '../../frame/preact.js';
 import { href, jobHref } from '../../frame/router.js';
@@ -19,7 +18,7 @@ const QUEUE_EVERY_MS = 5_000;
 
 export function Overview({ region, namespace, query }) {
   return html`
-    <${Page} title="Overview" subtitle=${html`<${Freshness} region=${region} />`}>
+    <${Page} title="Overview" subtitle="Region ${region}">
       <${AttentionCard} region=${region} namespace=${query.namespace || '*'} />
       ${can('read-job', namespace) && html`<${RolloutsCard} namespace=${namespace} />`}
       <div class="grid">
@@ -28,13 +27,6 @@ export function Overview({ region, namespace, query }) {
         <${LogCard} />
       </div>
     <//>`;
-}
-
-function Freshness({ region }) {
-  const { isOld, isSampled, readAtMs } = useFreshness();
-  if (isOld && readAtMs) return html`Region ${region} last responded <${Ago} ms=${readAtMs} />.`;
-  if (isOld) return `Region ${region} does not respond.`;
-  return isSampled ? `Region ${region}, read every ten seconds.` : `Region ${region} is shown live.`;
 }
 
 function RolloutsCard({ namespace }) {
