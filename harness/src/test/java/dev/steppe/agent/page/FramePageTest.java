@@ -197,7 +197,7 @@ final class FramePageTest {
                                 .skip(earlierCount)
                                 .map(url -> withoutIndex(url.replace(site.url(""), "")))
                                 .filter(path -> path.startsWith("/v1/") && !path.startsWith("/v1/rollout/"))
-                                .filter(path -> !path.contains("&region=")) // The benchmark has one region.
+                                .filter(path -> !path.contains("?region=")) // The benchmark has one region.
                                 .filter(path -> expected.contains(path) || !ONCE.contains(path))
                                 .collect(Collectors.toCollection(TreeSet::new)));
             }
