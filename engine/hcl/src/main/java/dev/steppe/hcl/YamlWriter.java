@@ -29,6 +29,12 @@ final class YamlWriter {
     private static final DumpSettings SETTINGS =
             DumpSettings.builder().setSplitLines(false).build();
 
+    /**
+     * The emitter writes an empty key on a line of its own, so it gets this plain text instead. No text of a user is
+     * written whole and equal to it: quotes are escaped in quoted texts, and literal texts have a line break.
+     */
+    private static final String EMPTY_KEY = "empty\"\"";
+
     private final WorkBudget budget;
     private final Emitter emitter;
 
@@ -43,7 +49,8 @@ final class YamlWriter {
 
             @Override
             public void write(String part, int offset, int length) {
-                yaml.append(withoutDelete(part.substring(offset, offset + length)));
+                boolean isEmptyKey = length == part.length() && part.equals(EMPTY_KEY);
+                yaml.append(isEmptyKey ? "\"\"" : withoutDelete(part.substring(offset, offset + length)));
             }
         });
     }
@@ -74,7 +81,11 @@ final class YamlWriter {
         } else if (value instanceof Mapping map) {
             emitter.emit(new MappingStartEvent(Optional.empty(), Optional.empty(), true, FlowStyle.BLOCK));
             map.fields().forEach((name, field) -> {
-                write(name);
+                if (name.isEmpty()) {
+                    scalar(EMPTY_KEY, ScalarStyle.PLAIN);
+                } else {
+                    write(name);
+                }
                 write(field);
             });
             emitter.emit(new MappingEndEvent());
