@@ -116,6 +116,19 @@ final class RolloutPageTest {
     }
 
     @Test
+    void steersThroughAnAgentThatDoesNotKnowTheRolloutId(Page page, Site site) throws Exception {
+        site.run(PageJobs.approved("mixed", "", "east", "west"));
+        page.open(site.url("/ui/rollouts/mixed@default"));
+        page.eval("""
+                window.fetch = ((real) => async (url, options) => (String(options?.body).includes('RolloutID')
+                  ? new Response('PUT does not support the field RolloutID; leave it out', { status: 400 })
+                  : real(url, options)))(window.fetch); true""");
+        steer(page, "Abort", "fails in east and west", "Abort");
+        steer(page, "Retry", "Version 0 is submitted again", "Retry");
+        page.awaitText("Version 1 to 2 regions");
+    }
+
+    @Test
     void retriesFromARegionWithoutAPartAndReleasesOnlyTheNamedRegions(Page page, Site site) throws Exception {
         site.run(PageJobs.approved("elsewhere", "", "west", "north"));
         page.allowFailedRequests(); // Region east does not have the job.

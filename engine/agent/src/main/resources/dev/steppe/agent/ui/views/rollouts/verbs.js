@@ -87,10 +87,25 @@ export function Verbs({ rollout, part, onFailure }) {
   });
 }
 
-/** With the ID, the server refuses the verb if a newer rollout has begun since the dialog opened. */
-async function steer({ JobID: job, Namespace: namespace, ID: id }, verb, region) {
-  const body = { RolloutID: id, Region: region };
-  const result = await request('PUT', path`/v1/rollout/${job}/${verb}`, { query: { namespace }, body });
+/**
+ * With the ID, the server refuses the verb if a newer rollout has begun since the dialog opened. A leader of release
+ * 0.3.0 ignores the ID and its agents refuse the field, so the page also looks for itself.
+ */
+async function sendVerb({ JobID: job, Namespace: namespace, ID: id }, verb, body, query) {
+  const newest = await request('GET', path`/v1/rollout/${job}`, { query: { namespace } });
+  if (newest.ID !== id) {
+    throw new Error(`Job ${job} now has rollout ${newest.ID} (version ${newest.JobVersion}), not ${id}. `
+      + 'Nothing was changed: look at the newest rollout first.');
+  }
+  const send = (fields) =>
+    request('PUT', path`/v1/rollout/${job}/${verb}`, { query: { namespace, ...query }, body: fields });
+  const isUnknownField = (error) => error.status === 400 && error.message.includes('RolloutID');
+  return send({ ...body, RolloutID: id })
+    .catch((error) => (isUnknownField(error) ? send(body) : Promise.reject(error)));
+}
+
+async function steer(rollout, verb, region) {
+  const result = await sendVerb(rollout, verb, { Region: region });
   if (result.Problem) throw new Error(`Not all regions have followed: ${result.Problem}`);
 }
 
@@ -104,9 +119,9 @@ async function release(rollout, parts) {
 }
 
 /** A region retries the newest rollout in which it had a part, and the page's region may have none in this one. */
-function retry({ JobID: job, Namespace: namespace, ID: id, Regions: all }, failed) {
-  const { Region: region } = all.find((part) => part.Status !== '' && !part.isAway) ?? failed[0];
-  return request('PUT', path`/v1/rollout/${job}/retry`, { query: { namespace, region }, body: { RolloutID: id } });
+function retry(rollout, failed) {
+  const { Region: region } = rollout.Regions.find((part) => part.Status !== '' && !part.isAway) ?? failed[0];
+  return sendVerb(rollout, 'retry', {}, { region });
 }
 
 /** Canaries are promoted region by region. */
