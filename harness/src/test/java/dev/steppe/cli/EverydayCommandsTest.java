@@ -144,6 +144,16 @@ final class EverydayCommandsTest {
     }
 
     @Test
+    void startsAStoppedJobOfRegions() throws Exception {
+        out(
+                "job run",
+                job("wide", "update { min_healthy_time = \"1ms\" }\nmultiregion {\nregion \"global\" {}\n}", "a"));
+        out("job stop wide");
+        out("job start wide");
+        assertFalse(read("/v1/job/wide").path("Stop").asBoolean());
+    }
+
+    @Test
     void registersAndDeletesAHostVolume() throws Exception {
         String node = read("/v1/nodes").path(0).path("ID").asText();
         Path file = file("""

@@ -28,11 +28,9 @@ final class JobStartCommand extends ChangeCommand {
         }
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         body.set("Job", json.put("Stop", false));
-        if (row.regionNames().isEmpty()) {
-            // A version that was submitted meanwhile must not be overwritten.
-            body.put("EnforceIndex", true)
-                    .put("JobModifyIndex", row.state().indexes().jobModifyIndex());
-        }
+        // A version that was submitted meanwhile must not be overwritten.
+        body.put("EnforceIndex", true)
+                .put("JobModifyIndex", row.state().indexes().jobModifyIndex());
         String sourcePath = "/v1/job/" + AgentClient.encoded(job) + "/submission?version="
                 + row.state().version();
         if (agent.find(sourcePath) instanceof ObjectNode source) {

@@ -138,6 +138,14 @@ final class AttentionPageTest {
     }
 
     @Test
+    void reportsNoHealthOfWhatTheTokenMayNotRead(Page page) throws Exception {
+        page.signIn(site, site.token("node { policy = \"read\" }"));
+        page.open(site.url("/ui/"));
+        page.awaitText("main .card:first-of-type", "cannot read: jobs");
+        assertFalse(page.text("main .card:first-of-type").contains("Nothing"));
+    }
+
+    @Test
     void listsOnlyWhatTheTokenMaySeeAndPagesLaunches() throws Exception {
         String lister = site.token("namespace \"default\" { capabilities = [\"list-jobs\"] }");
         JsonNode seen = read("/v1/jobs/attention?namespace=*", lister);

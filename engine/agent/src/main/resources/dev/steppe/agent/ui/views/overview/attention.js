@@ -48,10 +48,15 @@ function Attention({ regions, namespace, isListed }) {
     ...serverRows('wait', 'warning'),
   ];
   const isKnown = isListed && ![...reads, fleet, scrapes, health].some((read) => read.loading);
+  const unread = Object.entries({ jobs: reads[0], nodes: fleet, servers: scrapes })
+    .flatMap(([name, read]) => (read?.data && !read.error ? [] : [name]));
+  const isWell = isKnown && rows.length === 0 && unread.length === 0;
   return html`
     <${Card} title="What needs attention?">
-      ${rows.length > 0 ? html`<ul class="attention">${rows}</ul>` : html`
-        <p class="muted">${isKnown ? html`<${Status} tone="ok" label="Nothing" />` : 'Loading…'}</p>`}
+      ${rows.length > 0 && html`<ul class="attention">${rows}</ul>`}
+      ${isWell && html`<p><${Status} tone="ok" label="Nothing" /></p>`}
+      ${!isKnown && rows.length === 0 && html`<p class="muted">Loading…</p>`}
+      ${isKnown && unread.length > 0 && html`<p class="muted">This page cannot read: ${list(unread)}.</p>`}
     <//>`;
 }
 
