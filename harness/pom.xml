@@ -448,6 +448,7 @@
                       <src>${project.basedir}/src/dist/deb/steppe.service</src>
                       <dst>/lib/systemd/system/steppe.service</dst>
                     </data>
+                    <!-- Every operator edits this file, so any change of it makes dpkg stop an upgrade with a question. -->
                     <data>
                       <type>file</type>
                       <src>${project.basedir}/src/dist/deb/steppe.hcl</src>

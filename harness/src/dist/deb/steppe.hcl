@@ -19,7 +19,6 @@ data_dir = "/var/lib/steppe"
 # }
 # tls {
 #   ca_file   = "/etc/steppe/ca.pem"
-#   crl_file  = "/etc/steppe/crl.pem"
 #   cert_file = "/etc/steppe/global-server-1.pem"
 #   key_file  = "/etc/steppe/global-server-1-key.pem"
 # }
