@@ -54,7 +54,8 @@ public final class ResponseStream extends InputStream {
      */
     public static ResponseStream send(Future<HttpClientRequest> request, long silenceMaxMs) throws IOException {
         ResponseStream stream = new ResponseStream(request, silenceMaxMs);
-        request.compose(HttpClientRequest::send).onSuccess(stream::listen).onFailure(stream::fail);
+        // The event loop itself sets the listener. This thread might be too late, and Vert.x drops an unheard body.
+        request.compose(open -> open.send().onSuccess(stream::listen)).onFailure(stream::fail);
         try {
             stream.await();
             return stream;
