@@ -367,13 +367,25 @@ public final class ClientRuntime implements AutoCloseable {
 
     /** Runs a command beside a task; see {@link RunningTask#exec}. */
     public CompletionStage<ExecSession> exec(AllocationId id, String task, ExecCommand command, ExecOutput output) {
+        return exec(id, task, command, output, true);
+    }
+
+    /** Unless {@code maySeeMachine}, fails with {@link ExposedTaskException} if the task's run is not isolated. */
+    @Internal
+    public CompletionStage<ExecSession> exec(
+            AllocationId id, String task, ExecCommand command, ExecOutput output, boolean maySeeMachine) {
         if (config.settings().isRemoteExecDisabled()) {
             return CompletableFuture.failedFuture(
                     new OperatingFault("this node runs no commands beside tasks: it has client.disable_remote_exec"));
         }
         return call(() -> allocations.running(id, task))
-                .thenCompose(
-                        running -> work(() -> running.values().iterator().next().exec(command, output)));
+                .thenApply(running -> running.values().iterator().next())
+                .thenCompose(run -> work(() -> {
+                    if (!maySeeMachine && !run.isIsolated()) {
+                        throw new ExposedTaskException();
+                    }
+                    return run.exec(command, output);
+                }));
     }
 
     /** What the running tasks of an allocation use, by name. */

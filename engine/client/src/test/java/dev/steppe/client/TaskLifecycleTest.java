@@ -4,6 +4,8 @@ import static dev.steppe.client.ClientFixture.job;
 import static dev.steppe.client.ClientFixture.script;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.client.TaskState.Phase;
@@ -23,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -298,6 +301,20 @@ final class TaskLifecycleTest {
             }
             Eventually.holds(
                     "the orphan has ended", () -> orphan.info().command().isEmpty());
+        }
+    }
+
+    @Test
+    void aCommandThatMustNotSeeTheMachineDoesNotJoinAnExposedTask() throws Exception {
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = fixture.run(job("service", script("main", FOREVER, "")), "web", Held.NONE);
+            fixture.await(id, ClientStatus.RUNNING);
+            CompletableFuture<ExecSession> session = fixture.client()
+                    .exec(id, "main", new ExecCommand(List.of("true"), false), (isError, bytes) -> {}, false)
+                    .toCompletableFuture();
+            assertInstanceOf(
+                    ExposedTaskException.class,
+                    assertThrows(ExecutionException.class, session::get).getCause());
         }
     }
 

@@ -18,6 +18,7 @@ import dev.steppe.agent.routing.Responses;
 import dev.steppe.agent.routing.Route;
 import dev.steppe.agent.routing.Rule;
 import dev.steppe.client.AssignedAllocation;
+import dev.steppe.client.ExposedTaskException;
 import dev.steppe.client.driver.ExecCommand;
 import dev.steppe.jobspec.TaskAction;
 import dev.steppe.model.acl.Capability;
@@ -179,18 +180,24 @@ public final class ExecRoute {
         if (!exchange.isUpgrade()) {
             throw new RequestRefused(BAD_REQUEST, "commands need a WebSocket: ask for an upgrade of the connection");
         }
+        // The route's rule knows only what the node can do now. The task may have started before that.
+        boolean maySeeMachine =
+                call.rights().allows(Capability.ALLOC_NODE_EXEC, TaskRoutes.namespace(call, call.path("id")));
         if (!free.tryAcquire()) {
             throw new RequestRefused(UNAVAILABLE, COMMANDS_MAX + " commands run beside tasks already: end one first");
         }
         TaskExec exec = new TaskExec(command, writers, free::release);
         target.runtime()
-                .exec(target.id(), call.query().text("task"), command, exec)
+                .exec(target.id(), call.query().text("task"), command, exec, maySeeMachine)
                 .whenComplete((session, fault) -> {
                     if (fault == null) {
                         exec.connect(session, exchange);
                     } else {
                         free.release();
-                        exchange.respond(Response.text(ERROR, TaskRoutes.message(fault)));
+                        exchange.respond(
+                                fault.getCause() instanceof ExposedTaskException
+                                        ? Responses.refusal(Call.denied())
+                                        : Response.text(ERROR, TaskRoutes.message(fault)));
                     }
                 });
     }

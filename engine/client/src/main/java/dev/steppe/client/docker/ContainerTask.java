@@ -148,6 +148,11 @@ final class ContainerTask implements RunningTask {
     }
 
     @Override
+    public boolean isIsolated() {
+        return true;
+    }
+
+    @Override
     public ExecSession exec(ExecCommand command, ExecOutput output) throws DriverFault {
         CommandProcesses processes = CommandProcesses.in(engine, id);
         Map<String, Object> body = Map.of(

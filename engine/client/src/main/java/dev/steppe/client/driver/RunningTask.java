@@ -28,6 +28,11 @@ public interface RunningTask {
         return Optional.empty();
     }
 
+    /** Whether this run has a root directory of its own, so that {@link #exec} does not see the machine. May block. */
+    default boolean isIsolated() throws DriverFault {
+        return false;
+    }
+
     /** What the task uses now; zeros if it has ended. */
     TaskStats stats() throws DriverFault;
 

@@ -91,13 +91,22 @@ final class ProcessTask implements RunningTask {
     }
 
     @Override
+    public boolean isIsolated() throws DriverFault {
+        return entry.hasOwnRoot(handle(), mainPid());
+    }
+
+    @Override
     public ExecSession exec(ExecCommand command, ExecOutput output) throws DriverFault {
+        return entry.exec(handle(), mainPid(), groups.of(handle()), command, output);
+    }
+
+    private long mainPid() throws DriverFault {
         try {
             Optional<ProcessIdentity> main = run.files().mainProcess();
             if (run.exit().isDone() || main.isEmpty()) {
                 throw DriverFault.passing("the task " + handle() + " does not run, so no command can run beside it");
             }
-            return entry.exec(handle(), main.get().pid(), groups.of(handle()), command, output);
+            return main.get().pid();
         } catch (IOException e) {
             throw DriverFault.passing("the main process of " + handle() + " cannot be found: " + e);
         }

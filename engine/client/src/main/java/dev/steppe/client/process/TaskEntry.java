@@ -148,6 +148,19 @@ final class TaskEntry {
     }
 
     /**
+     * Whether {@link #exec} enters a root other than the machine's. A run may have mounts of its own for volumes only.
+     */
+    boolean hasOwnRoot(String runId, long mainPid) throws DriverFault {
+        try {
+            Membership membership = new EnvironmentScript(new RunFiles(directory, runId)).membership();
+            return membership.namespaces().contains(MOUNTS)
+                    && !Files.isSameFile(Path.of("/proc/" + mainPid + "/root"), Path.of("/"));
+        } catch (IOException e) {
+            throw DriverFault.passing("the root directory of " + runId + " cannot be read: " + e);
+        }
+    }
+
+    /**
      * Runs another command in the surroundings of a run, in a session of its own.
      *
      * @param mainPid of the run's main process

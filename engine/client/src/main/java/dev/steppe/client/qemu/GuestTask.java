@@ -63,6 +63,11 @@ record GuestTask(RunningTask emulator, Path monitorLink) implements RunningTask 
     }
 
     @Override
+    public boolean isIsolated() throws DriverFault {
+        return emulator.isIsolated();
+    }
+
+    @Override
     public ExecSession exec(ExecCommand command, ExecOutput output) throws DriverFault {
         throw DriverFault.lasting("the driver qemu cannot run commands in a guest; log in over the network");
     }

@@ -135,6 +135,13 @@ final class IsolationTest {
     }
 
     @Test
+    void aTaskIsIsolatedAlsoIfItSharesProcessesAndIpc() throws Exception {
+        RunningTask task = start("shared", "echo up; exec sleep 600", Map.of("pid_mode", "host", "ipc_mode", "host"));
+        Eventually.equal("up\n", () -> output("shared"));
+        assertTrue(task.isIsolated());
+    }
+
+    @Test
     void aTaskHasItsDirectoriesUnderBothNames() throws Exception {
         assertEquals("true", driver.status().attributes().get("driver.exec.isolated"), driver.status()::description);
         TaskLaunch.Directories own = directories("own");
