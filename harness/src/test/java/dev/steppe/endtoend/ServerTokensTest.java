@@ -258,6 +258,23 @@ final class ServerTokensTest {
     }
 
     @Test
+    void aRetryNeedsNoRightToReadEvenIfItNamesItsRollout() throws Exception {
+        manage(
+                "PUT",
+                "/v1/acl/policy/retry",
+                "{'Name': 'retry', 'Rules': 'namespace \\'*\\' { capabilities = [\\'register-job\\'] }'}");
+        String secret =
+                secretOf(manage("PUT", "/v1/acl/token", "{'Type': 'client', 'Policies': ['retry'], 'Global': true}"));
+        String path = "/v1/rollout/web/retry?namespace=hidden";
+        String body = "{\"RolloutID\": \"global-1-1\"}";
+        Reply managed = leader.send("PUT", path, body, "X-Nomad-Token", ROOT);
+        assertTrue(managed.text().contains("rollout"), managed.text());
+        assertEquals(
+                managed.text(),
+                send(leader, managed.status(), secret, "PUT", path, body).text());
+    }
+
+    @Test
     void aCommandOnANodeThatCannotIsolateNeedsTheRightToTheNode() throws Exception {
         String confined = clientToken("exec", "namespace '*' { capabilities = ['alloc-exec'] }");
         String free = clientToken("node-exec", "namespace '*' { capabilities = ['alloc-exec', 'alloc-node-exec'] }");

@@ -120,7 +120,12 @@ public final class RolloutRoutes {
         if (rolloutId(call).isEmpty()) {
             return retry(call, call.region().feed().state().view());
         }
-        return command(call, "status")
+        // Without the token, which need not have the right to read the rollout.
+        SortedMap<String, String> arguments = new TreeMap<>(Map.of("rollout", rolloutId(call)));
+        return call.region()
+                .read(
+                        requestId -> new GatewayMessage.CommandRollout(requestId, call.job(), "status", arguments),
+                        GatewayMessage.Rollout.class)
                 .thenCompose(confirmed -> call.region().newestState())
                 .thenCompose(state -> retry(call, state.view()));
     }
