@@ -2,7 +2,8 @@ package dev.steppe.load;
 
 /**
  * Chooses the rates of a ramp: each half as high again as the one before, until one fails; then rates between the last
- * two, until the highest good rate is known to a tenth. Owned by one thread.
+ * two, until the highest good rate is known to a tenth. A rate fails if it misses twice, since one stall of the machine
+ * must not end the search. Owned by one thread.
  */
 public final class KneeSearch {
     private static final double GROWTH = 1.5;
@@ -12,6 +13,8 @@ public final class KneeSearch {
     private final double to;
     private double good;
     private double bad;
+    /** The rate that has just missed for the first time; 0 if none has. */
+    private double doubted;
 
     /** Searches from {@code from} to {@code to}, which is not lower. */
     public KneeSearch(double from, double to) {
@@ -21,6 +24,9 @@ public final class KneeSearch {
 
     /** The next rate; 0 if the search is over. */
     double next() {
+        if (doubted > 0) {
+            return doubted;
+        }
         if (good == 0) {
             return bad == 0 ? from : 0;
         }
@@ -31,9 +37,11 @@ public final class KneeSearch {
     }
 
     void tried(double rate, boolean isGood) {
+        boolean isRepeated = doubted > 0;
+        doubted = isGood || isRepeated ? 0 : rate;
         if (isGood) {
             good = rate;
-        } else {
+        } else if (isRepeated) {
             bad = rate;
         }
     }

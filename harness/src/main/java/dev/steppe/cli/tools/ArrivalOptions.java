@@ -67,8 +67,8 @@ final class ArrivalOptions {
             paramLabel = "FROM:TO",
             converter = RampRange.class,
             description = "Find the highest rate of the profile steady that keeps --slo, from FROM to TO placements"
-                    + " per second. The rate rises by half until a run misses, and is then narrowed down to a"
-                    + " tenth. Each rate has a new region. A full fleet counts as a miss, so give high rates"
+                    + " per second. The rate rises by half until it misses twice, and is then narrowed down to a"
+                    + " tenth. Each run has a new region. A full fleet counts as a miss, so give high rates"
                     + " more --nodes. The other results are of the run at that rate.")
     private @Nullable RampRange ramp;
 
