@@ -23,55 +23,31 @@ import org.jspecify.annotations.Nullable;
 /** Functions of files and their names. Relative names start at the working directory. */
 final class FileFunctions {
     private static final int VISITED_MAX = 100_000;
-    private static final String ONLY_LOCAL = "reads files, which is only possible on the machine of the user";
 
     private FileFunctions() {}
 
+    /** Unless {@code readsFiles}, the given files are the only ones that exist. */
     static void addTo(Functions functions, boolean readsFiles, Map<String, String> givenFiles) {
         functions.add("basename", 1, 1, args -> new Text(name(args.text(0))));
         functions.add("dirname", 1, 1, args -> new Text(directory(args.text(0))));
-        Functions.Function refused = args -> {
-            throw args.fault(ONLY_LOCAL + "; write the text instead");
-        };
-        functions.add(
-                "abspath",
-                1,
-                1,
-                !readsFiles
-                        ? refused
-                        : args -> new Text(path(args).toAbsolutePath().toString()));
-        functions.add(
-                "pathexpand",
-                1,
-                1,
-                !readsFiles
-                        ? refused
-                        : args -> {
-                            String path = args.text(0);
-                            boolean isAtHome = path.equals("~") || path.startsWith("~/");
-                            return new Text(isAtHome ? System.getProperty("user.home") + path.substring(1) : path);
-                        });
-        functions.add("file", 1, 1, readsFiles ? FileFunctions::text : args -> new Text(given(args, givenFiles)));
-        functions.add(
-                "filebase64",
-                1,
-                1,
-                args -> new Text(Base64.getEncoder()
-                        .encodeToString(
-                                readsFiles
-                                        ? bytes(args)
-                                        : given(args, givenFiles).getBytes(StandardCharsets.UTF_8))));
-        functions.add("fileexists", 1, 1, !readsFiles ? refused : args -> new Bool(Files.isRegularFile(path(args))));
-        functions.add("fileset", 2, 2, !readsFiles ? refused : FileFunctions::matching);
+        if (readsFiles) {
+            addForDisk(functions);
+        } else {
+            new GivenFiles(givenFiles).addTo(functions);
+        }
     }
 
-    private static String given(Arguments arguments, Map<String, String> files) throws HclFault {
-        String text = files.get(arguments.text(0));
-        if (text == null) {
-            throw arguments.fault(
-                    ONLY_LOCAL + "; write the text instead, or send " + Excerpt.of(arguments.text(0)) + " along");
-        }
-        return text;
+    private static void addForDisk(Functions functions) {
+        functions.add("abspath", 1, 1, args -> new Text(path(args).toString()));
+        functions.add("pathexpand", 1, 1, args -> {
+            String path = args.text(0);
+            boolean isAtHome = path.equals("~") || path.startsWith("~/");
+            return new Text(isAtHome ? System.getProperty("user.home") + path.substring(1) : path);
+        });
+        functions.add("file", 1, 1, FileFunctions::text);
+        functions.add("filebase64", 1, 1, args -> new Text(Base64.getEncoder().encodeToString(bytes(args))));
+        functions.add("fileexists", 1, 1, args -> new Bool(Files.isRegularFile(path(args))));
+        functions.add("fileset", 2, 2, FileFunctions::matching);
     }
 
     private static String name(String path) {
@@ -122,10 +98,7 @@ final class FileFunctions {
     /** The files below a directory that match a pattern. */
     private static HclValue matching(Arguments arguments) throws HclFault {
         Path directory = path(arguments);
-        Pattern pattern = pattern(arguments.text(1));
-        if (pattern == null) {
-            throw arguments.fault(1, "is no pattern; write one such as *.json, **/*.tpl or {a,b}/*");
-        }
+        Pattern pattern = pattern(arguments);
         List<String> names = new ArrayList<>();
         int visited = 0;
         try (Stream<Path> files = Files.isDirectory(directory) ? Files.walk(directory) : Stream.empty()) {
@@ -144,6 +117,15 @@ final class FileFunctions {
                     0, "names the directory " + directory + ", which cannot be read; check its permissions");
         }
         return Sequence.setOf(names.stream().map(Text::new).toList());
+    }
+
+    /** The pattern of {@code fileset}. */
+    static Pattern pattern(Arguments arguments) throws HclFault {
+        Pattern pattern = pattern(arguments.text(1));
+        if (pattern == null) {
+            throw arguments.fault(1, "is no pattern; write one such as *.json, **/*.tpl or {a,b}/*");
+        }
+        return pattern;
     }
 
     private static @Nullable Pattern pattern(String glob) {

@@ -52,9 +52,7 @@ public final class Functions {
         return withGivenFiles(Map.of());
     }
 
-    /**
-     * The same, but {@code file()} and {@code filebase64()} read these texts, by the names that the expressions use.
-     */
+    /** The same, but these files exist: their texts, by the names that the expressions use. */
     public static Functions withGivenFiles(Map<String, String> files) {
         return new Functions(false, Map.copyOf(files));
     }

@@ -111,6 +111,16 @@ final class ExpressionTest {
         assertEquals("false", value("can(fileset(\"/\", \"*\"))"));
     }
 
+    @Test
+    void seesOnlyTheFilesThatCameWithTheText() throws Exception {
+        Functions given = Functions.withGivenFiles(Map.of("./conf/a.tpl", "A", "conf/x/b.tpl", "B", "/etc/c.tpl", "C"));
+        assertEquals("[\"A\"]", value("[for f in fileset(\"conf/\", \"*.tpl\") : file(\"conf/${f}\")]", given));
+        assertEquals("[\"conf/a.tpl\",\"conf/x/b.tpl\"]", value("fileset(\".\", \"**\")", given));
+        assertEquals("[\"etc/c.tpl\"]", value("fileset(\"/\", \"**\")", given));
+        assertEquals("[true,false]", value("[fileexists(\"./conf/x/b.tpl\"), fileexists(\"/etc/passwd\")]", given));
+        assertEquals("false", value("can(abspath(\"conf\"))", given));
+    }
+
     /** The first hash is that of another implementation, so the verifier is no mere mirror of the library. */
     @Test
     void hashesPasswordsAsOthersDo() throws Exception {

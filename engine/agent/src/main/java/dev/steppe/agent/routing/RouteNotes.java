@@ -42,8 +42,8 @@ public final class RouteNotes {
                     "PUT /v1/jobs/parse",
                     "`JobHCL` may also be JSON. `Variables` has one or more variable files, each beginning on a new"
                             + " line; a later value wins. `VariableFlags` has values by name, as `-var` gives them,"
-                            + " and `Environment` by names that begin with `NOMAD_VAR_`. `Files` has the texts that"
-                            + " `file()` and `filebase64()` read, by name; the agent's disk is never read."),
+                            + " and `Environment` by names that begin with `NOMAD_VAR_`. `Files` has the texts of"
+                            + " the files that the job reads or lists, by name; the agent's disk is never read."),
             entry(
                     "GET /v1/jobs/conditions",
                     "A child is listed only with `parent`, or if its parent is gone or does not match `search`."
