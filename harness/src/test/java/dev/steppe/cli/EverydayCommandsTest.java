@@ -81,11 +81,57 @@ final class EverydayCommandsTest {
         assertTrue(out("job inspect --help").contains("--with-vars"));
         steppe("job history --version 7 shop").isRefused(1, "choose one of 1, 0 (good)");
 
-        steppe("job inspect -hcl shop").isRefused(1, "no file is kept for version 1");
+        assertTrue(out("job inspect -hcl shop").contains("config { image = \"shop:2\" }"));
         out("job run -detach", Files.writeString(directory.resolve("old.json"), out("job inspect -version 0 shop")));
         JsonNode newest = steppe("job inspect shop").document(0).path("Job");
         assertEquals(2, newest.path("Version").asInt());
         assertEquals("shop:1", newest.findValue("image").asText());
+
+        out("job run -detach", file(out("job inspect shop").replace("shop:1", "shop:3")));
+        steppe("job inspect -hcl shop").isRefused(1, "no file is kept for version 3");
+    }
+
+    @Test
+    void runsAJobWithItsFileAndVariablesAndKeepsResourcesOnRequest() throws Exception {
+        String text = """
+                variable "cpu" {}
+                variable "image" {}
+                job "sized" {
+                  group "g" {
+                    count = 0
+                    task "t" {
+                      driver = "docker"
+                      config { image = var.image }
+                      resources { cpu = var.cpu }
+                    }
+                  }
+                }
+                """;
+        Path images = file("image = \"a:1\"");
+        out("job run -detach -var cpu=200 -var-file", images, file(text));
+        out("job run -detach -preserve-resources -var cpu=300 -var image=a:2 -var-file", images, file(text));
+
+        JsonNode task = read("/v1/job/sized").at("/TaskGroups/0/Tasks/0");
+        assertEquals("a:2", task.at("/Config/image").asText());
+        assertEquals(200, task.at("/Resources/CPU").asInt());
+        JsonNode source = read("/v1/job/sized/submission?version=0");
+        assertEquals(text, source.path("Source").asText());
+        assertEquals("{\"cpu\":\"200\"}", source.path("VariableFlags").toString());
+        assertEquals("image = \"a:1\"", source.path("Variables").asText());
+    }
+
+    @Test
+    void purgesAnEmptyNode() throws Exception {
+        try (CheckedAgent own = new CheckedAgent(directory.resolve("purged"), 2, "global")) {
+            String id = own.api()
+                    .await("/v1/nodes", nodes -> nodes.size() == 2)
+                    .at("/0/ID")
+                    .asText();
+            CommandRun run = CommandRun.of("node", "purge", "--address=" + own.address(), id.substring(0, 8));
+            assertEquals(
+                    "node " + id.substring(0, 8) + " purged\n", run.endedWith(0).out());
+            assertEquals(404, own.api().get("/v1/node/" + id).status());
+        }
     }
 
     @Test

@@ -175,7 +175,7 @@ public final class HclFile {
     }
 
     /** The characters of a file, with {@code \n} between its lines. */
-    static String decoded(byte[] file) throws HclFault {
+    public static String decoded(byte[] file) throws HclFault {
         if (file.length > MAX_BYTES) {
             throw new HclFault(Place.START, "The file has more than " + MAX_BYTES + " bytes; make it smaller");
         }

@@ -37,7 +37,7 @@ final class JobInspectCommand extends RemoteCommand {
 
     @Option(
             names = {"--hcl", "-hcl"},
-            description = "Print the file that the web page or the nomad command sent with the job.")
+            description = "Print the file that the job was made of.")
     private boolean isSource;
 
     @Option(

@@ -63,6 +63,7 @@ final class JobRunCommand extends ChangeCommand {
             return runAll(agent);
         }
         Submission submission = file.read();
+        file.attachSource(submission);
         if (!checkIndex.isEmpty()) {
             enforce(submission.body());
         }
@@ -134,6 +135,7 @@ final class JobRunCommand extends ChangeCommand {
                 if (earlier != null) {
                     problems.add(earlier + " and " + name + " both have the job " + key.id() + ": leave one out");
                 }
+                file.attachSource(submission);
                 submissions.add(submission);
             } catch (OperatingFault invalid) {
                 problems.add(String.valueOf(invalid.getMessage()));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.console.ReadableFile;
+import dev.steppe.hcl.HclFile;
 import dev.steppe.jobfile.JobFileReader;
 import dev.steppe.jobfile.JobFileReading;
 import dev.steppe.jobspec.Jackson;
@@ -48,8 +49,10 @@ public final class JobFileArgument {
      * A valid job.
      *
      * @param body {@code {"Job": …}}, as an agent takes it
+     * @param file the content of the job file
      */
-    public record Submission(Job job, ObjectNode body) {
+    @SuppressWarnings("ArrayRecordComponent") // Nothing compares submissions.
+    public record Submission(Job job, ObjectNode body, byte[] file) {
         /** The regions that the job names, in their order. */
         public List<String> regions() {
             Multiregion multiregion = job.multiregion();
@@ -69,13 +72,21 @@ public final class JobFileArgument {
 
     /** Reads another file, with the same variables. */
     public Submission read(String file) throws OperatingFault, IOException {
-        JobFileReading reading = file.equals(STANDARD_INPUT)
-                ? JobFileReader.read("standard input", System.in.readNBytes(INPUT_MAX_BYTES), variables.variables())
-                : JobFileReader.read(Path.of(file), variables.variables());
+        boolean isPiped = file.equals(STANDARD_INPUT);
+        byte[] content = isPiped ? System.in.readNBytes(INPUT_MAX_BYTES) : HclFile.load(Path.of(file));
+        JobFileReading reading = JobFileReader.read(isPiped ? "standard input" : file, content, variables.variables());
         if (reading instanceof JobFileReading.Accepted accepted) {
-            return new Submission(accepted.job(), parsed(accepted.document()));
+            return new Submission(accepted.job(), parsed(accepted.document()), content);
         }
         throw new OperatingFault(String.join(System.lineSeparator(), ((JobFileReading.Refused) reading).messages()));
+    }
+
+    /** Adds the file and its variables to the body, so that the region keeps them, unless the file is JSON anyway. */
+    public void attachSource(Submission submission) throws IOException {
+        ObjectNode source = JobSourceDocument.of(submission.file(), variables.variables());
+        if (source != null) {
+            submission.body().set("Submission", source);
+        }
     }
 
     private static ObjectNode parsed(String document) {
