@@ -29,6 +29,7 @@ final class SimRaft implements RaftServer<CommandOutcome> {
     private final SimRegion region;
     private final SimServer server;
     private final int memberId;
+    private final Membership membership;
     private final List<ProposalListener<CommandOutcome>> orphans = new ArrayList<>();
     private boolean isLeading;
     private int leaderId = -1;
@@ -38,6 +39,7 @@ final class SimRaft implements RaftServer<CommandOutcome> {
         this.region = region;
         this.server = server;
         this.memberId = memberId;
+        membership = Membership.of(List.of(new Membership.Server(memberId, 0, "simulated", 0)), List.of());
     }
 
     int memberId() {
@@ -106,7 +108,6 @@ final class SimRaft implements RaftServer<CommandOutcome> {
     @Override
     public RaftStatus status() {
         long index = region.view().index();
-        Membership membership = Membership.of(List.of(new Membership.Server(memberId, 0, "simulated", 0)), List.of());
         return new RaftStatus(
                 memberId,
                 isLeading ? RaftStatus.Role.LEADER : RaftStatus.Role.FOLLOWER,
