@@ -67,7 +67,7 @@ final class LongRunTest {
         endsWithWhatIsWantedOrSaysWhyNot(-101_550);
     }
 
-    @Property(tries = 50, seed = "20261218", shrinking = ShrinkingMode.OFF)
+    @Property(tries = 8, seed = "20261218", shrinking = ShrinkingMode.OFF)
     void endsWithWhatIsWantedOrSaysWhyNot(@ForAll long seed) {
         Life life = new Life(seed);
         try (CheckedRegion region = life.region) {
@@ -85,6 +85,12 @@ final class LongRunTest {
             region.restart();
             region.settle();
         }
+    }
+
+    @Property(tries = 50, seed = "20261218", shrinking = ShrinkingMode.OFF)
+    @Tag("campaign")
+    void endsSoInMoreLives(@ForAll long seed) {
+        endsWithWhatIsWantedOrSaysWhyNot(seed);
     }
 
     /** A region and its clients. */

@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.YieldingIdleStrategy;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,22 +37,44 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The agents of a region work in an order that a seed or their threads decide, so views and outcomes come late. */
 final class PlacementInterleavingTest {
     // The load takes about three fifths of its fleet.
-    private static final int NODE_COUNT = 2_000;
+    private static final int NODES_PER_JOB = 10;
     private static final int JOB_COUNT = 200;
     private static final int COUNT_PER_JOB = 100;
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    void placesASmallLoadWhateverTheOrder(boolean isSharded) {
+        placeInRandomOrder(isSharded, JOB_COUNT / 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @org.junit.jupiter.api.Tag("campaign")
     void placesAllOfTheLoadWhateverTheOrder(boolean isSharded) {
+        placeInRandomOrder(isSharded, JOB_COUNT);
+    }
+
+    private static void placeInRandomOrder(boolean isSharded, int jobCount) {
         SplittableRandom random = new SplittableRandom(1);
         try (CheckedRegion region = open(2, isSharded, 4_096)) {
-            placeLoad(region, () -> region.step(random));
+            placeLoad(region, jobCount, () -> region.step(random));
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    void placesASmallLoadWithAThreadForEachPlanner(boolean isSharded) {
+        placeOnThreads(isSharded, JOB_COUNT / 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @org.junit.jupiter.api.Tag("campaign")
     void placesAllOfTheLoadWithAThreadForEachPlanner(boolean isSharded) {
+        placeOnThreads(isSharded, JOB_COUNT);
+    }
+
+    private static void placeOnThreads(boolean isSharded, int jobCount) {
         try (CheckedRegion region = open(2, isSharded, 4_096)) {
             AtomicReference<Throwable> failure = new AtomicReference<>();
             List<AgentRunner> runners = region.planners().stream()
@@ -59,7 +82,7 @@ final class PlacementInterleavingTest {
                     .toList();
             runners.forEach(AgentRunner::startOnThread);
             try {
-                placeLoad(region, () -> {
+                placeLoad(region, jobCount, () -> {
                     assertNull(failure.get());
                     region.settleWithoutPlanners();
                     Thread.yield();
@@ -70,7 +93,7 @@ final class PlacementInterleavingTest {
         }
     }
 
-    @Property(tries = 60, seed = "20261218")
+    @Property(tries = 15, seed = "20261218")
     void leavesNoJobWithoutAnAnswer(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         try (CheckedRegion region = open(3, random.nextBoolean(), random.nextBoolean() ? 4_096 : 7)) {
@@ -92,20 +115,26 @@ final class PlacementInterleavingTest {
         }
     }
 
+    @Property(tries = 60, seed = "20261218")
+    @Tag("campaign")
+    void leavesNoneInMoreSeeds(@ForAll long seed) {
+        leavesNoJobWithoutAnAnswer(seed);
+    }
+
     private static CheckedRegion open(int plannerCount, boolean isSharded, int rowsMax) {
         return new CheckedRegion(SteppedRegion.builder()
                 .planners(plannerCount)
                 .planning(config -> new PlannerConfig(isSharded ? config.shard() : Shard.WHOLE, rowsMax, 16)));
     }
 
-    private static void placeLoad(CheckedRegion region, Runnable step) {
+    private static void placeLoad(CheckedRegion region, int jobCount, Runnable step) {
         List<Node> nodes = new ArrayList<>();
-        for (int i = 0; i < NODE_COUNT; i++) {
+        for (int i = 0; i < jobCount * NODES_PER_JOB; i++) {
             int unit = 1 + i % 3;
             nodes.add(EngineWorld.node("n" + i, "dc" + i % 2, new Resources(4_000 * unit, 4_096 * unit, 50_000)));
         }
         region.apply(new Command.RegisterNodes(nodes));
-        for (int i = 0; i < JOB_COUNT; i++) {
+        for (int i = 0; i < jobCount; i++) {
             region.append(new Command.SubmitJob(loadJob(i), 0, 0));
         }
         region.settleWithoutPlanners();
@@ -119,7 +148,7 @@ final class PlacementInterleavingTest {
                 region.pass(100);
             }
         } while (!open.isEmpty());
-        checkLoad(region.view());
+        checkLoad(region.view(), jobCount);
     }
 
     private static Job loadJob(int number) {
@@ -138,13 +167,13 @@ final class PlacementInterleavingTest {
     }
 
     /** Every allocation runs once. */
-    private static void checkLoad(StateView view) {
+    private static void checkLoad(StateView view, int jobCount) {
         int liveCount = 0;
-        for (int ordinal = 0; ordinal < NODE_COUNT; ordinal++) {
+        for (int ordinal = 0; ordinal < jobCount * NODES_PER_JOB; ordinal++) {
             liveCount += view.liveAllocationsOn(ordinal).size();
         }
-        assertEquals(JOB_COUNT * COUNT_PER_JOB, liveCount);
-        for (int i = 0; i < JOB_COUNT; i++) {
+        assertEquals(jobCount * COUNT_PER_JOB, liveCount);
+        for (int i = 0; i < jobCount; i++) {
             Job job = loadJob(i);
             List<Allocation> rows = view.allocationsOfJob(job.key());
             assertEquals(COUNT_PER_JOB, rows.size());

@@ -17,6 +17,7 @@ import dev.steppe.server.SteppedRegion;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,7 +44,7 @@ final class ShutdownStormTest {
     private final CaseClients clients = new CaseClients(region);
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
+    @ValueSource(longs = {1, 2})
     void neverRunsTwoThatExcludeEachOther(long seed) {
         Random random = new Random(seed);
         region.append(new Command.RegisterNodes(CaseRows.nodes(
@@ -72,6 +73,13 @@ final class ShutdownStormTest {
         }
         assertTrue(waitingCount > 0, "nothing ever waited");
         finish();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
+    @Tag("campaign")
+    void neverDoesInMoreSeeds(long seed) {
+        neverRunsTwoThatExcludeEachOther(seed);
     }
 
     private void disturb(Random random, int step) {

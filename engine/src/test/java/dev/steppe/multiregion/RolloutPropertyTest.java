@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /**
  * Random interleavings of the real state machine, federation and watcher of each region. {@link WorldChecks} checks the
@@ -24,13 +25,19 @@ import net.jqwik.api.ShrinkingMode;
 final class RolloutPropertyTest {
     private static final List<String> TALK = WorldJobs.TALK_REGIONS;
 
-    @Property(tries = 200, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 30, shrinking = ShrinkingMode.OFF)
     void neverRunsMoreThanTwoRegionsOfMaxParallelTwo(@ForAll long seed) {
         RolloutWorld world = new RolloutWorld(seed, TALK);
         String rollout = register(world, app("v1", 2, OnFailure.DEFAULT));
         world.settle();
         assertTrue(world.checks.runningMaxCount(rollout) <= 2);
         assertAllSuccessful(world, rollout);
+    }
+
+    @Property(tries = 200, shrinking = ShrinkingMode.OFF)
+    @Tag("campaign")
+    void keepsMaxParallelInMoreSeeds(@ForAll long seed) {
+        neverRunsMoreThanTwoRegionsOfMaxParallelTwo(seed);
     }
 
     /** One to seven regions, any max_parallel, all at different speeds: many finish at once, and in any order. */
@@ -104,7 +111,7 @@ final class RolloutPropertyTest {
     }
 
     /** Two concurrent submissions: one wins, or both run one after the other; never a mix of regions. */
-    @Property(tries = 120, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 20, shrinking = ShrinkingMode.OFF)
     void neverMixesTwoSubmissions(@ForAll long seed) {
         Random random = new Random(seed);
         RolloutWorld world = new RolloutWorld(seed, TALK);
@@ -126,13 +133,19 @@ final class RolloutPropertyTest {
         assertAllSuccessful(world, world.rolloutOf(isSecond ? second : first));
     }
 
+    @Property(tries = 120, shrinking = ShrinkingMode.OFF)
+    @Tag("campaign")
+    void neverMixesThemInMoreSeeds(@ForAll long seed) {
+        neverMixesTwoSubmissions(seed);
+    }
+
     /** The version as which a submission was registered; -1 if it was not. */
     private static long registeredVersion(RolloutWorld world, long token) {
         return world.responses.get(token) instanceof Effect.Registered registered ? registered.version() : -1;
     }
 
     /** Another version submitted during a rollout ends it everywhere, and continues alone. */
-    @Property(tries = 100, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 20, shrinking = ShrinkingMode.OFF)
     void replacesARolloutUnderWayByANewerOne(@ForAll long seed) {
         Random random = new Random(seed);
         RolloutWorld world = new RolloutWorld(seed, TALK);
@@ -149,8 +162,14 @@ final class RolloutPropertyTest {
                 world.statuses(first, TALK).stream().allMatch(DeploymentStatus::isTerminal), "L4: the old one is over");
     }
 
+    @Property(tries = 100, shrinking = ShrinkingMode.OFF)
+    @Tag("campaign")
+    void replacesItInMoreSeeds(@ForAll long seed) {
+        replacesARolloutUnderWayByANewerOne(seed);
+    }
+
     /** The same with faults: a submission may then fail, but the final state is still consistent. */
-    @Property(tries = 60, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 12, shrinking = ShrinkingMode.OFF)
     void leavesOneVersionEverywhereAfterTwoSubmissionsDespiteFaults(@ForAll long seed) {
         Random random = new Random(seed);
         RolloutWorld world = new RolloutWorld(seed, TALK);
@@ -170,6 +189,12 @@ final class RolloutPropertyTest {
         world.settle();
         assertAllSuccessful(world, last);
         assertReleases(world, "vC");
+    }
+
+    @Property(tries = 60, shrinking = ShrinkingMode.OFF)
+    @Tag("campaign")
+    void leavesOneVersionInMoreSeeds(@ForAll long seed) {
+        leavesOneVersionEverywhereAfterTwoSubmissionsDespiteFaults(seed);
     }
 
     private static String register(RolloutWorld world, Job job) {

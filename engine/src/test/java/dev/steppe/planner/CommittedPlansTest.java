@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,7 +42,7 @@ final class CommittedPlansTest {
     private final CommandCodec codec = new CommandCodec();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
 
-    @Property(tries = 60, seed = "20261218", shrinking = ShrinkingMode.OFF)
+    @Property(tries = 8, seed = "20261218", shrinking = ShrinkingMode.OFF)
     void areAcceptedInFullOnTheirView(@ForAll long seed) throws MalformedBytes {
         SplittableRandom random = new SplittableRandom(seed);
         EngineWorld world = new EngineWorld();
@@ -56,6 +57,12 @@ final class CommittedPlansTest {
                 answer(world, new EvaluationRun(planner, evaluation, 0));
             }
         }
+    }
+
+    @Property(tries = 60, seed = "20261218", shrinking = ShrinkingMode.OFF)
+    @Tag("campaign")
+    void areAcceptedInMoreSeeds(@ForAll long seed) throws MalformedBytes {
+        areAcceptedInFullOnTheirView(seed);
     }
 
     /** Seeds of past failures: an allocation was replaced that already had a replacement. */

@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,9 +42,15 @@ import org.junit.jupiter.params.provider.ValueSource;
  * ended (PL5).
  */
 final class ServiceConvergenceTest {
-    @Property(tries = 100, seed = "20261227", shrinking = ShrinkingMode.OFF)
+    @Property(tries = 12, seed = "20261227", shrinking = ShrinkingMode.OFF)
     void endsItsDeploymentsAndRunsEachNameOnce(@ForAll long seed) {
         play(seed);
+    }
+
+    @Property(tries = 100, seed = "20261227", shrinking = ShrinkingMode.OFF)
+    @Tag("campaign")
+    void doesSoInMoreSeeds(@ForAll long seed) {
+        endsItsDeploymentsAndRunsEachNameOnce(seed);
     }
 
     /** Two names ran twice, a deployment could not reach its goal, a plan was refused for ever, a surplus stayed. */

@@ -124,15 +124,27 @@ final class QueuePropertyTest {
     }
 
     /** A planner that has seen nothing judges each waiting job, so the queue's own filters are not trusted. */
-    @Property(tries = 80, seed = "1")
+    @Property(tries = 10, seed = "1")
     void noJobWaitsForANodeThatNoJobAheadOfItClaims(@ForAll("histories") ActionChain<QueueWorld> history) {
         finish(history.run());
     }
 
-    @Property(tries = 40, seed = "1")
+    @Property(tries = 80, seed = "1")
+    @Tag("campaign")
+    void noJobWaitsSoInMoreHistories(@ForAll("histories") ActionChain<QueueWorld> history) {
+        noJobWaitsForANodeThatNoJobAheadOfItClaims(history);
+    }
+
+    @Property(tries = 6, seed = "1")
     void useNeverGrowsBeyondAQuotaAndNoJobWaitsWhileQuotaAndNodesHaveRoom(
             @ForAll("historiesUnderQuotas") ActionChain<QueueWorld> history) {
         finish(history.run());
+    }
+
+    @Property(tries = 40, seed = "1")
+    @Tag("campaign")
+    void quotasHoldInMoreHistories(@ForAll("historiesUnderQuotas") ActionChain<QueueWorld> history) {
+        useNeverGrowsBeyondAQuotaAndNoJobWaitsWhileQuotaAndNodesHaveRoom(history);
     }
 
     @Property(tries = 3, seed = "1")

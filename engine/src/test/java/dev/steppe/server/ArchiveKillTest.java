@@ -39,6 +39,7 @@ final class ArchiveKillTest {
     private Path directory;
 
     @Test
+    @Tag("campaign")
     void leavesNoLockBehind() throws Exception {
         killAfter("archive", 20);
         try (Archive archive = new Archive(directory, 1, ArchivingProcess.HISTORY)) {

@@ -131,6 +131,7 @@ final class OddRowsTest {
     }
 
     @Test
+    @Tag("campaign")
     void noRowStopsAServer() {
         writeOddRows(new ExtremeRecords(new Random(1), 1));
     }

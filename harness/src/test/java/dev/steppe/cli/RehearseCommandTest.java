@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +46,7 @@ final class RehearseCommandTest {
     }
 
     @Test
+    @Tag("campaign")
     void hasEqualResultsForEqualArguments() throws Exception {
         ObjectNode first = rehearse("--kill-leader tokyo@running --fail bangalore@running --seed 5");
         ObjectNode second = rehearse("--kill-leader tokyo@running --fail bangalore@running --seed 5");

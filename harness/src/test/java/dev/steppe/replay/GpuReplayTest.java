@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ final class GpuReplayTest {
     }
 
     @Test
+    @Tag("campaign")
     void fgdLeavesFewerGpusUnusedThanBinpack() throws OperatingFault, IOException {
         double byDevices = 0;
         double packed = 0;

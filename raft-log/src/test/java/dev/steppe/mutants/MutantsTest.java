@@ -35,6 +35,7 @@ final class MutantsTest {
     }
 
     @Test
+    @Tag("campaign")
     void someOfEachKindAreKilled() throws Exception {
         List<Mutant> sample = new ArrayList<>(MutantSources.all(MutantSources.FOLDER));
         sample.removeIf(mutant -> !SAMPLE.contains(mutant.id()));

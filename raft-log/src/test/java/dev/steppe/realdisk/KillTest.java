@@ -28,6 +28,7 @@ final class KillTest {
     private Path folder;
 
     @Test
+    @Tag("campaign")
     void losesNothingOverTenDeaths() throws Exception {
         killOverAndOver(CYCLES);
     }

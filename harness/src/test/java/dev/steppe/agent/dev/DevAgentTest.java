@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -329,6 +330,7 @@ final class DevAgentTest {
     }
 
     @Test
+    @Tag("campaign")
     void rollsOutOverRegionsFromAnyOfThem() throws Exception {
         String regions = """
                 "Multiregion": {"Strategy": {"MaxParallel": 1, "OnFailure": "fail_local"}, "Regions": [

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the checker with one that tries all orders, and runs it on histories of a correct register. */
@@ -51,6 +52,7 @@ final class RandomHistoryTest {
     }
 
     @Test
+    @Tag("campaign")
     void acceptsTenThousandCallsOfCorrectRegister() {
         for (long seed = 1; seed <= 4; seed++) {
             // Only four values: the wrong order of two writes is detected late, which is the hard case.

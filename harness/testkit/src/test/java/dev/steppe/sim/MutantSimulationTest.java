@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,6 +26,7 @@ class MutantSimulationTest {
         // A former leader takes entries for committed that its successor has replaced (H1).
         "X22a, H1, 60"
     })
+    @Tag("campaign")
     void detectsBrokenRule(String mutant, String rule, int seedCount) throws Exception {
         List<String> told = new ArrayList<>();
         try (MutantLoader loader = Mutants.open(mutant)) {
@@ -33,5 +36,10 @@ class MutantSimulationTest {
             }
         }
         assertTrue(!told.isEmpty(), "no seed shows " + mutant);
+    }
+
+    @Test
+    void detectsVotesThatAreRequestedTooEarly() throws Exception {
+        detectsBrokenRule("M01e", "R13", 5);
     }
 }

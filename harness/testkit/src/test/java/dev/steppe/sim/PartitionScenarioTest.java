@@ -128,6 +128,7 @@ class PartitionScenarioTest {
     /** A follower that is heard but hears nobody requests votes repeatedly. */
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("campaign")
     void isNotDisturbedByOneThatCannotHear(long seed) {
         Scene scene = new Scene(5, seed);
         int leader = scene.leader();
@@ -164,6 +165,7 @@ class PartitionScenarioTest {
     /** Every member hears only the hub, which is not the leader; only the hub can lead (OmniPaxos: quorum loss). */
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("campaign")
     void electsTheOnlyOneThatReachesAMajority(long seed) {
         Scene scene = new Scene(5, seed);
         int hub = scene.other(scene.leader(), 2);

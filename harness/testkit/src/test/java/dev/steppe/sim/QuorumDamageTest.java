@@ -10,8 +10,10 @@ import dev.steppe.transport.memory.PacketModel.Nature;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A group with more damage than it can survive stops committing and reports why; see {@code raft-log/FAULTS.md},
@@ -23,7 +25,7 @@ class QuorumDamageTest {
     private static final int FIRST_RECORDS_OFFSET = 4_096;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, 4);
+        return LongStream.of(2);
     }
 
     /** A healthy group with clients that has committed entries. */
@@ -101,5 +103,13 @@ class QuorumDamageTest {
         for (SimMember member : world.members) {
             assertEquals(false, member.node().inspection().core().isQuarantined());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 3, 4})
+    @Tag("campaign")
+    void doesBothInMoreSeeds(long seed) {
+        stopsCommittingWithDamagedMajority(seed);
+        continuesWithDamagedMinority(seed);
     }
 }

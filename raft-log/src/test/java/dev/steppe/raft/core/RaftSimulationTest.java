@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.raft.quorum.Membership;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ class RaftSimulationTest {
      */
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
+    @Tag("campaign")
     void keepsAllInvariantsAndSettles(int voterCount) {
         Tally tally = new Tally();
         for (long seed = 1; seed <= SEEDS; seed++) {
@@ -35,6 +37,16 @@ class RaftSimulationTest {
         tally.expect("leadership transfers", tally.transfers, 0.1);
         tally.expect("snapshots installed", tally.installs, 0.1);
         tally.expect("members healed", tally.healings, 0.2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void keepsThemInAFewSeeds(int voterCount) {
+        Tally tally = new Tally();
+        for (long seed = 1; seed <= 8; seed++) {
+            tally.add(worldAfter(seed, voterCount, 2));
+        }
+        assertTrue(tally.committed > 0);
     }
 
     /** Totals of all simulated worlds. */

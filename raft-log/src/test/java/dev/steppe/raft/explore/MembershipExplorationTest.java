@@ -222,6 +222,7 @@ class MembershipExplorationTest {
     }
 
     @Test
+    @Tag("campaign")
     void losesNothingOnTheWayDownAndUp() {
         assertTrue(downToOne(10).isComplete());
         assertTrue(overCrashes(7).isComplete());

@@ -173,12 +173,14 @@ class ReplicationExplorationTest {
     }
 
     @Test
+    @Tag("campaign")
     void sendsNothingBeforeItIsForced() {
         lateForces(200_000);
         assertTrue(lostForces(6).isComplete());
     }
 
     @Test
+    @Tag("campaign")
     void answersNoReadTooEarly() {
         assertTrue(reads(11).isComplete());
         assertTrue(readsOfTwoLeaders(SECOND_IS_NEW, 12).isComplete());

@@ -168,6 +168,7 @@ class SnapshotExplorationTest {
     }
 
     @Test
+    @Tag("campaign")
     void sendsSnapshotsToLaggingMembers() {
         assertTrue(onesThatLag(8).isComplete());
     }

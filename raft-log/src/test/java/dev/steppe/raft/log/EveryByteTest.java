@@ -100,11 +100,21 @@ final class EveryByteTest {
     }
 
     @Test
+    void detectsSomeDoubleAndTripleFlips() throws OperatingFault {
+        flipTwoOrThreeBits(3_000);
+    }
+
+    @Test
+    @Tag("campaign")
     void detectsTwoOrThreeFlippedBitsOrIsQuarantined() throws OperatingFault {
+        flipTwoOrThreeBits(30_000);
+    }
+
+    private void flipTwoOrThreeBits(int roundCount) throws OperatingFault {
         SplittableRandom random = new SplittableRandom(20_261_125);
         List<String> names = disk.names();
         int doubtfulCount = 0;
-        for (int i = 0; i < 30_000; i++) {
+        for (int i = 0; i < roundCount; i++) {
             rotten.become(disk);
             String what = "";
             for (int flip = 2 + i % 2; flip > 0; flip--) {
@@ -119,7 +129,7 @@ final class EveryByteTest {
             }
             doubtfulCount += checkSome(what) ? 1 : 0;
         }
-        assertTrue(doubtfulCount > 1_000, "doubtful: " + doubtfulCount);
+        assertTrue(doubtfulCount > roundCount / 30, "doubtful: " + doubtfulCount);
     }
 
     private RecoveryVerdict recover() throws OperatingFault {

@@ -20,6 +20,7 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +63,7 @@ final class TornBatchTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("campaign")
     void losesNothingAcknowledgedForAnySubsetOfUpToTenPages(boolean isRecycled) throws OperatingFault {
         RaftLog log = open(isRecycled);
         List<String> acknowledged = entries(log);

@@ -107,6 +107,7 @@ class ChangedLimitsTest {
     /** Snapshots are frequent, so that segments of all lengths are recycled. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
+    @Tag("campaign")
     void losesNothingWhenEachStartHasOtherLimits(long seed) {
         Random random = new Random(seed);
         Options options = Options.DEFAULT.with(new Snapshots(random.nextInt(1 << 20), 64 << 10, 256 << 10));

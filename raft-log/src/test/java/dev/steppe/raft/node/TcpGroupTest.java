@@ -106,6 +106,7 @@ class TcpGroupTest {
     }
 
     @Test
+    @Tag("campaign")
     void losesNothingWithEntriesStoredThroughAMapping() throws OperatingFault, IOException {
         strategy = WriteStrategy.MAPPED;
         losesNothingWhenItsLeaderStopsAndRestarts(ThreadLayout.SHARED);

@@ -98,6 +98,12 @@ final class TemplateFuzzTest {
 
     @Test
     void staysWithinItsBudget() throws Exception {
+        Fuzzer.run(300, STEPS_MAX, TemplateFuzzTest::template, TemplateFuzzTest::accepts);
+    }
+
+    @Test
+    @Tag("campaign")
+    void staysWithinItsBudgetForMoreSeeds() throws Exception {
         Fuzzer.run(2_000, STEPS_MAX, TemplateFuzzTest::template, TemplateFuzzTest::accepts);
     }
 

@@ -18,7 +18,13 @@ class DenseHistoryTest {
 
     @Test
     void convergesWithoutTheSweep() throws OperatingFault {
-        assertClean(0, 20);
+        assertClean(0, 2);
+    }
+
+    @Test
+    @Tag("campaign")
+    void convergesWithoutTheSweepInMoreHistories() throws OperatingFault {
+        assertClean(2, 20);
     }
 
     /**
@@ -28,6 +34,7 @@ class DenseHistoryTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {26, 346, 1839, 2473, 43, 4877})
+    @Tag("campaign")
     void convergesInSeedsOfPastFailures(long seed) throws OperatingFault {
         assertClean(seed, seed + 1);
     }

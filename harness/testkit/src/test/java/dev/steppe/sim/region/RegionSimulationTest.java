@@ -35,8 +35,14 @@ class RegionSimulationTest {
     }
 
     @Test
-    void keepsRulesForSomeSeeds() {
-        play(1, 6);
+    void keepsRulesForOneSeed() {
+        play(1, 1);
+    }
+
+    @Test
+    @Tag("campaign")
+    void keepsRulesForMoreSeeds() {
+        play(2, 5);
     }
 
     /** CI derives the property from the commit, so that each commit meets other histories. */
@@ -48,6 +54,7 @@ class RegionSimulationTest {
 
     /** In these seeds, an agent or its machine ends between the signal of a restart and the end of the task. */
     @Test
+    @Tag("campaign")
     void finishesTheRestartThatAnEarlierClientBegan() {
         play(911_339, 1);
         play(920_572, 1);
@@ -55,42 +62,49 @@ class RegionSimulationTest {
 
     /** In this seed, a damaged disk leaves a client the record of a run before the latest. */
     @Test
+    @Tag("campaign")
     void startsNoRunOfAnOutdatedRecord() {
         play(941_285, 1);
     }
 
     /** In this seed, a client that has lost its record and was rebooted finds a failed run, and no server. */
     @Test
+    @Tag("campaign")
     void restartsNoFoundRunBeforeAServerConfirmsIt() {
         play(2_000_904, 1);
     }
 
     /** In this seed, a draining node reports an unknown allocation, and is silent again before it is ready. */
     @Test
+    @Tag("campaign")
     void waitsForLostAfterFromTheLatestDisconnect() {
         play(951_630, 1);
     }
 
     /** In this seed, a failed allocation is replaced beside the canary of its slot, which is then promoted. */
     @Test
+    @Tag("campaign")
     void stopsOneOfTwoCurrentAllocationsInASlot() {
         play(100_030, 1);
     }
 
     /** In this seed, an agent stops a task, and a power cut then takes the whole record of its allocation. */
     @Test
+    @Tag("campaign")
     void doesNotFailATaskThatAnUnrecordedSignalEnded() {
         play(7_001_543, 1);
     }
 
     /** In this seed, a global and a local token revoke the same token while its region has no leader. */
     @Test
+    @Tag("campaign")
     void keepsTheFirstOfTwoConcurrentRevocations() {
         play(8_000_854, 1);
     }
 
     /** In this seed, a deposed leader finishes staging a version that its successor withdraws. */
     @Test
+    @Tag("campaign")
     void startsNothingThatTheNextLeaderWithdraws() {
         play(9_000_681, 1);
     }
@@ -111,6 +125,7 @@ class RegionSimulationTest {
     }
 
     @Test
+    @Tag("campaign")
     void sameSeedGivesSameRun() {
         long hash = RegionSimulation.play(7, FAULTS_NS, null).traceHash();
         assertEquals(hash, RegionSimulation.play(7, FAULTS_NS, null).traceHash());

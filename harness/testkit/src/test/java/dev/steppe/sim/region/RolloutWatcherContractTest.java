@@ -10,6 +10,7 @@ import dev.steppe.region.spi.RolloutWatcherProvider;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class RolloutWatcherContractTest {
@@ -52,10 +53,18 @@ final class RolloutWatcherContractTest {
     }
 
     @Test
+    @Tag("campaign")
     void findsNothingWrongWithASmallWatcherOfAnotherKind() {
         assertEquals(
                 List.of(),
                 RolloutWatcherContract.breaches(new AllAtOnceWatcher.Provider(), Collections.emptySortedMap(), 1, 8));
+    }
+
+    @Test
+    void findsNothingWrongWithItInOneSeed() {
+        assertEquals(
+                List.of(),
+                RolloutWatcherContract.breaches(new AllAtOnceWatcher.Provider(), Collections.emptySortedMap(), 1, 1));
     }
 
     @Test
