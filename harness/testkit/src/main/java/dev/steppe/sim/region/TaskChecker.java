@@ -7,6 +7,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.job.policy.Disconnect;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
@@ -333,7 +334,9 @@ final class TaskChecker {
         }
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             NodeRow node = view.nodeAt(ordinal);
-            if (node.isReady() != region.nodeIds().contains(node.node().id())) {
+            // A node that no longer exists must be missed even if it is ineligible: successors wait for its
+            // allocations.
+            if (region.nodeIds().contains(node.node().id()) ? !node.isReady() : node.status() == NodeStatus.READY) {
                 return Optional.of("the node " + node.node().id() + " is " + node.status());
             }
         }

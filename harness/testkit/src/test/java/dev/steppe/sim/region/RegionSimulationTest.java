@@ -110,6 +110,15 @@ class RegionSimulationTest {
     }
 
     /**
+     * In this seed, a draining node is wiped while its region is away, and the next leader misses it a minute later.
+     */
+    @Test
+    @Tag("campaign")
+    void rollsOutOnceAWipedNodeIsMissed() {
+        play(1_000_687, 1);
+    }
+
+    /**
      * Writes in the authoritative region reach every other region, and deleted tokens stay deleted, through elections,
      * outages and restores.
      */
