@@ -1,7 +1,7 @@
 package dev.steppe.sim.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.steppe.command.Command;
 import dev.steppe.fault.SeededRandom;
@@ -16,17 +16,15 @@ import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.sim.Course;
-import dev.steppe.sim.MutantLoader;
 import dev.steppe.sim.Mutants;
+import dev.steppe.sim.SeedOutcome;
 import dev.steppe.sim.SeedOutcome.Failure;
 import dev.steppe.transport.memory.PacketModel.Nature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation of the engine finds every mistake of scheduling in the engine's {@code src/mutants}. */
 class EngineMutantTest {
-    private static final long FAULTS_NS = TimeUnit.SECONDS.toNanos(40);
+    private static final long FAULTS_MS = 40_000;
     private static final int SEEDS_MAX = 1_000;
 
     /** A world without faults and random events. */
@@ -57,10 +55,22 @@ class EngineMutantTest {
     @MethodSource("mutants")
     @Tag("extended")
     void findsKnownMistakes(String mutant) throws Exception {
-        try (MutantLoader loader = Mutants.open(mutant)) {
-            Map<?, ?> tree = loader.run(EngineSimulation.class, 1, -SEEDS_MAX, FAULTS_NS, null, line -> {});
-            List<?> failed = (List<?>) Objects.requireNonNull(tree.get("failedSeeds"));
-            assertFalse(failed.isEmpty(), mutant + " survives " + SEEDS_MAX + " seeds");
+        Object rule = Mutants.violatedRule(mutant, Search.class, Integer.toString(SEEDS_MAX));
+        assertNotEquals("", rule, mutant + " survives " + SEEDS_MAX + " seeds");
+    }
+
+    /** The seeds of {@link EngineSimulation}, which would take longer to shrink a failure than to find it. */
+    static final class Search {
+        private Search() {}
+
+        static String violatedRule(String lastSeed) {
+            for (long seed = 1; seed <= Long.parseLong(lastSeed); seed++) {
+                SeedOutcome outcome = new EngineRun(Setup.of(seed), Course.random(seed), null).play(FAULTS_MS);
+                if (outcome.failure() != null) {
+                    return outcome.failure().invariant();
+                }
+            }
+            return "";
         }
     }
 

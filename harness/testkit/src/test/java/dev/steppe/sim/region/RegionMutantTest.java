@@ -1,16 +1,12 @@
 package dev.steppe.sim.region;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.steppe.sim.Course;
-import dev.steppe.sim.MutantLoader;
 import dev.steppe.sim.Mutants;
 import dev.steppe.sim.SeedOutcome.Failure;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The simulation of regions finds every mistake in {@code src/mutants} of engine and client but those of scheduling.
  */
 class RegionMutantTest {
-    private static final long FAULTS_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long FAULTS_MS = 60_000;
     private static final int SEEDS_MAX = 5_000;
 
     /** It shows in about one run of a thousand, and only after the faults, whose phase would be wasted time. */
@@ -34,11 +30,29 @@ class RegionMutantTest {
     @MethodSource("mutants")
     @Tag("extended")
     void findsKnownMistakes(String mutant) throws Exception {
-        try (MutantLoader loader = Mutants.open(mutant)) {
-            long faultsNs = mutant.equals(SHOWS_AT_REST) ? TimeUnit.SECONDS.toNanos(1) : FAULTS_NS;
-            Map<?, ?> tree = loader.run(RegionSimulation.class, 1, -SEEDS_MAX, faultsNs, null, line -> {});
-            List<?> failed = (List<?>) Objects.requireNonNull(tree.get("failedSeeds"));
-            assertFalse(failed.isEmpty(), mutant + " survives " + SEEDS_MAX + " seeds");
+        long faultsMs = mutant.equals(SHOWS_AT_REST) ? 1_000 : FAULTS_MS;
+        Object rule = Mutants.violatedRule(mutant, Search.class, Long.toString(faultsMs));
+        assertNotEquals("", rule, mutant + " survives " + SEEDS_MAX + " seeds");
+    }
+
+    /** The seeds of {@link RegionSimulation}, which would take longer to shrink a failure than to find it. */
+    static final class Search {
+        private static final List<RegionSimulation.Scenario> SCENARIOS = List.of(RegionRun::new, ReplicationRun::new);
+
+        private Search() {}
+
+        static String violatedRule(String faultsMs) {
+            for (long seed = 1; seed <= SEEDS_MAX; seed++) {
+                for (RegionSimulation.Scenario scenario : SCENARIOS) {
+                    Failure failure = scenario.create(
+                                    Course.random(seed), Rates.of(seed), Long.parseLong(faultsMs), null)
+                            .play();
+                    if (failure != null) {
+                        return failure.invariant();
+                    }
+                }
+            }
+            return "";
         }
     }
 
@@ -53,8 +67,7 @@ class RegionMutantTest {
 
     static String violatedRule(String seedText) {
         long seed = Long.parseLong(seedText);
-        long faultsMs = TimeUnit.NANOSECONDS.toMillis(FAULTS_NS);
-        Failure failure = new RegionRun(Course.random(seed), Rates.of(seed), faultsMs, null).play();
+        Failure failure = new RegionRun(Course.random(seed), Rates.of(seed), FAULTS_MS, null).play();
         return failure == null ? "" : failure.invariant();
     }
 }
