@@ -104,6 +104,8 @@
     <steppe.errorprone>-XDcompilePolicy=simple</steppe.errorprone>
     <steppe.nullaway/>
     <steppe.style.phase>none</steppe.style.phase>
+    <!-- The tag of the checks that are tests. An exclusion cannot be empty, so that profile names a tag that no test has. -->
+    <steppe.test.unchecked>check</steppe.test.unchecked>
 
     <!-- The one list of JVM flags, the same for 17 and 25. The harness jar carries its exports and opens in its manifest. -->
     <steppe.jvm.flags>-XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED -Dchronicle.announcer.disable=true -Dchronicle.analytics.disable=true</steppe.jvm.flags>
@@ -111,7 +113,7 @@
     <!-- Filled by JaCoCo in the profile coverage; must exist without it. -->
     <argLine/>
     <!-- Tests and campaigns end before the second compiler pays. Extended tests keep it, and other JDKs run as they are. -->
-    <steppe.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</steppe.test.jvm>
+    <steppe.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UseTransparentHugePages</steppe.test.jvm>
     <!-- JVMs that run the tests of a module at once; more than two, since many tests wait for other processes. -->
     <steppe.test.forks>3</steppe.test.forks>
     <!-- A test without a @Timeout of its own fails after this time, with a dump of all threads. -->
@@ -129,7 +131,7 @@
     <steppe.javadoc.phase>none</steppe.javadoc.phase>
     <!-- JUnit tags. Surefire reads these two names itself, so -Dgroups=… and -DexcludedGroups=… work on the command line. -->
     <groups/>
-    <excludedGroups>campaign,extended</excludedGroups>
+    <excludedGroups>campaign,extended,${steppe.test.unchecked}</excludedGroups>
   </properties>
 
   <dependencyManagement>
@@ -1181,6 +1183,7 @@
       <id>checks</id>
       <properties>
         <steppe.style.phase>verify</steppe.style.phase>
+        <steppe.test.unchecked>nothing</steppe.test.unchecked>
         <steppe.javadoc.phase>verify</steppe.javadoc.phase>
         <!-- -Xplugin takes one argument, hence one line. -->
         <steppe.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* ${steppe.errorprone.newer}</steppe.errorprone>

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.leader.node.HeartbeatConfig;
 import java.util.List;
 import java.util.function.IntPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -54,6 +55,7 @@ final class NodeLossTest {
     }
 
     @Test
+    @Tag("campaign")
     void replacesThreeOfTenWithinElevenMinutesIfTheyStayAway() {
         BeatingFleet fleet = fleet(FREQUENT);
         fleet.pass(2 * MINUTE_MS, NodeLossTest::anywhere);
@@ -87,6 +89,7 @@ final class NodeLossTest {
 
     /** A hundred nodes, too few to be held, are away for every other minute: 3,000 times in an hour. */
     @Test
+    @Tag("campaign")
     void trustsNodesLessThatComeAndGo() {
         BeatingFleet fleet = fleet(FREQUENT);
         int evaluationCount = fleet.evaluationCount();

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class FleetFeasibilityTest {
@@ -32,7 +33,7 @@ final class FleetFeasibilityTest {
     /** With a check of an embedder, a survey reads every node. */
     private static final FeasibilityCheck ACCEPTS_ALL = (node, job, group) -> null;
 
-    @Property(tries = 15)
+    @Property(tries = 3)
     void countsCohortsLikeSingleNodesWhileTheFleetChanges(@ForAll long seed) {
         Random random = new Random(seed);
         StateStore store = new StateStore();
@@ -49,6 +50,12 @@ final class FleetFeasibilityTest {
                     report(new FeasibilityMemo(1, List.of(ACCEPTS_ALL)).of(job, group, view)),
                     report(lasting.of(job, group, view)));
         }
+    }
+
+    @Property(tries = 15)
+    @Tag("campaign")
+    void countsThemSoInMoreFleets(@ForAll long seed) {
+        countsCohortsLikeSingleNodesWhileTheFleetChanges(seed);
     }
 
     @Test

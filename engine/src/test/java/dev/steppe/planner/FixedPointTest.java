@@ -38,6 +38,7 @@ import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -46,14 +47,26 @@ import org.junit.jupiter.params.provider.ValueSource;
  * would still want what found no node.
  */
 final class FixedPointTest {
-    @Property(tries = 100, seed = "20261229", shrinking = ShrinkingMode.OFF)
+    @Property(tries = 20, seed = "20261229", shrinking = ShrinkingMode.OFF)
     void oneEvaluationOfAServiceLeavesNothingToDo(@ForAll long seed) {
         new JobHistory(JobType.SERVICE, seed).play();
     }
 
     @Property(tries = 100, seed = "20261229", shrinking = ShrinkingMode.OFF)
+    @Tag("campaign")
+    void holdsForMoreServices(@ForAll long seed) {
+        oneEvaluationOfAServiceLeavesNothingToDo(seed);
+    }
+
+    @Property(tries = 20, seed = "20261229", shrinking = ShrinkingMode.OFF)
     void oneEvaluationOfABatchJobLeavesNothingToDo(@ForAll long seed) {
         new JobHistory(JobType.BATCH, seed).play();
+    }
+
+    @Property(tries = 100, seed = "20261229", shrinking = ShrinkingMode.OFF)
+    @Tag("campaign")
+    void holdsForMoreBatchJobs(@ForAll long seed) {
+        oneEvaluationOfABatchJobLeavesNothingToDo(seed);
     }
 
     /** A deployment's canary was refused for ever; a stop made room for an update in place; a lost name waited. */

@@ -63,9 +63,15 @@ final class RolloutScriptsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"order.txt", "all-at-once.txt", "fail-all.txt"})
+    @ValueSource(strings = {"order.txt", "fail-all.txt"})
+    @Tag("campaign")
     void comesToWhatItExpectsAtHighSpeed(String script) throws Exception {
         assertRuns(script, 40);
+    }
+
+    @Test
+    void theShortestDoesToo() throws Exception {
+        assertRuns("all-at-once.txt", 40);
     }
 
     private void assertRuns(String name, double speed) throws Exception {

@@ -50,6 +50,7 @@ final class MutantsTest {
     }
 
     @Test
+    @Tag("campaign")
     void oneWithoutEffectSurvives() throws Exception {
         List<String> lines = List.of(
                 "what: nothing",

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 
 /** A random syntax tree, written as text and parsed, is the same tree. */
 final class ExpressionRoundTripTest {
@@ -33,12 +34,18 @@ final class ExpressionRoundTripTest {
 
     private final Random random = new Random();
 
-    @Property(tries = 2000)
+    @Property(tries = 300)
     void parsesWhatWasPrinted(@ForAll long seed) throws HclFault {
         random.setSeed(seed);
         Expression tree = tree(4);
         String text = ExpressionPrinter.text(tree);
         assertEquals(withoutPlaces(tree), withoutPlaces(HclFile.parseExpression(text)), text);
+    }
+
+    @Property(tries = 2000)
+    @Tag("campaign")
+    void parsesItInMoreSeeds(@ForAll long seed) throws HclFault {
+        parsesWhatWasPrinted(seed);
     }
 
     private static String withoutPlaces(Expression tree) {

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the term of the policy {@code fgd} with its definition, and with a policy without caches. */
@@ -53,7 +54,7 @@ final class FragmentTermTest {
         }
     }
 
-    @Property(tries = 200)
+    @Property(tries = 30)
     void keepsNoStaleValues(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         DeviceRegion region = new DeviceRegion(seed);
@@ -78,6 +79,12 @@ final class FragmentTermTest {
             }
             assertLikeNew(reused, proposal, groups.get(random.nextInt(groups.size())));
         }
+    }
+
+    @Property(tries = 200)
+    @Tag("campaign")
+    void keepsNoneInMoreSeeds(@ForAll long seed) {
+        keepsNoStaleValues(seed);
     }
 
     private FragmentTerm termOf(FragmentPolicy policy, TaskGroup group) {

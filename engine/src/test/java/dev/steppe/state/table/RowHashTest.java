@@ -31,6 +31,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two replicas that differ in any field of any row must have different hashes, including fields added in future. */
@@ -60,6 +61,7 @@ final class RowHashTest {
 
     /** The specification is represented by its own hash, which is part of the row. */
     @Test
+    @Tag("campaign")
     void countsEveryFieldOfAVersionAndOfAStagedOne() {
         JobSlot empty = JobSlot.empty(any.next(JobVersion.class).key());
         countsEveryField(JobVersion.class, row -> RowHash.of(empty.withAll(List.of(row), null)), Set.of("spec"));

@@ -65,6 +65,7 @@ class GroupPartitionTest {
      * A leader that everyone hears, but that hears nobody, must step down by check-quorum, since no follower misses it.
      */
     @Test
+    @Tag("campaign")
     void deposesALeaderThatIsHeardAndHearsNobody() throws Exception {
         try (ProxiedGroup group = group(3, LONG_LINK_TIMEOUT_MS)) {
             long term = group.term();

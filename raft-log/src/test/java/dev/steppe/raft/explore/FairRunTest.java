@@ -77,6 +77,7 @@ class FairRunTest {
     }
 
     @Test
+    @Tag("campaign")
     void recoversFromConflictsAndSnapshots() {
         assertTrue(conflicts(4, 97).isComplete());
         assertTrue(snapshots(8, 97).isComplete());

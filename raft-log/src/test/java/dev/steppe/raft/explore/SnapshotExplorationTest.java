@@ -184,6 +184,7 @@ class SnapshotExplorationTest {
     }
 
     @Test
+    @Tag("campaign")
     void replacesWhatConflicts() {
         assertTrue(onesThatConflict(10).isComplete());
         assertTrue(conflictsOverCrashes(6).isComplete());

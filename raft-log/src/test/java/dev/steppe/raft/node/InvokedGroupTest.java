@@ -32,6 +32,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -422,7 +423,7 @@ class InvokedGroupTest {
      * result must be true.
      */
     @ParameterizedTest
-    @ValueSource(longs = {1, 9, 17, 25})
+    @ValueSource(longs = 1)
     void keepsItsPromisesThroughFaults(long firstSeed) {
         long appliedCount = 0;
         for (long seed = firstSeed; seed < firstSeed + 8; seed++) {
@@ -433,6 +434,13 @@ class InvokedGroupTest {
             }
         }
         assertTrue(appliedCount > 500, "commands applied in all worlds: " + appliedCount);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {9, 17, 25})
+    @Tag("campaign")
+    void keepsThemInMoreSeeds(long firstSeed) {
+        keepsItsPromisesThroughFaults(firstSeed);
     }
 
     private static long appliedThroughFaults(long seed) {
