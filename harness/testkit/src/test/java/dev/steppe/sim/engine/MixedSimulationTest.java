@@ -15,8 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With the mixed workload, a region keeps its rules, whatever happens to its servers, nodes and jobs. */
+@Tag("simulation")
 class MixedSimulationTest {
 
     private static final long FAULTS_MS = 40_000;
@@ -63,13 +65,16 @@ class MixedSimulationTest {
      * canary was lost after its deployment had failed; a reservation counted on what another namespace took back; the
      * drain of an unhealthy allocation let its version spread.
      */
-    @Test
-    @Tag("campaign")
-    void keepsRulesInSeedsOfPastFailures() {
-        assertClean(LongStream.of(
+    @ParameterizedTest
+    @ValueSource(
+            longs = {
                 1713, 1820, 2051, 2149, 2371, 2604, 3799, 600361, 700123, 800437, 801743, 802128, 1000049, 1021192,
                 1030425, 1061835, 1100798, 1118004, 1120366, 1141180, 1159376, 1170903, 1181085, 1185908, 1190073,
-                1192795, 1192907, 1210178, 1222023, 1230047, 1237805, 1251537, 1274427));
+                1192795, 1192907, 1210178, 1222023, 1230047, 1237805, 1251537, 1274427
+            })
+    @Tag("campaign")
+    void keepsRulesInSeedsOfPastFailures(long seed) {
+        assertClean(LongStream.of(seed));
     }
 
     /** CI derives the property from the commit, so that each commit meets other histories. */
