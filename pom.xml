@@ -113,7 +113,7 @@
     <!-- Filled by JaCoCo in the profile coverage; must exist without it. -->
     <argLine/>
     <!-- Tests and campaigns end before the second compiler pays. Extended tests keep it, and other JDKs run as they are. -->
-    <steppe.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UseTransparentHugePages</steppe.test.jvm>
+    <steppe.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</steppe.test.jvm>
     <!-- JVMs that run the tests of a module at once; more than two, since many tests wait for other processes. -->
     <steppe.test.forks>3</steppe.test.forks>
     <!-- A test without a @Timeout of its own fails after this time, with a dump of all threads. -->

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each known bug breaks exactly the rule that it should. */
+@Tag("simulation")
 class MutantSimulationTest {
     private static final long SAFETY_NS = 8_000_000_000L;
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Partial partitions in the simulation: a leader that reaches a majority stays, and one that reaches nobody steps down.
  * See {@code raft-log/FAULTS.md}, Network.
  */
+@Tag("simulation")
 class PartitionScenarioTest {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 

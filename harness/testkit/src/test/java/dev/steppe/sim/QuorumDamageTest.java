@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A group with more damage than it can survive stops committing and reports why; see {@code raft-log/FAULTS.md},
  * Storage.
  */
+@Tag("simulation")
 class QuorumDamageTest {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
     /** After the header of a segment, where the first entries are. */

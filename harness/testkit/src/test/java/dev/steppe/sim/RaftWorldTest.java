@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("simulation")
 class RaftWorldTest {
     private static final long SAFETY_NS = TimeUnit.SECONDS.toNanos(8);
     private static final int CAMPAIGN_SEEDS = 80;

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job converges by its own evaluations, however the events of its nodes, clients and operator overlap. */
+@Tag("simulation")
 class DenseHistoryTest {
     private static final int EVENT_COUNT = 256;
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A region schedules correctly, whatever happens to its servers, nodes and jobs. */
+@Tag("simulation")
 class EngineSimulationTest {
     private static final long FAULTS_MS = 40_000;
     private static final long SHORT_FAULTS_MS = 5_000;

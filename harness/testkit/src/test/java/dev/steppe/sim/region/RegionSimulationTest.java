@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rollouts keep their promises whatever happens to messages, leaders, regions and allocations, and so do clients. */
+@Tag("simulation")
 class RegionSimulationTest {
     private static final long FAULTS_NS = TimeUnit.SECONDS.toNanos(60);
     private static final int CAMPAIGN_SEEDS = 60;

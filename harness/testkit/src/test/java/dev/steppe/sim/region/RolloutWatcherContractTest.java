@@ -13,6 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("simulation")
 final class RolloutWatcherContractTest {
     /** A watcher that never answers. */
     private static final class Silent implements RolloutWatcherProvider, RolloutWatcher {
