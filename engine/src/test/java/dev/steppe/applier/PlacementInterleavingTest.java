@@ -117,7 +117,7 @@ final class PlacementInterleavingTest {
 
     @Property(tries = 60, seed = "20261218")
     @Tag("campaign")
-    void leavesNoneInMoreSeeds(@ForAll long seed) {
+    void answersEveryJobInMoreSeeds(@ForAll long seed) {
         leavesNoJobWithoutAnAnswer(seed);
     }
 

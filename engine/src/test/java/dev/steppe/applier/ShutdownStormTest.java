@@ -78,7 +78,7 @@ final class ShutdownStormTest {
     @ParameterizedTest
     @ValueSource(longs = {3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
     @Tag("campaign")
-    void neverDoesInMoreSeeds(long seed) {
+    void keepsExclusionsInMoreSeeds(long seed) {
         neverRunsTwoThatExcludeEachOther(seed);
     }
 

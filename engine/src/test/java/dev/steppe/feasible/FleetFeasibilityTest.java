@@ -54,7 +54,7 @@ final class FleetFeasibilityTest {
 
     @Property(tries = 15)
     @Tag("campaign")
-    void countsThemSoInMoreFleets(@ForAll long seed) {
+    void countsCohortsInMoreFleets(@ForAll long seed) {
         countsCohortsLikeSingleNodesWhileTheFleetChanges(seed);
     }
 

@@ -135,7 +135,7 @@ final class RolloutPropertyTest {
 
     @Property(tries = 120, shrinking = ShrinkingMode.OFF)
     @Tag("campaign")
-    void neverMixesThemInMoreSeeds(@ForAll long seed) {
+    void neverMixesSubmissionsInMoreSeeds(@ForAll long seed) {
         neverMixesTwoSubmissions(seed);
     }
 
@@ -164,7 +164,7 @@ final class RolloutPropertyTest {
 
     @Property(tries = 100, shrinking = ShrinkingMode.OFF)
     @Tag("campaign")
-    void replacesItInMoreSeeds(@ForAll long seed) {
+    void replacesARolloutInMoreSeeds(@ForAll long seed) {
         replacesARolloutUnderWayByANewerOne(seed);
     }
 

@@ -49,7 +49,7 @@ final class ServiceConvergenceTest {
 
     @Property(tries = 100, seed = "20261227", shrinking = ShrinkingMode.OFF)
     @Tag("campaign")
-    void doesSoInMoreSeeds(@ForAll long seed) {
+    void convergesInMoreSeeds(@ForAll long seed) {
         endsItsDeploymentsAndRunsEachNameOnce(seed);
     }
 

@@ -70,7 +70,7 @@ final class RolloutScriptsTest {
     }
 
     @Test
-    void theShortestDoesToo() throws Exception {
+    void rollsOutAllAtOnceAtHighSpeed() throws Exception {
         assertRuns("all-at-once.txt", 40);
     }
 

@@ -44,7 +44,7 @@ final class ExpressionRoundTripTest {
 
     @Property(tries = 2000)
     @Tag("campaign")
-    void parsesItInMoreSeeds(@ForAll long seed) throws HclFault {
+    void parsesPrintedTreesInMoreSeeds(@ForAll long seed) throws HclFault {
         parsesWhatWasPrinted(seed);
     }
 

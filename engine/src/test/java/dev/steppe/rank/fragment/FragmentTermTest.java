@@ -83,7 +83,7 @@ final class FragmentTermTest {
 
     @Property(tries = 200)
     @Tag("campaign")
-    void keepsNoneInMoreSeeds(@ForAll long seed) {
+    void keepsNoStaleValuesInMoreSeeds(@ForAll long seed) {
         keepsNoStaleValues(seed);
     }
 

@@ -109,7 +109,7 @@ class QuorumDamageTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 3, 4})
     @Tag("campaign")
-    void doesBothInMoreSeeds(long seed) {
+    void commitsOnlyWithAnUndamagedMajorityInMoreSeeds(long seed) {
         stopsCommittingWithDamagedMajority(seed);
         continuesWithDamagedMinority(seed);
     }

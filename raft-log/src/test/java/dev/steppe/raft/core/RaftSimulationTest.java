@@ -41,7 +41,7 @@ class RaftSimulationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
-    void keepsThemInAFewSeeds(int voterCount) {
+    void keepsAllInvariantsInAFewSeeds(int voterCount) {
         Tally tally = new Tally();
         for (long seed = 1; seed <= 8; seed++) {
             tally.add(worldAfter(seed, voterCount, 2));

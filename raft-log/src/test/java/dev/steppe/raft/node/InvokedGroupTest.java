@@ -439,7 +439,7 @@ class InvokedGroupTest {
     @ParameterizedTest
     @ValueSource(longs = {9, 17, 25})
     @Tag("campaign")
-    void keepsThemInMoreSeeds(long firstSeed) {
+    void keepsItsPromisesInMoreSeeds(long firstSeed) {
         keepsItsPromisesThroughFaults(firstSeed);
     }
 

@@ -62,7 +62,7 @@ final class RolloutWatcherContractTest {
     }
 
     @Test
-    void findsNothingWrongWithItInOneSeed() {
+    void acceptsASmallWatcherInOneSeed() {
         assertEquals(
                 List.of(),
                 RolloutWatcherContract.breaches(new AllAtOnceWatcher.Provider(), Collections.emptySortedMap(), 1, 1));
