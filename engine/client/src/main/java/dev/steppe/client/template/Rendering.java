@@ -297,12 +297,17 @@ final class Rendering {
 
     private @Nullable Object eval(Expression expression) throws TemplateFault {
         budget.spend(WorkBudget.VALUE_STEPS / 2);
-        if (++depth > DEPTH_MAX) {
-            throw new TemplateFault("has an expression that is more than " + DEPTH_MAX + " levels deep");
-        }
+        checkDepth(++depth);
         Object value = computed(expression);
         depth--;
         return areMapsUnknown && Maps.mayChange(value, budget) ? UNKNOWN : value;
+    }
+
+    /** Limits an expression as it is written, and together with those that execute its definition. */
+    static void checkDepth(int levels) throws TemplateFault {
+        if (levels > DEPTH_MAX) {
+            throw new TemplateFault("has an expression that is more than " + DEPTH_MAX + " levels deep");
+        }
     }
 
     private @Nullable Object computed(Expression expression) throws TemplateFault {
@@ -322,9 +327,14 @@ final class Rendering {
     /** A chain of fields may begin at nothing, but not lead through it. */
     private @Nullable Object member(Expression.Member field) throws TemplateFault {
         budget.spend(WorkBudget.VALUE_STEPS / 2L + field.name().length());
-        Object owner = field.isChained()
-                ? member((Expression.Member) field.of())
-                : Objects.requireNonNullElse(eval(field.of()), NO_OWNER);
+        Object owner;
+        if (field.isChained()) {
+            checkDepth(++depth);
+            owner = member((Expression.Member) field.of());
+            depth--;
+        } else {
+            owner = Objects.requireNonNullElse(eval(field.of()), NO_OWNER);
+        }
         if (NO_OWNER.equals(owner) && template.refusesMissingKeys()) {
             throw Values.missingKey(field.name());
         }

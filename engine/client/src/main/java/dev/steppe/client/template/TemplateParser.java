@@ -21,6 +21,8 @@ final class TemplateParser {
     private final Map<String, List<TemplateNode>> definitions = new LinkedHashMap<>();
     private int next;
     private int depth;
+    /** The levels of the expression that was read last. Whoever walks through it needs a frame for each. */
+    private int height;
     /** The action that is being read. */
     private Part action = new Part("", "", List.of());
 
@@ -158,14 +160,14 @@ final class TemplateParser {
     }
 
     private void enter() throws TemplateFault {
-        depth++;
-        refuseBeyond(depth);
-    }
-
-    private static void refuseBeyond(int levels) throws TemplateFault {
-        if (levels > DEPTH_MAX) {
+        if (++depth > DEPTH_MAX) {
             throw new TemplateFault("is nested more than " + DEPTH_MAX + " levels deep");
         }
+    }
+
+    private void riseAbove(int levels) throws TemplateFault {
+        height = levels + 1;
+        Rendering.checkDepth(height);
     }
 
     private @Nullable Token peek() {
@@ -211,8 +213,7 @@ final class TemplateParser {
     /** Commands with pipes between them. */
     private Expression value() throws TemplateFault {
         Expression value = command(null);
-        for (int steps = 1; take("|"); steps++) {
-            refuseBeyond(steps);
+        while (take("|")) {
             value = command(value);
         }
         return value;
@@ -223,9 +224,12 @@ final class TemplateParser {
         if (first != null && first.kind() == Kind.WORD && !isConstant(first)) {
             token++;
             List<Expression> arguments = new ArrayList<>();
+            int highest = last == null ? 0 : height;
             for (Token token = peek(); token != null && !token.is("|") && !token.is(")"); token = peek()) {
                 arguments.add(operand());
+                highest = Math.max(highest, height);
             }
+            riseAbove(highest);
             if (last != null) {
                 arguments.add(last);
             }
@@ -247,6 +251,7 @@ final class TemplateParser {
             throw unreadable();
         }
         token++;
+        height = first.kind() == Kind.MEMBER ? 2 : 1;
         Expression value = switch (first.kind()) {
             case DOT -> new Expression.Dot();
             case MEMBER -> new Expression.Member(new Expression.Dot(), first.text(), false);
@@ -256,12 +261,12 @@ final class TemplateParser {
             case WORD -> word(first);
             case SIGN -> parenthesized(first);
         };
-        int fields = 0;
+        boolean isChained = first.kind() == Kind.MEMBER;
         for (Token next = peek(); next != null && next.kind() == Kind.MEMBER && next.isAttached(); next = peek()) {
-            value = new Expression.Member(value, next.text(), fields > 0 || first.kind() == Kind.MEMBER);
+            value = new Expression.Member(value, next.text(), isChained);
             token++;
-            fields++;
-            refuseBeyond(fields);
+            isChained = true;
+            riseAbove(height);
         }
         return value;
     }

@@ -1,6 +1,7 @@
 package dev.steppe.client.template;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.steppe.budget.Fuzzer;
 import dev.steppe.budget.WorkBudget;
@@ -123,6 +124,27 @@ final class TemplateFuzzTest {
                 "{{ range loop 1000 }}{{ $x := loop 100000 }}{{ end }}")) {
             assertEquals(
                     Fuzzer.Outcome.EXHAUSTED, Fuzzer.check(template, STEPS_MAX, TemplateFuzzTest::accepts), template);
+        }
+    }
+
+    /** Parentheses, pipes, fields and definitions multiply, though each stays below a hundred. */
+    @Test
+    void refusesExpressionsThatAreDeepInSeveralWays() throws Exception {
+        String pipes = "(".repeat(99) + "1" + (" | print".repeat(99) + ")").repeat(99);
+        String fields = "(".repeat(99) + "$" + (".a".repeat(99) + ")").repeat(99);
+        String recursion = "(executeTemplate `a`)" + ".a".repeat(99);
+        for (String template : List.of(
+                "{{ if false }}{{ " + pipes + " }}{{ end }}",
+                "{{ " + fields + " }}",
+                "{{ define `a` }}{{ " + recursion + " }}{{ end }}{{ template `a` }}")) {
+            Fuzzer.onSmallStack(() -> {
+                TemplateFault fault = assertThrows(TemplateFault.class, () -> {
+                    Template parsed = Template.parse(template, "{{", "}}");
+                    parsed.uses();
+                    parsed.render(name -> "");
+                });
+                assertEquals("has an expression that is more than 300 levels deep", fault.getMessage());
+            });
         }
     }
 }
