@@ -136,21 +136,29 @@ public final class ServerGroup implements AutoCloseable {
         return directory.toAbsolutePath().resolve("server-" + (server + 1));
     }
 
-    private int httpPort(int server) {
+    int httpPort(int server) {
         return firstPort + server * PORT_COUNT;
     }
 
-    /** The address of the leader's API; fails unless the region has a leader and all its voters. */
+    /** The address of the leader's API; fails unless the leader responds and the region has all its voters. */
     public String leader() throws OperatingFault, InterruptedException {
-        AgentClient first = AgentClient.of("http://127.0.0.1:" + firstPort, "", "");
-        String leader = first.read("/v1/status/leader").asText();
-        JsonNode peers = first.read("/v1/status/peers");
+        String leader = leaderKnownTo(0);
+        JsonNode peers = AgentClient.of(address(0), "", "").read("/v1/status/peers");
         for (int server = 0; server < SERVER_COUNT && peers.size() == SERVER_COUNT; server++) {
-            if (leader.endsWith(":" + (httpPort(server) + 1))) {
-                return "http://127.0.0.1:" + httpPort(server);
+            // A server can win an election before its API listens.
+            if (leader.endsWith(":" + (httpPort(server) + 1)) && leader.equals(leaderKnownTo(server))) {
+                return address(server);
             }
         }
         throw new OperatingFault("the servers have not elected a leader");
+    }
+
+    private String leaderKnownTo(int server) throws OperatingFault, InterruptedException {
+        return AgentClient.of(address(server), "", "").read("/v1/status/leader").asText();
+    }
+
+    private String address(int server) {
+        return "http://127.0.0.1:" + httpPort(server);
     }
 
     /** The process of the server whose API has this address. */
