@@ -130,26 +130,26 @@ class GroupOverTlsTest {
         }
     }
 
+    /** The link stands still after each quarter of the snapshot, until all members have the next certificate. */
     @Test
     @Tag("extended")
     void goesOnWithASnapshotWhileCertificatesAreRenewed() throws Exception {
-        try (ProxiedGroup group = new ProxiedGroup(setting(4), 3)) {
+        try (ProxiedGroup group = new ProxiedGroup(setting(4).withLinkHeartbeat(20_000), 3)) {
             group.commit(COMMAND_COUNT);
             group.dropPrefixes();
-            Impairment narrow = new Impairment(0, IMAGE_BYTES, 0, -1, End.CLOSE);
+            Impairments oneQuarter = new Impairments(Impairment.endAfter(IMAGE_BYTES / 4, End.CLOG), Impairment.NONE);
             Server leader = group.leader();
             FaultProxy route = group.network.between(leader.id, 4);
-            for (Server server : group.running()) {
-                group.network.impose(server.id, 4, new Impairments(narrow, Impairment.NONE));
-            }
+            route.impose(oneQuarter);
             group.refusals.clear(); // While it started, not every other member was reachable.
             Server joined = group.join(4);
             group.change(group.learner(4));
             for (int quarter = 1; quarter <= 3; quarter++) {
                 long target = IMAGE_BYTES * quarter / 4;
-                group.await("the snapshot is on its way", () -> route.upstreamBytes() > target);
+                group.await("the snapshot is on its way", () -> route.upstreamBytes() >= target);
                 assertEquals(0, joined.machine.restoreCount.get(), "the snapshot was there before the certificate");
                 renew(group, renewals.get(quarter % 2));
+                route.impose(quarter < 3 ? oneQuarter : Impairments.NONE);
             }
             group.await("the learner is fed", () -> joined.machine.commandCount.get() >= COMMAND_COUNT);
             assertEquals(1, route.acceptedCount(), "a link that is trusted lives on");
