@@ -15,6 +15,7 @@ import dev.steppe.transport.memory.PacketModel.Nature;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,17 +38,26 @@ class BatchYearTest {
     /** Less than one reference for each job on one server. */
     private static final long GROWTH_MAX_BYTES = 4L * 9 * MONTH_JOBS;
 
+    /** They fill over months and start anew, so they have a limit instead of a level. */
+    private static final Set<String> CACHES = Set.of("TemplateCache", "JobTemplates", "RecentValues");
+
+    /** For all caches together; a single one that kept every job of the year would take more. */
+    private static final long CACHES_MAX_BYTES = 8 << 20;
+
     @Test
     @Tag("extended")
     void heapStaysFlat() {
         EngineRun run = new EngineRun(SETUP, Course.of(new TreeMap<>()), null);
         List<Long> monthlyBytes = new ArrayList<>();
+        List<Long> cachedBytes = new ArrayList<>();
         SeedOutcome outcome = run.play(() -> {
             run.world().course().calm(true);
             run.world().allowEvents(200_000_000);
             for (int month = 0; month < 12; month++) {
                 runMonth(run, month);
-                monthlyBytes.add(ReachableBytes.of(run.world().servers()));
+                long bytes = ReachableBytes.of(run.world().servers(), CACHES);
+                monthlyBytes.add(bytes);
+                cachedBytes.add(ReachableBytes.of(run.world().servers(), Set.of()) - bytes);
             }
         });
         assertNull(outcome.failure());
@@ -55,8 +65,9 @@ class BatchYearTest {
         assertTrue(outcome.coverage().getOrDefault("evaluation-blocked", 0L) > 0, "the fleet was never full");
         long earlyBytes = Collections.max(monthlyBytes.subList(0, 3));
         long lateBytes = Collections.min(monthlyBytes.subList(9, 12));
-        System.out.println("bytes of the servers after each month: " + monthlyBytes);
+        System.out.println("bytes of the servers after each month: " + monthlyBytes + ", cached: " + cachedBytes);
         assertTrue(lateBytes - earlyBytes < GROWTH_MAX_BYTES, monthlyBytes.toString());
+        assertTrue(Collections.max(cachedBytes) < CACHES_MAX_BYTES, cachedBytes.toString());
     }
 
     private static void runMonth(EngineRun run, int month) {

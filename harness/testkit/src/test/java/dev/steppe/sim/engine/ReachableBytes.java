@@ -31,12 +31,16 @@ final class ReachableBytes {
 
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private final ArrayDeque<Object> unvisited = new ArrayDeque<>();
+    private final Set<String> skippedClasses;
     private long bytes;
 
-    private ReachableBytes() {}
+    private ReachableBytes(Set<String> skippedClasses) {
+        this.skippedClasses = skippedClasses;
+    }
 
-    static long of(Collection<EngineServer> servers) {
-        ReachableBytes walk = new ReachableBytes();
+    /** Leaves out the objects of {@code skippedClasses}, which are simple names, and what only they refer to. */
+    static long of(Collection<EngineServer> servers, Set<String> skippedClasses) {
+        ReachableBytes walk = new ReachableBytes(skippedClasses);
         for (EngineServer server : servers) {
             walk.refer(server.node());
             walk.refer(server.agents());
@@ -52,6 +56,7 @@ final class ReachableBytes {
         bytes += SLOT_BYTES;
         if (target != null
                 && SIMULATED.stream().noneMatch(target.getClass().getName()::startsWith)
+                && !skippedClasses.contains(target.getClass().getSimpleName())
                 && seen.add(target)) {
             unvisited.add(target);
         }
