@@ -38,10 +38,10 @@ class BatchYearTest {
     /** Less than one reference for each job on one server. */
     private static final long GROWTH_MAX_BYTES = 4L * 9 * MONTH_JOBS;
 
-    /** They fill over months and start anew, so they have a limit instead of a level. */
+    /** These caches fill over months and start anew, so their size is bounded but not constant. */
     private static final Set<String> CACHES = Set.of("TemplateCache", "JobTemplates", "RecentValues");
 
-    /** For all caches together; a single one that kept every job of the year would take more. */
+    /** For the caches of all servers together. */
     private static final long CACHES_MAX_BYTES = 8 << 20;
 
     @Test
