@@ -39,7 +39,7 @@ final class RollingUpgradeTest {
     private Path directory;
 
     @ParameterizedTest
-    @CsvSource({"e3bee49, 0", "45d43702, 1", "715f465b, 2"})
+    @CsvSource({"e3bee49, 0", "45d43702, 1", "715f465b, 2", "8c8eb837, 3"})
     @Tag("campaign")
     void movesToTheNewestLevelOnceEveryServerIsNew(String release, int level) throws Exception {
         String old = classPathOf(release);
@@ -64,10 +64,10 @@ final class RollingUpgradeTest {
     @Test
     @Tag("campaign")
     void returnsToTheReleaseWhileTheLevelIsHeld() throws Exception {
-        String old = classPathOf("715f465b");
+        String old = classPathOf("8c8eb837");
         try (ServerChildren servers = new ServerChildren(directory, old, PACE)) {
             for (int member = 1; member <= 3; member++) {
-                servers.replace(member, JavaCommand.ownClassPath(), "-DmaxLevel=2");
+                servers.replace(member, JavaCommand.ownClassPath(), "-DmaxLevel=3");
             }
             for (int member = 1; member <= 3; member++) {
                 servers.awaitAcknowledged(100, "before server " + member + " goes back");
@@ -80,7 +80,7 @@ final class RollingUpgradeTest {
 
     /** Each build leads the other, hands the leadership to it, and has entries replaced by it. */
     @ParameterizedTest
-    @CsvSource({"45d43702, 1", "715f465b, 2"})
+    @CsvSource({"45d43702, 1", "715f465b, 2", "8c8eb837, 3"})
     @Tag("extended")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void losesNothingWhileJobsArePlacedAndUpdated(String release, int level) throws Exception {

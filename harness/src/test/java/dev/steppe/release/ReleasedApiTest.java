@@ -24,11 +24,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A program compiled against an earlier release links against this one. {@link ApiSignatures} wrote each file from the
- * jar of a release (0 is e3bee49, 1 is 45d43702, 2 is 715f465b), with the lines that the release added. No line is ever
- * removed, and a replaced name stays as deprecated.
+ * jar of a release (0 is e3bee49, 1 is 45d43702, 2 is 715f465b, 3 is 8c8eb837), with the lines that the release added.
+ * No line is ever removed, and a replaced name stays as deprecated.
  */
 final class ReleasedApiTest {
-    static final int NEWEST = 2;
+    static final int NEWEST = 3;
 
     /** The lines of a release and its predecessors, by type. */
     static Map<String, Set<String>> released(int release) throws IOException {
@@ -93,7 +93,7 @@ final class ReleasedApiTest {
 
     /** Interfaces that embedders implement get no new abstract methods. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, NEWEST})
+    @ValueSource(ints = {0, 1, 2, NEWEST})
     void addsNoAbstractMethodToAnInterface(int release) throws IOException, ClassNotFoundException {
         List<String> added = new ArrayList<>();
         for (Map.Entry<String, Set<String>> entry : released(release).entrySet()) {

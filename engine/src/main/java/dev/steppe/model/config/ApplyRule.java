@@ -329,7 +329,7 @@ public enum ApplyRule {
     SHRUNK_NODES_EVICT(3);
 
     /** The newest level that this build supports; its leader raises the region to it. */
-    public static final int NEWEST_LEVEL = 3;
+    public static final int NEWEST_LEVEL = 4;
 
     private final int sinceLevel;
 

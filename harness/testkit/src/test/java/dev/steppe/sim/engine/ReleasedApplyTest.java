@@ -48,14 +48,14 @@ final class ReleasedApplyTest {
     private record Logged(AppliedEntry entry, DirectBuffer bytes) {}
 
     @ParameterizedTest
-    @CsvSource({"45d43702, 1", "715f465b, 2"})
+    @CsvSource({"45d43702, 1", "715f465b, 2", "8c8eb837, 3"})
     @Tag("campaign")
     void reachesTheSameStateForSomeSeeds(String name, int level) throws Exception {
         compare(name, level, 1, 3);
     }
 
     @ParameterizedTest
-    @CsvSource({"45d43702, 1", "715f465b, 2"})
+    @CsvSource({"45d43702, 1", "715f465b, 2", "8c8eb837, 3"})
     @Tag("extended")
     void reachesTheSameStateForManySeeds(String name, int level) throws Exception {
         compare(name, level, 1_000, 80);
