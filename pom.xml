@@ -99,6 +99,8 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <steppe.lint>-Xlint:all,-processing,-serial,-options</steppe.lint>
+    <!-- Every JDK brings new warnings, which must not stop a user's build: only the profile checks fails on them. -->
+    <steppe.warnings.fail>false</steppe.warnings.fail>
     <steppe.errorprone.newer/>
     <!-- The checks take as long as the tests, so only the profile checks turns them on. javac refuses an empty argument. -->
     <steppe.errorprone>-XDcompilePolicy=simple</steppe.errorprone>
@@ -537,7 +539,7 @@
           <configuration>
             <!-- Not every member needs a comment; every comment must be right. -->
             <doclint>all,-missing</doclint>
-            <failOnWarnings>true</failOnWarnings>
+            <failOnWarnings>${steppe.warnings.fail}</failOnWarnings>
             <excludePackageNames>*.sbe:*.jmh_generated</excludePackageNames>
             <!-- On the class path, as the compiler has it. -->
             <legacyMode>true</legacyMode>
@@ -672,7 +674,7 @@
           <configuration>
             <showWarnings>true</showWarnings>
             <showDeprecation>true</showDeprecation>
-            <failOnWarning>true</failOnWarning>
+            <failOnWarning>${steppe.warnings.fail}</failOnWarning>
             <annotationProcessorPaths>
               <path>
                 <groupId>com.google.errorprone</groupId>
@@ -1182,6 +1184,7 @@
       <!-- mvn -Pchecks clean verify: Error Prone, NullAway, Spotless and Checkstyle, as in CI. -->
       <id>checks</id>
       <properties>
+        <steppe.warnings.fail>true</steppe.warnings.fail>
         <steppe.style.phase>verify</steppe.style.phase>
         <steppe.test.unchecked>nothing</steppe.test.unchecked>
         <steppe.javadoc.phase>verify</steppe.javadoc.phase>

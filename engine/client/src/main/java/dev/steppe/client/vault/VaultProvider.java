@@ -62,7 +62,6 @@ public final class VaultProvider implements Provider {
         return fingerprint.attributes();
     }
 
-    /** Does nothing: Vault lists no services. */
     /** Obtains a token for a task, or continues with that of an earlier client, and keeps it valid. */
     public void logIn(Workload task, TaskVault settings, TokenListener listener) {
         parts.thread().execute(() -> {
