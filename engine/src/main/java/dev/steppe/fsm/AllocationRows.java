@@ -1,11 +1,16 @@
 package dev.steppe.fsm;
 
 import dev.steppe.base.Invariant;
+import dev.steppe.keyvalue.StoredMove;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.node.Drains;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.History;
+import dev.steppe.model.placement.Migration;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.state.AllocationEdit;
 import dev.steppe.state.table.AllocationDraft;
@@ -43,6 +48,10 @@ final class AllocationRows {
         Allocation.Status before = row.status();
         // Its node is down, so that its client cannot report how it ended.
         boolean isLostNow = stop.lost() && !before.client().isTerminal();
+        String reason = stop.reason() == Plan.StopReason.MIGRATING
+                        && entry.state().follows(ApplyRule.MIGRATIONS_NAME_THEIR_CAUSE)
+                ? migrationOf(entry, row).text()
+                : stop.reason().text();
         AllocationDraft draft = row.draft(entry.index());
         if (isLostNow || followUpEvalId != 0) {
             History history = row.history();
@@ -59,8 +68,22 @@ final class AllocationRows {
                 row.isServerTerminal() ? before.desired() : DesiredStatus.STOP,
                 isLostNow ? ClientStatus.LOST : before.client(),
                 before.health(),
-                row.isServerTerminal() ? before.description() : stop.reason().text()));
+                row.isServerTerminal() ? before.description() : reason));
         write(entry, row);
+    }
+
+    /** A drain that reaches its deadline may end before the plans that stop its last allocations. */
+    private static Migration migrationOf(EntryTx entry, AllocationEdit row) {
+        NodeRow node = entry.state().node(row.nodeId());
+        Drains drains = node == null ? Drains.NONE : node.drains();
+        if (node != null && node.eligibility() == NodeRow.Eligibility.DRAINING) {
+            return Migration.DRAIN;
+        } else if (StoredMove.of(entry.state(), row.id()) != null) {
+            return Migration.MOVE;
+        }
+        Drains.Ended last = drains.last();
+        boolean wasDrained = last != null && last.endTimeMs() >= row.history().createTimeMs();
+        return wasDrained ? Migration.DRAIN : Migration.REQUEST;
     }
 
     /** Evicts a live allocation for the placement {@code by}; null if its node has shrunk. */

@@ -8,6 +8,7 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Migration;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.rollout.Deployment;
@@ -332,7 +333,7 @@ final class GroupReconciler extends GroupStep {
         String reason = allocation.status().description();
         boolean isLost = reason.equals(StopReason.LOST.text())
                 || (reason.isEmpty() && allocation.status().client() == ClientStatus.LOST);
-        return allocation.isServerTerminal() && (isLost || reason.equals(StopReason.MIGRATING.text()));
+        return allocation.isServerTerminal() && (isLost || Migration.isDescribedBy(reason));
     }
 
     /**

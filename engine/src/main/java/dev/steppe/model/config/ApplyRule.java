@@ -326,7 +326,11 @@ public enum ApplyRule {
      */
     ROLLOUTS_KEEP_HISTORY(3),
     /** A node that registers with less than it had evicts what no longer fits. Before, it stays overcommitted. */
-    SHRUNK_NODES_EVICT(3);
+    SHRUNK_NODES_EVICT(3),
+    /**
+     * An allocation that is moved, or stopped on request, stores that reason. Before, its node is said to be drained.
+     */
+    MIGRATIONS_NAME_THEIR_CAUSE(4);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 4;
