@@ -275,6 +275,14 @@ final class AllocationRunner {
         return isStarted;
     }
 
+    /** Stops all tasks by the client's own decision. The servers learn the reason from an event. */
+    void stopUnasked(String reason) {
+        if (!isEnding()) {
+            groupTasks.scope("").history().add(TaskStateKeys.STOPPED_EVENT, reason);
+        }
+        stop(reason);
+    }
+
     /** Stops all tasks, after the delay that the job wants. */
     void stop(String reason) {
         if (isStopping || isDead()) {
@@ -427,7 +435,7 @@ final class AllocationRunner {
                 .max()
                 .orElse(0);
         long leftMs = Math.max(0, maxMs - ranMs);
-        durationTimer = parts.loop().after(leftMs, () -> stop("it ran as long as MaxRunDuration allows"));
+        durationTimer = parts.loop().after(leftMs, () -> stopUnasked("it ran as long as max_run_duration allows"));
     }
 
     /** Ends the leader first, then the others, then those that served them, and lets the last ones clean up. */

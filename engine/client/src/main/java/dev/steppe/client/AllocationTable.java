@@ -505,6 +505,10 @@ final class AllocationTable {
 
     void restart(AllocationId id, String task) throws OperatingFault {
         running(id, task);
+        if (chosen(id, task).stream().allMatch(TaskRunner::isEnding)) {
+            throw new OperatingFault(
+                    (task.isEmpty() ? "the allocation" : "the task") + " is ending, and cannot be restarted");
+        }
         String message = task.isEmpty() ? "User requested running tasks to restart" : "User requested task to restart";
         chosen(id, task).forEach(runner -> runner.restart(message));
     }

@@ -53,7 +53,7 @@ final class ContactWatch {
             }
             long silenceMaxMs = Math.max(SILENCE_MIN_MS, stopAfterMs);
             if (silentMs >= silenceMaxMs) {
-                runner.stop("no server has answered for " + silentMs / 1_000 + " s");
+                runner.stopUnasked("no server has answered for " + silentMs / 1_000 + " s");
             } else {
                 nextMs = Math.min(nextMs, silenceMaxMs - silentMs);
                 shortestMs = Math.min(shortestMs, silenceMaxMs / CONTACTS_PER_SILENCE);

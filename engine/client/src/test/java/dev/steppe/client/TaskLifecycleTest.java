@@ -160,6 +160,27 @@ final class TaskLifecycleTest {
     }
 
     @Test
+    void refusesToRestartATaskThatIsBeingStopped() throws Exception {
+        String deaf = "trap 'echo never' TERM; echo ready; " + FOREVER;
+        try (ClientFixture fixture = new ClientFixture(directory)) {
+            AllocationId id = fixture.run(job("service", script("main", deaf, "")), "web", Held.NONE);
+            fixture.awaitOutput(id, "main", "ready\n");
+            fixture.client().stop(id, "");
+            fixture.awaitOutput(id, "main", "ready\nnever\n");
+            ExecutionException refusal = assertThrows(
+                    ExecutionException.class,
+                    () -> fixture.client().restart(id, "").toCompletableFuture().get());
+            assertTrue(
+                    String.valueOf(refusal.getMessage()).endsWith("is ending, and cannot be restarted"),
+                    refusal::toString);
+            fixture.advanceUntil(
+                    5_000,
+                    () -> fixture.await(id, update -> true),
+                    update -> update.status().isTerminal());
+        }
+    }
+
+    @Test
     void theStopSignalGoesToTheMainProcessOnly() throws Exception {
         String worker = "(echo ready; until [ -e asked ]; do sleep 0.02; done; echo finished) & ";
         String master = "trap 'touch asked' TERM; " + worker + "wait; wait";

@@ -137,7 +137,7 @@ public record Allocation(
     public enum DesiredStatus {
         RUN,
         STOP,
-        /** Stopped by preemption. */
+        /** Stopped by preemption, or because its node has shrunk. */
         EVICT
     }
 

@@ -19,6 +19,9 @@ public final class TaskStateKeys {
     /** The type of the event that tells why an allocation with running tasks is unhealthy. */
     public static final String UNHEALTHY_EVENT = "Alloc Unhealthy";
 
+    /** The type of the event that tells why a client has stopped an allocation that the region still wanted. */
+    public static final String STOPPED_EVENT = "Alloc Stopped";
+
     private TaskStateKeys() {}
 
     public static String of(AllocationId allocation) {

@@ -9,6 +9,7 @@ import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.Plan.StopReason;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.StatusReason;
 import dev.steppe.state.AllocationCursor;
@@ -16,15 +17,18 @@ import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Derives the {@link JobCondition} of a job that is meant to run allocations. An ended allocation counts only while it
  * is the last of its name, or its replacement has not started; in a service also only while its group is below its
- * count. Used once.
+ * count. A service or system job has failed if one of its groups is down: nothing of it works, and it has a fault or
+ * has lost what it ran. The collector keeps the last allocation of each name, which shows that. Used once.
  */
 final class AllocationCensus {
     private final StateView view;
@@ -34,11 +38,18 @@ final class AllocationCensus {
     private final boolean mayHaveTasks;
 
     private final Map<String, Integer> workingCounts = new HashMap<>(); // by group; look-up only
+    private final Set<String> startingGroups = new HashSet<>(); // look-up only
+    private final Set<String> faultyGroups = new HashSet<>(); // look-up only
+    /** By group, the youngest allocation that ran and was taken away without a replacement. Look-up only. */
+    private final Map<String, AllocationId> losses = new HashMap<>();
+
     private final Map<Name, Finding> vacancies = new LinkedHashMap<>();
     private final List<Finding> findings = new ArrayList<>();
     private @Nullable Finding ofDeployment;
     private int workingCount;
     private boolean hasCompleted;
+    private boolean hasAllocations;
+    private boolean hasRun;
 
     /** What is wrong with an allocation. Those that tell most about the cause come first. */
     private enum Fault {
@@ -97,17 +108,40 @@ final class AllocationCensus {
             boolean isFull = type == JobType.SERVICE && workingCounts.getOrDefault(name.group(), 0) >= count;
             if (name.ordinal() < count && !isFull) {
                 findings.add(finding);
+                faultyGroups.add(name.group());
             }
         });
         boolean isUnplaced = !type.runsToCompletion() && isShort() && view.blockedEvaluationOf(job.key()) != null;
+        List<String> down = downGroups();
         boolean isFaulty = !findings.isEmpty()
+                || !down.isEmpty()
                 || (failedDeployment != null && failedDeployment.isOf(job))
-                || (isUnplaced && workingCount > 0);
+                || (isUnplaced && workingCount > 0)
+                || isOutage(isUnplaced);
         if (isFaulty) {
-            return explained(workingCount > 0 ? Kind.DEGRADED : Kind.FAILED, isUnplaced);
+            return explained(workingCount > 0 && down.isEmpty() ? Kind.DEGRADED : Kind.FAILED, isUnplaced, down);
         }
         JobCondition plain = withoutFault();
-        return failedDeployment == null ? plain : explained(plain.kind(), false);
+        return failedDeployment == null ? plain : explained(plain.kind(), false, List.of());
+    }
+
+    private List<String> downGroups() {
+        return job.spec().groups().stream()
+                .filter(group -> !type.runsToCompletion() && group.count() > 0)
+                .map(TaskGroup::name)
+                .filter(name -> !workingCounts.containsKey(name))
+                .filter(name ->
+                        faultyGroups.contains(name) || (losses.containsKey(name) && !startingGroups.contains(name)))
+                .toList();
+    }
+
+    /**
+     * Whether a job that ran has nothing left, and will not recover by itself. The placement index remembers the
+     * allocations that were collected because the job was stopped, or their group was removed.
+     */
+    private boolean isOutage(boolean isUnplaced) {
+        boolean ran = hasAllocations ? hasRun : job.indexes().placementIndex() > 0;
+        return ran && !type.runsToCompletion() && workingCount == 0 && (isUnplaced || !view.isUnderWay(job.key()));
     }
 
     /** A service that has its count lacks nothing, even if a canary finds no node. */
@@ -130,7 +164,7 @@ final class AllocationCensus {
         return type.isOnEveryNode() ? JobCondition.of(Kind.WAITING, "No node suits it.") : JobCondition.WAITING;
     }
 
-    private JobCondition explained(Kind kind, boolean isUnplaced) {
+    private JobCondition explained(Kind kind, boolean isUnplaced, List<String> downGroups) {
         List<String> sentences = new ArrayList<>();
         if (failedDeployment != null) {
             StatusReason why = failedDeployment.reason();
@@ -149,10 +183,14 @@ final class AllocationCensus {
             first = finding.or(first);
         }
         counts.forEach((fault, count) -> sentences.add(fault.sentence(count)));
+        Finding loss = describe(downGroups, sentences);
+        if (sentences.isEmpty() && workingCount == 0) {
+            sentences.add("Nothing runs any more.");
+        }
         if (isUnplaced) {
             sentences.add("Allocations wait in the queue.");
         }
-        first = first == null ? ofDeployment : first;
+        first = first != null ? first : ofDeployment != null ? ofDeployment : loss;
         return new JobCondition(
                 kind,
                 String.join(" ", sentences),
@@ -163,7 +201,41 @@ final class AllocationCensus {
                         : first == null ? 0 : first.modifyIndex());
     }
 
+    /**
+     * Adds what the findings do not tell about groups that are down. Returns the latest loss; null if there is none.
+     */
+    private @Nullable Finding describe(List<String> downGroups, List<String> sentences) {
+        Finding latest = null;
+        for (String group : downGroups) {
+            AllocationId lost = faultyGroups.contains(group) ? null : losses.get(group);
+            AllocationCursor row = lost == null ? null : view.cursorAt(lost);
+            if (row != null) {
+                sentences.add("Group " + group + " is down. Its last allocation was stopped: "
+                        + row.status().description() + ".");
+                latest = new Finding(Fault.ABANDONED, row).or(latest);
+            } else if (workingCount > 0) {
+                sentences.add("Group " + group + " is down.");
+            }
+        }
+        return latest;
+    }
+
+    private void noteLoss(AllocationCursor row) {
+        boolean ran = row.status().client() != ClientStatus.PENDING || row.previous() != null;
+        hasAllocations = true;
+        hasRun |= ran;
+        if (ran
+                && row.isServerTerminal()
+                && !row.status().description().equals(StopReason.NOT_NEEDED.text())
+                && row.history().next() == null) {
+            losses.put(row.group(), row.id());
+        }
+    }
+
     private void add(AllocationCursor row) {
+        if (!type.runsToCompletion()) {
+            noteLoss(row);
+        }
         ClientStatus client = row.status().client();
         if (failedDeployment != null
                 && row.origin().deploymentId() == failedDeployment.id()
@@ -183,7 +255,10 @@ final class AllocationCensus {
         }
         if (fault != null) {
             findings.add(new Finding(fault, row));
-        } else if (!row.isTerminal() && !isStarting) {
+            faultyGroups.add(row.group());
+        } else if (isStarting) {
+            startingGroups.add(row.group());
+        } else if (!row.isTerminal()) {
             workingCount++;
             workingCounts.merge(row.group(), 1, Integer::sum);
         }

@@ -136,6 +136,7 @@ public final class AllocationWriter {
         Allocation row = joined.row();
         History history = row.history();
         ClientStatus status = ReportedTasks.status(row.status().client(), joined.tasks());
+        String ofClient = ReportedTasks.stopReason(joined.tasks());
         return new ApiAllocation.Summary(
                 ids.text(row.id()),
                 ids.evaluationText(joined.evalId()),
@@ -146,10 +147,10 @@ public final class AllocationWriter {
                 row.slot().job().id(),
                 row.slot().group(),
                 words(row.status().desired()),
-                row.status().description(),
+                row.status().description().isEmpty() ? ofClient : row.status().description(),
                 ApiAllocation.Transition.of(history.transition()),
                 words(status),
-                clientDescription(status),
+                status == ClientStatus.COMPLETE && !ofClient.isEmpty() ? ofClient : clientDescription(status),
                 withTaskStates ? taskStates(joined) : null,
                 ids.deploymentText(row.origin().deploymentId()),
                 health(row),

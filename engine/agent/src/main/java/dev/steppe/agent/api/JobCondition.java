@@ -36,7 +36,7 @@ public record JobCondition(
 
     /** The worst first. */
     public enum Kind {
-        /** Something went wrong, and nothing of the job works. */
+        /** Something went wrong, and nothing works of the job, or of one group of a service or system job. */
         FAILED,
         /** Something went wrong or is missing, and part of the job works. */
         DEGRADED,
@@ -72,6 +72,10 @@ public record JobCondition(
     public static JobCondition of(StateView view, JobVersion newest, Collection<JobCondition> launches) {
         JobVersion job = view.job(newest.key());
         boolean isStaged = view.staged(newest.key()) != null;
+        String cancellation = job == null || isStaged ? "" : JobWriter.cancellation(view, job);
+        if (!cancellation.isEmpty()) {
+            return of(Kind.STOPPED, cancellation);
+        }
         if (job == null || job.stopped() || job.spec().totalCount() == 0) {
             return job == null || isStaged ? STAGED : job.stopped() ? STOPPED : SCALED_TO_ZERO;
         }

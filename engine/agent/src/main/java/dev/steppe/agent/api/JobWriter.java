@@ -11,6 +11,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.jobspec.JobDocumentWriter;
 import dev.steppe.jobspec.ServiceNames;
 import dev.steppe.jobspec.Times;
+import dev.steppe.keyvalue.JobGate;
 import dev.steppe.keyvalue.ScalingEvent;
 import dev.steppe.keyvalue.ScalingHistory;
 import dev.steppe.keyvalue.TagDetails;
@@ -21,6 +22,7 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.rollout.StagedSpec;
 import dev.steppe.state.ScaledCounts;
+import dev.steppe.state.StateView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -102,7 +104,11 @@ public final class JobWriter {
 
     /** A version with the values of other rows that the API shows in it. */
     public record Joined(
-            JobVersion row, String status, @Nullable TagDetails tag, List<ApiScalingPolicy> policies) {}
+            JobVersion row,
+            String status,
+            String statusDescription,
+            @Nullable TagDetails tag,
+            List<ApiScalingPolicy> policies) {}
 
     /** Looks up the other rows. */
     public Joined join(JobVersion row) {
@@ -113,8 +119,18 @@ public final class JobWriter {
         return new Joined(
                 row,
                 rows.view().job(row.key()) == null ? "pending" : JobProgress.status(rows.view(), row),
+                cancellation(rows.view(), row),
                 row.tag().isEmpty() ? null : TagDetails.of(rows.view(), row),
                 policies);
+    }
+
+    /** Why the region has stopped this version without running it, as a sentence; empty if it has not. */
+    static String cancellation(StateView view, JobVersion row) {
+        String failed = row.stopped() ? JobGate.of(view, row.key()).failed() : "";
+        JobVersion current = failed.isEmpty() ? null : view.job(row.key());
+        return current == null || current.version() != row.version()
+                ? ""
+                : "It was canceled, because job " + failed + " did not succeed.";
     }
 
     /** The specification of a job, followed by the fields of {@link ApiJob}. */
@@ -139,7 +155,7 @@ public final class JobWriter {
         return new ApiJob(
                 rows.region(),
                 joined.status(),
-                /* statusDescription= */ "",
+                joined.statusDescription(),
                 row.stopped(),
                 row.stable(),
                 row.version(),
@@ -170,7 +186,7 @@ public final class JobWriter {
                 job.lineage().parameterized() != null && !job.lineage().dispatched(),
                 row.stopped(),
                 status(row, progress),
-                /* statusDescription= */ "",
+                cancellation(rows.view(), row),
                 summary(row, children, progress),
                 ApiJob.Indexes.of(row.indexes()),
                 row.submitTimeMs() * Times.NANOS_PER_MILLI,

@@ -106,6 +106,25 @@ public final class ReportedTasks {
                 && task.path("Restarts").asLong() > 0;
     }
 
+    /** Why the client has stopped the allocation by its own decision; empty if it has not. */
+    static String stopReason(@Nullable KeyValue stored) {
+        String text = stored == null ? "" : stored.value().text();
+        try {
+            return text.contains(TaskStateKeys.STOPPED_EVENT)
+                    ? ApiJson.MAPPER
+                            .readTree(text)
+                            .valueStream()
+                            .flatMap(task -> task.path("Events").valueStream())
+                            .filter(event -> event.path("Type").asText().equals(TaskStateKeys.STOPPED_EVENT))
+                            .map(event -> event.path("DisplayMessage").asText())
+                            .findFirst()
+                            .orElse("")
+                    : "";
+        } catch (IOException unreadable) {
+            return "";
+        }
+    }
+
     /** The address that the client has stored; {@link NetworkStatus#NONE} if none, or if it cannot be read. */
     static NetworkStatus network(@Nullable KeyValue stored) {
         try {

@@ -23,7 +23,9 @@ import dev.steppe.jobspec.PublicIds;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeRow.Eligibility;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.ClientStatus;
@@ -33,12 +35,15 @@ import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class JobConditionsTest {
     private static final String NO_RETRY = "reschedule {\nattempts = 0\nunlimited = false\n}\n";
@@ -87,11 +92,28 @@ final class JobConditionsTest {
                   }
                 }
                 """.formatted(id, type, blocks, count, cpuMhz);
+        submitFile(file);
+    }
+
+    private void submitFile(String file) {
         write(new Command.SubmitJob(
-                JobFileReader.read(id, file.getBytes(StandardCharsets.UTF_8), JobVariables.NONE)
+                JobFileReader.read("job", file.getBytes(StandardCharsets.UTF_8), JobVariables.NONE)
                         .orElseThrow(),
                 Command.ANY_INDEX,
                 System.currentTimeMillis()));
+    }
+
+    private void drain(String... nodes) {
+        write(new Command.DrainNodes(List.of(nodes), new DrainSpec(DrainSpec.AT_ONCE, false, new TreeMap<>())));
+    }
+
+    /** The clients report the end of what was stopped, and the leader collects what it may. */
+    private void collect(String id) {
+        region.view().allocationsOfJob(JobKey.of(id)).stream()
+                .filter(Allocation::isShuttingDown)
+                .forEach(row -> report(row, ClientStatus.COMPLETE, row.status().health()));
+        var unused = region.request(GatewayMessage.Collect::new);
+        region.settle();
     }
 
     private List<Allocation> live(String id) {
@@ -173,6 +195,72 @@ final class JobConditionsTest {
         submit("array", "batch", 3, 600, "");
         report("array", ClientStatus.RUNNING);
         assertIs(RUNNING, "", "array");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"service", "system"})
+    void jobThatHasLostAllItsAllocationsHasFailedUntilItRunsAgain(String type) {
+        submit("db", type, 1, 10, NO_DEPLOYMENT);
+        report("db", ClientStatus.RUNNING);
+        drain("a", "b");
+        String reason = "Group g is down. Its last allocation was stopped: its node is drained."
+                + (type.equals("service") ? " Allocations wait in the queue." : "");
+        assertIs(FAILED, reason, "db");
+
+        collect("db");
+        submit("db", type, 1, 20, NO_DEPLOYMENT);
+        assertIs(FAILED, reason, "db");
+        assertEquals(entries(new JobConditions(rows(region.view()))), entries(conditions));
+
+        write(new Command.SetEligibility(List.of("a"), Eligibility.ELIGIBLE));
+        report("db", ClientStatus.RUNNING);
+        assertIs(RUNNING, "", "db");
+    }
+
+    @Test
+    void serviceThatWasPlacedButNeverRanOnlyWaits() {
+        submit("db", "service", 1, 10, NO_DEPLOYMENT);
+        drain("a", "b");
+        assertEquals(List.of(), live("db"));
+        assertIs(WAITING, "", "db");
+    }
+
+    @Test
+    void outageOutlastsAllAllocationsOfItsJob() {
+        submit("db", "service", 1, 10, NO_DEPLOYMENT);
+        report("db", ClientStatus.RUNNING);
+        submitFile(groups("db", Map.of("renamed", "nowhere")));
+        collect("db");
+        assertEquals(List.of(), region.view().allocationsOfJob(JobKey.of("db")));
+        assertIs(FAILED, "Nothing runs any more. Allocations wait in the queue.", "db");
+    }
+
+    @Test
+    void serviceHasFailedIfOneGroupIsDownButNotIfOneNeverRan() {
+        submitFile(groups("shop", Map.of("web", "a", "db", "b", "cache", "nowhere")));
+        report("shop", ClientStatus.RUNNING);
+        assertIs(DEGRADED, "Allocations wait in the queue.", "shop");
+
+        drain("b");
+        assertIs(
+                FAILED,
+                "Group db is down. Its last allocation was stopped: its node is drained. Allocations wait in the queue.",
+                "shop");
+    }
+
+    /** A service with one allocation of each group, on the node that the map names. */
+    private static String groups(String id, Map<String, String> nodes) {
+        StringBuilder file = new StringBuilder("job \"" + id + "\" {\n" + NO_DEPLOYMENT);
+        new TreeMap<>(nodes).forEach((group, node) -> file.append("""
+                group "%s" {
+                  constraint {
+                    attribute = "${node.unique.name}"
+                    value     = "%s"
+                  }
+                  task "t" { driver = "exec" }
+                }
+                """.formatted(group, node)));
+        return file + "}";
     }
 
     @Test

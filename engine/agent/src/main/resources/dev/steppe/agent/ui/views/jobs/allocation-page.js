@@ -64,7 +64,7 @@ function Details({ allocation: row }) {
         ['Node', html`<${NodeLink} id=${row.NodeID} name=${row.NodeName} />`],
         ['Job version', row.Job && String(row.Job.Version)],
         ['State', row.ClientDescription],
-        ['Stopped because', row.DesiredStatus === 'run' ? '' : row.DesiredDescription],
+        ['Stopped because', row.DesiredDescription],
         ['Replaces', other(row.PreviousAllocation)],
         ['Replaced by', other(row.NextAllocation)],
         ['Preempted by', other(row.PreemptedByAllocation)],

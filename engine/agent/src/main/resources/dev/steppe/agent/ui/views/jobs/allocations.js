@@ -24,6 +24,9 @@ export function AllocationStatus({ allocation }) {
 }
 
 const name = (row) => html`${row.Name}${row.DeploymentStatus?.Canary && html` <span class="tag">canary</span>`}`;
+const status = (row) => html`
+  <${AllocationStatus} allocation=${row} />
+  ${row.DesiredDescription && html`<div class="muted small">${row.DesiredDescription}</div>`}`;
 const restarts = (row) => sum(Object.values(row.TaskStates ?? {}), (task) => task.Restarts);
 
 /** `columns` follow the status. */
@@ -32,7 +35,7 @@ export function AllocationTable({ rows, columns, empty }) {
     <${Table} rows=${rows} rowKey=${(row) => row.ID} empty=${empty} columns=${[
       { title: 'ID', cell: (row) => html`<${IdLink} id=${row.ID} to=${href(['allocations', row.ID])} />` },
       { title: 'Name', cell: name },
-      { title: 'Status', cell: (row) => html`<${AllocationStatus} allocation=${row} />` },
+      { title: 'Status', cell: status },
       ...columns.map((column) => ({ ...column, optional: true })),
       { title: 'Restarts', optional: true, numeric: true, cell: restarts },
       { title: 'Created', optional: true, cell: (row) => html`<${When} nanos=${row.CreateTime} />` },

@@ -32,6 +32,7 @@ export function Failure({ allocation: row }) {
     <span>on <${NodeLink} id=${row.NodeID} name=${row.NodeName} /></span><${AllocationStatus} allocation=${row} />`;
   return html`
     <${Card} title="What went wrong in ${row.Name}" actions=${place}>
+      ${row.DesiredDescription && html`<p>Stopped because: ${row.DesiredDescription}</p>`}
       ${tasks.length === 0 && html`<p class="muted">Its node has reported no exit of a task.</p>`}
       ${tasks.map(([name, task]) => html`<${Task} key=${name} allocation=${row} name=${name} task=${task} />`)}
     <//>`;
