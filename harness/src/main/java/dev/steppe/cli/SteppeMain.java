@@ -56,8 +56,10 @@ import picocli.CommandLine.Spec;
         footer = {
             "%nAn error message states what is wrong, where, and what to do; --debug adds a stack trace. A"
                     + " failed or held deployment, a region without a leader in `server members`, and a damaged log"
-                    + " give exit code 1. A job with a deployment does not give 2, because the deployment waits for its"
+                    + " give exit code 1. A job with a deployment under way does not give 2, because that waits for its"
                     + " allocations. `job plan`, `alloc exec` and `job action` have exit codes of their own.",
+            "%nA command that could do nothing of what it was asked gives exit code 1, as does the deletion of a name"
+                    + " that does not exist. If the wanted state holds already, the command says so and gives 0.",
             "%nCommands that call an agent have Nomad's names and options, with one dash or two. They never"
                     + " prompt for confirmation. Name a job by its whole ID, and any other object by the first digits"
                     + " of its ID. `job run`, `revert`, `scale` and `promote` wait for the deployment in all regions,"

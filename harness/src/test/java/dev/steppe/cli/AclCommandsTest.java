@@ -77,10 +77,13 @@ final class AclCommandsTest {
             assertEquals(secret, field(steppe(0, "", "acl token exchange " + oneTime), "SecretID"));
             steppe(1, "", "acl token exchange " + oneTime);
 
+            assertTrue(steppe(1, root, "acl policy delete absent").contains("there is no policy"));
+            steppe(64, root, "acl token update " + accessor);
             steppe(0, root, "acl role delete readers");
             steppe(1, secret, "job status");
             steppe(0, root, "acl token delete " + accessor);
             steppe(1, secret, "acl token self");
+            steppe(1, root, "acl token delete " + accessor);
         }
     }
 }

@@ -45,10 +45,17 @@ final class ClientCommandsTest {
 
     /** The allocation of a new job, once that has printed "start". */
     private static String run(String job) throws Exception {
+        String id = submit(job, "");
+        awaitOutput(id, "start\n");
+        return id;
+    }
+
+    private static String submit(String job, String ofGroup) throws Exception {
         Path file = Files.writeString(directory.resolve(job + ".hcl"), """
                 job "%s" {
                   type = "batch"
                   group "g" {
+                    %s
                     task "t" {
                       driver = "raw_exec"
                       config {
@@ -62,18 +69,60 @@ final class ClientCommandsTest {
                     }
                   }
                 }
-                """.formatted(job));
+                """.formatted(job, ofGroup));
         steppe("job run -detach", file).endedWith(0);
-        String id = agent.api()
+        return agent.api()
                 .await("/v1/job/" + job + "/allocations", rows -> !rows.isEmpty())
                 .at("/0/ID")
                 .asText();
-        awaitOutput(id, "start\n");
-        return id;
     }
 
     private static void awaitOutput(String id, String expected) {
         Eventually.equal(expected, () -> steppe("alloc logs " + id).out());
+    }
+
+    @Test
+    void showsThatATimeLimitHasEndedAnAllocation() throws Exception {
+        String reason = "it ran as long as max_run_duration allows";
+        String id = submit("limited", "max_run_duration = \"1s\"");
+        agent.api()
+                .await(
+                        "/v1/allocation/" + id,
+                        row -> row.path("ClientDescription").asText().equals(reason));
+        assertTrue(steppe("job status limited").out().contains(reason));
+        assertTrue(steppe("alloc status " + id).out().contains("\n" + reason + "\n"));
+    }
+
+    @Test
+    void failedWorkThatIsSubmittedAgainUnchangedIsNoSuccess() throws Exception {
+        Path file = Files.writeString(directory.resolve("crash.hcl"), """
+                job "crash" {
+                  type = "batch"
+                  group "g" {
+                    reschedule {
+                      attempts  = 0
+                      unlimited = false
+                    }
+                    restart { attempts = 0 }
+                    task "t" {
+                      driver = "raw_exec"
+                      config { command = "false" }
+                      resources {
+                        cpu    = 20
+                        memory = 16
+                      }
+                    }
+                  }
+                }
+                """);
+        steppe("job run -detach", file).endedWith(0);
+        agent.api()
+                .await(
+                        "/v1/job/crash/condition",
+                        row -> row.path("Condition").asText().equals("failed"));
+        assertTrue(
+                steppe("job run", file).endedWith(1).out().contains("Nothing was started. 1 allocation has failed."));
+        steppe("job eval -force-reschedule crash").endedWith(0);
     }
 
     @Test

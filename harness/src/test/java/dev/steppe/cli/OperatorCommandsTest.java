@@ -126,6 +126,49 @@ final class OperatorCommandsTest {
     }
 
     @Test
+    void goesToTheRegionAndNamespaceThatAFileNames(@TempDir Path files) throws Exception {
+        String job = """
+                job "moved" {
+                  region    = "%s"
+                  namespace = "%s"
+                  update { min_healthy_time = "1ms" }
+                  group "g" {
+                    task "t" { driver = "%s" }
+                  }
+                }
+                """;
+        List<String> paths = new ArrayList<>();
+        for (String fields :
+                List.of("west default docker", "global default docker", "west far docker", "west far exec")) {
+            paths.add(
+                    Files.writeString(files.resolve(paths.size() + ".hcl"), job.formatted((Object[]) fields.split(" ")))
+                            .toString());
+        }
+        agent.api()
+                .write(
+                        "/v1/namespace?region=west",
+                        "{\"Name\": \"far\", \"Capabilities\": {\"DisabledTaskDrivers\": [\"exec\"]}}");
+
+        assertTrue(command("job", "run", paths.get(0)).endedWith(0).out().contains("version 0: successful"));
+        assertEquals(404, agent.api().get("/v1/job/moved").status());
+        assertEquals(
+                "west",
+                command("job", "plan", "-json", paths.get(0))
+                        .document(0)
+                        .at("/plans/0/region")
+                        .asText());
+        command("job", "validate", paths.get(3)).isRefused(1, "not allowed");
+        command("job", "run", "-detach", paths.get(0), paths.get(1), paths.get(2))
+                .endedWith(0);
+
+        for (String place : List.of("-region=east", "-region=west", "-region=west -namespace=far")) {
+            command(("job stop -purge moved " + place).split(" ")).endedWith(0);
+        }
+        Eventually.equal(
+                0, () -> command("namespace", "delete", "-region=west", "far").exitCode());
+    }
+
+    @Test
     void printsTheWarningsAboutAJob(@TempDir Path files) throws Exception {
         Path file = Files.writeString(files.resolve("warned.hcl"), """
                 job "warned" {

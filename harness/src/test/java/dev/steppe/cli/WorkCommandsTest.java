@@ -127,6 +127,7 @@ final class WorkCommandsTest {
         prints("operator rebalance even mbit --apply " + shown.path("id").asText(), "the moves have begun");
         agent.api().await(REBALANCE, ApiClient.allRowsHave("State", "done"));
         prints("operator rebalance", "1 done");
+        prints("job status web", "it is moved to another node");
         prints("operator rebalance even mbit --yes", "there is nothing to move");
         assertTrue(agent.api()
                 .send("PUT", REBALANCE, shown.path("plan").toString())

@@ -86,6 +86,15 @@ public final class RowLookup {
         return agent.read("/v1/volume/" + found.get(at).path("Type").asText() + "/" + AgentClient.encoded(ids.get(at)));
     }
 
+    /** Whether the agent says that nothing is at {@code path}. A token may delete what it may not read. */
+    public boolean isAbsent(String path) throws OperatingFault, InterruptedException {
+        try {
+            return agent.find(path) == null;
+        } catch (RefusedByAgent unreadable) {
+            return false;
+        }
+    }
+
     /** The job with exactly this id. */
     public ApiJob.Outline job(String id) throws OperatingFault, InterruptedException {
         return ApiJson.read(wholeJob(id), ApiJob.Outline.class);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -143,7 +144,11 @@ final class AclPolicyCommands extends CommandGroup {
 
         @Override
         int execute(AgentClient agent) throws OperatingFault, InterruptedException {
-            agent.delete(path(name));
+            boolean isAbsent = new RowLookup(agent).isAbsent(path(name));
+            agent.delete(path(name)); // Also names the regions that still have the policy.
+            if (isAbsent) {
+                throw new OperatingFault("there is no policy \"" + name + "\": steppe acl policy list shows all");
+            }
             print(root -> root.put("name", name), text -> text.line("policy " + name + " deleted"));
             return 0;
         }

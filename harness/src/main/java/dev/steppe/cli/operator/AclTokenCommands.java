@@ -202,6 +202,9 @@ final class AclTokenCommands extends CommandGroup {
 
         @Override
         int execute(AgentClient agent) throws OperatingFault, InterruptedException {
+            if (options.applyTo(JsonNodeFactory.instance.objectNode()).isEmpty()) {
+                throw misused("nothing would change: give a name, a type, policies or roles");
+            }
             show(this, agent.put(path(accessor), options.applyTo((ObjectNode) agent.read(path(accessor)))));
             return 0;
         }

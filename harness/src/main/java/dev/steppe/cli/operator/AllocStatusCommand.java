@@ -37,6 +37,9 @@ final class AllocStatusCommand extends RemoteCommand {
             if (!row.desiredDescription().isEmpty()) {
                 text.line(row.desiredDescription());
             }
+            if (!row.preemptedByAllocation().isEmpty()) {
+                text.line("preempted by allocation " + id(row.preemptedByAllocation()));
+            }
             for (AllocatedResources.Port port :
                     whole.allocatedResources().shared().ports()) {
                 text.line("port " + port.label() + ": " + port.hostIp() + ":" + port.value());

@@ -7,6 +7,7 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -21,11 +22,14 @@ final class AllocStopCommand extends ChangeCommand {
     @Override
     int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         JsonNode row = new RowLookup(agent).row(RowLookup.Kind.ALLOCATION, allocation);
-        String id = ApiJson.read(row, ApiAllocation.Summary.class).id();
+        ApiAllocation.Summary before = ApiJson.read(row, ApiAllocation.Summary.class);
+        String id = before.id();
+        boolean hasEnded = !before.desiredStatus().equals("run")
+                || List.of("complete", "failed", "lost").contains(before.clientStatus());
         JsonNode written = agent.put("/v1/allocation/" + id + "/stop", JsonNodeFactory.instance.objectNode());
         return followEvaluation(
                 agent,
                 ApiJson.read(written, ApiAllocation.Stopped.class).evalId(),
-                "allocation " + id(id) + " stopped");
+                "allocation " + id(id) + (hasEnded ? " has ended already" : " stopped"));
     }
 }

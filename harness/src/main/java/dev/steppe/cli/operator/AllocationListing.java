@@ -7,15 +7,20 @@ import dev.steppe.agent.object.ApiJson;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** The rows of a table of allocations. */
+/** A table of allocations. */
 final class AllocationListing {
-    static final List<String> HEADINGS = List.of("ALLOCATION", "NODE", "NAME", "VERSION", "DESIRED", "STATUS");
+    private static final List<String> HEADINGS =
+            List.of("ALLOCATION", "NODE", "NAME", "VERSION", "DESIRED", "STATUS", "REASON");
 
     private AllocationListing() {}
 
-    /** In the order of the list; {@code id} shortens ids. */
-    static List<List<String>> of(JsonNode allocations, UnaryOperator<String> id) {
-        return allocations.valueStream().map(json -> row(json, id)).toList();
+    /** In the order of the list, with the column of reasons if one was stopped; {@code id} shortens ids. */
+    static void print(JsonNode allocations, UnaryOperator<String> id, ReportText text) {
+        List<List<String>> rows =
+                allocations.valueStream().map(json -> row(json, id)).toList();
+        int last = HEADINGS.size() - 1;
+        boolean hasReasons = rows.stream().anyMatch(row -> !row.get(last).isEmpty());
+        text.table(hasReasons ? HEADINGS : HEADINGS.subList(0, last), rows);
     }
 
     private static List<String> row(JsonNode json, UnaryOperator<String> id) {
@@ -30,6 +35,7 @@ final class AllocationListing {
                 row.name(),
                 Long.toString(version),
                 row.desiredStatus(),
-                row.clientStatus());
+                row.clientStatus(),
+                row.desiredDescription());
     }
 }

@@ -8,6 +8,8 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.AutopilotConfiguration;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -78,6 +80,9 @@ abstract class AutopilotConfigCommand extends RemoteCommand {
 
         @Override
         int execute(AgentClient agent) throws OperatingFault, InterruptedException {
+            if (Stream.of(removesDead, votersMin, silence, missingMax).allMatch(Objects::isNull)) {
+                throw misused("nothing would change: name a setting");
+            }
             ObjectNode config = read(agent);
             if (removesDead != null) {
                 config.put("CleanupDeadServers", removesDead);

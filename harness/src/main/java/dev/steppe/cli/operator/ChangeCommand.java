@@ -43,10 +43,12 @@ abstract class ChangeCommand extends RemoteCommand {
         ChangeEnding ending = regions.isEmpty()
                 ? follower.change(evaluationId)
                 : follower.rollout(jobId, job.state().version(), regions);
-        String outcome = ending.outcome().name().toLowerCase(Locale.ROOT);
+        ChangeVerdict verdict = ChangeVerdict.of(agent, job, ending);
+        String outcome = verdict.outcome().name().toLowerCase(Locale.ROOT);
         print(
                 root -> {
                     head(root, jobId, job, evaluationId, outcome);
+                    root.put("remark", verdict.remark());
                     root.set("evaluation", ending.evaluation().isMissingNode() ? null : ending.evaluation());
                     ending.deployments()
                             .forEach(deployment -> root.withArrayProperty("deployments")
@@ -60,6 +62,9 @@ abstract class ChangeCommand extends RemoteCommand {
                 },
                 text -> {
                     text.line("job " + jobId + ", version " + job.state().version() + ": " + outcome);
+                    if (!verdict.remark().isEmpty()) {
+                        text.line(verdict.remark());
+                    }
                     new DeploymentTable(ending.deployments()).print(text);
                     ending.deployments().stream()
                             .filter(deployment -> !deployment.status().equals("successful"))
@@ -69,7 +74,7 @@ abstract class ChangeCommand extends RemoteCommand {
                                     .failures(),
                             text);
                 });
-        return exitCode(ending.outcome());
+        return exitCode(verdict.outcome());
     }
 
     private static String reason(RegionDeployment deployment) {
@@ -94,6 +99,10 @@ abstract class ChangeCommand extends RemoteCommand {
         root.put("outcome", outcome);
     }
 
+    boolean isDetached() {
+        return isDetached;
+    }
+
     /** Waits until an evaluation has ended that only stops or moves allocations. Prints {@code done}. */
     int followEvaluation(AgentClient agent, String evaluationId, String done)
             throws OperatingFault, InterruptedException {
@@ -109,6 +118,7 @@ abstract class ChangeCommand extends RemoteCommand {
         ApiEvaluation evaluation = json == null ? null : ApiJson.read(json, ApiEvaluation.class);
         String status = evaluation == null ? "accepted" : evaluation.stub().status();
         Map<String, PlacementFailure> failures = evaluation == null ? Map.of() : evaluation.failures();
+        boolean isDone = List.of("accepted", "complete", "blocked").contains(status);
         print(
                 root -> {
                     fields.forEach(root::put);
@@ -116,9 +126,12 @@ abstract class ChangeCommand extends RemoteCommand {
                 },
                 text -> {
                     text.line(done + (evaluation == null ? ": accepted" : ""));
+                    if (evaluation != null && !isDone) {
+                        text.line("its evaluation is " + status + ": "
+                                + evaluation.stub().statusDescription());
+                    }
                     PlacementFailures.print(failures, text);
                 });
-        boolean isDone = List.of("accepted", "complete", "blocked").contains(status);
         return !failures.isEmpty() ? UNPLACED_EXIT_CODE : isDone ? 0 : Console.ERROR_EXIT_CODE;
     }
 

@@ -25,7 +25,7 @@ final class DeploymentPromoteCommand extends ChangeCommand {
     int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         ApiDeployment row = new RowLookup(agent).openDeployment(deployment);
         String id = row.id();
-        JsonNode written = agent.put("/v1/deployment/promote/" + id, groups.body(id));
+        JsonNode written = agent.put("/v1/deployment/promote/" + id, groups.body(row, output()));
         return follow(
                 agent,
                 row.jobId(),

@@ -8,6 +8,7 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,14 +34,21 @@ abstract class DeploymentVerbCommand extends RemoteCommand {
 
     @Override
     int execute(AgentClient agent) throws OperatingFault, InterruptedException {
-        String id = new RowLookup(agent).openDeployment(deployment).id();
+        ApiDeployment before = new RowLookup(agent).openDeployment(deployment);
+        String id = before.id();
+        String result = resultFor(before);
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("DeploymentID", id);
         JsonNode written = agent.put("/v1/deployment/" + path + "/" + id, body.put("Pause", done.equals("paused")));
         String evaluationId = ApiJson.read(written, ApiDeployment.Changed.class).evalId();
         print(
                 root -> root.put("deploymentId", id).put("evaluationId", evaluationId),
-                text -> text.line("deployment " + id(id) + " " + done));
+                text -> text.line("deployment " + id(id) + " " + result));
         return 0;
+    }
+
+    /** What the decision does with the deployment, in words. Refuses a decision that an agent would ignore. */
+    String resultFor(ApiDeployment before) throws OperatingFault {
+        return done;
     }
 
     /** {@code steppe deployment fail} */
@@ -57,6 +65,11 @@ abstract class DeploymentVerbCommand extends RemoteCommand {
         Pause() {
             super("pause", "paused");
         }
+
+        @Override
+        String resultFor(ApiDeployment before) throws OperatingFault {
+            return before.status().equals("paused") ? "is paused already" : super.resultFor(before);
+        }
     }
 
     /** {@code steppe deployment resume} */
@@ -65,6 +78,11 @@ abstract class DeploymentVerbCommand extends RemoteCommand {
         Resume() {
             super("pause", "resumed");
         }
+
+        @Override
+        String resultFor(ApiDeployment before) throws OperatingFault {
+            return before.status().equals("running") ? "runs already" : super.resultFor(before);
+        }
     }
 
     /** {@code steppe deployment unblock} */
@@ -72,6 +90,15 @@ abstract class DeploymentVerbCommand extends RemoteCommand {
     static final class Unblock extends DeploymentVerbCommand {
         Unblock() {
             super("unblock", "unblocked");
+        }
+
+        @Override
+        String resultFor(ApiDeployment before) throws OperatingFault {
+            if (!List.of("blocked", "unblocking").contains(before.status())) {
+                throw new OperatingFault("deployment " + id(before.id()) + " is " + before.status()
+                        + ", not blocked: steppe job status " + before.jobId() + " shows what it waits for");
+            }
+            return super.resultFor(before);
         }
     }
 }

@@ -36,7 +36,7 @@ final class EvalStatusCommand extends RemoteCommand {
                     }
                     if (!allocations.isEmpty()) {
                         text.line("");
-                        text.table(AllocationListing.HEADINGS, AllocationListing.of(allocations, this::id));
+                        AllocationListing.print(allocations, this::id, text);
                     }
                     PlacementFailures.print(whole.failures(), text);
                 });

@@ -73,10 +73,11 @@ final class JobDispatchCommand extends ChangeCommand {
         JsonNode written = agent.put(path + "?idempotency_token=" + AgentClient.encoded(idempotencyToken), body);
         warn(written);
         ApiJob.Dispatched child = ApiJson.read(written, ApiJob.Dispatched.class);
+        boolean isRepeated = child.jobCreateIndex() < child.change().index();
         return followEvaluation(
                 agent,
                 child.change().evalId(),
-                "job " + child.dispatchedJobId() + " dispatched",
+                "job " + child.dispatchedJobId() + (isRepeated ? " was dispatched already" : " dispatched"),
                 Map.of("jobId", child.dispatchedJobId()));
     }
 }

@@ -4,10 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJobCondition;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.console.Console;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,7 +36,17 @@ final class JobEvalCommand extends ChangeCommand {
         body.putObject("EvalOptions").put("ForceReschedule", isForced);
         JsonNode written = agent.put(path + "/evaluate", body);
         warn(written);
-        return followEvaluation(
-                agent, ApiJson.read(written, ApiJob.Changed.class).evalId(), "job " + job + " evaluated");
+        ApiJob.Changed change = ApiJson.read(written, ApiJob.Changed.class);
+        int exitCode = followEvaluation(agent, change.evalId(), "job " + job + " evaluated");
+        if (exitCode != 0 || !isForced || isDetached() || ChangeVerdict.hasPlacedSince(agent, job, change.index())) {
+            return exitCode;
+        }
+        ApiJobCondition condition = ChangeVerdict.conditionOf(agent, job);
+        if (condition != null && List.of("failed", "degraded").contains(condition.condition())) {
+            output().warn("nothing was replaced, and the job is " + condition.condition() + ": " + condition.reason());
+            return Console.ERROR_EXIT_CODE;
+        }
+        output().inform("no allocation had to be replaced");
+        return 0;
     }
 }

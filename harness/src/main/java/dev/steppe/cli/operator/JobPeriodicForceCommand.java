@@ -24,7 +24,13 @@ final class JobPeriodicForceCommand extends ChangeCommand {
         String path =
                 "/v1/job/" + AgentClient.encoded(new RowLookup(agent).job(job).id());
         JsonNode written = agent.put(path + "/periodic/force", JsonNodeFactory.instance.objectNode());
-        String evaluationId = ApiJson.read(written, ApiJob.Changed.class).evalId();
+        ApiJob.Changed change = ApiJson.read(written, ApiJob.Changed.class);
+        // A child is named after its second. The response has the index of the entry that wrote it.
+        if (change.jobModifyIndex() > 0 && change.jobModifyIndex() < change.index()) {
+            throw new OperatingFault(
+                    "nothing was launched: job " + job + " has a child of this second already; try again");
+        }
+        String evaluationId = change.evalId();
         // Only the evaluation names the child.
         JsonNode evaluation = evaluationId.isEmpty() ? null : agent.find("/v1/evaluation/" + evaluationId);
         if (evaluation == null) {

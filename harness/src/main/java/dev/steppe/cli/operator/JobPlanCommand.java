@@ -33,13 +33,13 @@ final class JobPlanCommand extends RemoteCommand {
     int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
         JobFileArgument.Submission submission = file.read();
         String id = submission.job().key().id();
-        List<String> regions = submission.regions().isEmpty() ? List.of(agent.region()) : submission.regions();
+        AgentClient own = JobDestination.of(agent, submission);
+        List<String> regions = submission.regions().isEmpty() ? List.of(own.region()) : submission.regions();
         submission.body().put("Diff", true);
         Map<String, JsonNode> responses = new LinkedHashMap<>();
         Map<String, JobPlan> plans = new LinkedHashMap<>();
         for (String region : regions) {
-            JsonNode json =
-                    agent.inRegion(region).put("/v1/job/" + AgentClient.encoded(id) + "/plan", submission.body());
+            JsonNode json = own.inRegion(region).put("/v1/job/" + AgentClient.encoded(id) + "/plan", submission.body());
             responses.put(region, json);
             plans.put(region, ApiJson.read(json, JobPlan.class));
         }

@@ -28,8 +28,8 @@ final class JobPromoteCommand extends ChangeCommand {
         if (!deployment.isObject()) {
             throw new OperatingFault("job " + job + " has no deployment, and so no canaries to promote");
         }
-        String id = ApiJson.read(deployment, ApiDeployment.class).id();
-        JsonNode written = agent.put("/v1/deployment/promote/" + id, groups.body(id));
+        ApiDeployment row = ApiJson.read(deployment, ApiDeployment.class);
+        JsonNode written = agent.put("/v1/deployment/promote/" + row.id(), groups.body(row, output()));
         return follow(
                 agent, job, ApiJson.read(written, ApiDeployment.Changed.class).evalId());
     }

@@ -10,12 +10,12 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.cli.options.JobFileArgument;
 import dev.steppe.cli.options.JobFileArgument.Submission;
 import dev.steppe.console.Console;
-import dev.steppe.model.job.JobKey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,8 +67,8 @@ final class JobRunCommand extends ChangeCommand {
         if (!checkIndex.isEmpty()) {
             enforce(submission.body());
         }
-        AgentClient own = agent.withDefaultNamespace(submission.job().key().namespace());
-        return follow(agent, submission, own.put("/v1/jobs", body(submission)));
+        AgentClient own = JobDestination.of(agent, submission);
+        return follow(own, submission, own.put("/v1/jobs", body(submission)));
     }
 
     private ObjectNode body(Submission submission) {
@@ -81,10 +81,9 @@ final class JobRunCommand extends ChangeCommand {
         return submission.body();
     }
 
-    private int follow(AgentClient agent, Submission submission, JsonNode written)
+    private int follow(AgentClient own, Submission submission, JsonNode written)
             throws OperatingFault, InterruptedException {
         warn(written);
-        AgentClient own = agent.withDefaultNamespace(submission.job().key().namespace());
         // A job of several regions may have gone to one that was not asked.
         AgentClient followed = submission.regions().isEmpty()
                 ? own
@@ -102,41 +101,64 @@ final class JobRunCommand extends ChangeCommand {
         }
         List<String> names =
                 Stream.concat(Stream.of(file.name()), moreFiles.stream()).toList();
-        List<Submission> submissions = readAll(names, agent);
-        List<BulkSubmission.Outcome> outcomes =
-                BulkSubmission.send(agent, submissions.stream().map(this::body).toList());
+        List<JobOfFile> jobs = readAll(names, agent);
+        Map<String, BulkSubmission.Outcome> outcomes = sendAll(jobs, agent);
         int exitCode = 0;
-        for (int i = 0; i < names.size(); i++) {
-            if (!outcomes.get(i).error().isEmpty()) {
-                output().warn(names.get(i) + ": " + outcomes.get(i).error());
+        for (JobOfFile job : jobs) {
+            String error = Objects.requireNonNull(outcomes.get(job.file())).error();
+            if (!error.isEmpty()) {
+                output().warn(job.file() + ": " + error);
                 exitCode = Console.ERROR_EXIT_CODE;
             }
         }
-        for (int i = 0; i < names.size(); i++) {
-            int own = outcomes.get(i).error().isEmpty()
-                    ? follow(agent, submissions.get(i), outcomes.get(i).written())
-                    : 0;
+        for (JobOfFile job : jobs) {
+            BulkSubmission.Outcome outcome = Objects.requireNonNull(outcomes.get(job.file()));
+            int own = outcome.error().isEmpty() ? follow(job.destination(), job.submission(), outcome.written()) : 0;
             exitCode = exitCode == Console.ERROR_EXIT_CODE || own == 0 ? exitCode : own;
         }
         return exitCode;
     }
 
+    private record JobOfFile(String file, Submission submission, AgentClient destination) {
+        String region() {
+            return destination.region();
+        }
+    }
+
+    /** The jobs of each region travel together. Returns the outcomes by file. */
+    private Map<String, BulkSubmission.Outcome> sendAll(List<JobOfFile> jobs, AgentClient agent)
+            throws InterruptedException {
+        Map<String, BulkSubmission.Outcome> outcomes = new HashMap<>(); // look-up only
+        for (String region : jobs.stream().map(JobOfFile::region).distinct().toList()) {
+            List<JobOfFile> part =
+                    jobs.stream().filter(job -> job.region().equals(region)).toList();
+            List<BulkSubmission.Outcome> sent = BulkSubmission.send(
+                    agent.inRegion(region),
+                    part.stream().map(job -> body(job.submission())).toList());
+            for (int i = 0; i < part.size(); i++) {
+                outcomes.put(part.get(i).file(), sent.get(i));
+            }
+        }
+        return outcomes;
+    }
+
     /** The fault has the problems of all files; no job is submitted then. */
-    private List<Submission> readAll(List<String> names, AgentClient agent) throws OperatingFault, IOException {
-        List<Submission> submissions = new ArrayList<>();
+    private List<JobOfFile> readAll(List<String> names, AgentClient agent)
+            throws OperatingFault, IOException, InterruptedException {
+        List<JobOfFile> jobs = new ArrayList<>();
         List<String> problems = new ArrayList<>();
-        Map<JobKey, String> files = new HashMap<>(); // look-up only
+        Map<List<String>, String> files = new HashMap<>(); // by region, namespace and id; look-up only
         for (String name : names) {
             try {
                 Submission submission = file.read(name);
-                JobKey key = submission.job().key();
-                String earlier = files.put(
-                        new JobKey(agent.withDefaultNamespace(key.namespace()).namespace(), key.id()), name);
+                AgentClient destination = JobDestination.of(agent, submission);
+                String id = submission.job().key().id();
+                String earlier = files.put(List.of(destination.region(), destination.namespace(), id), name);
                 if (earlier != null) {
-                    problems.add(earlier + " and " + name + " both have the job " + key.id() + ": leave one out");
+                    problems.add(earlier + " and " + name + " both have the job " + id + ": leave one out");
                 }
                 file.attachSource(submission);
-                submissions.add(submission);
+                jobs.add(new JobOfFile(name, submission, destination));
             } catch (OperatingFault invalid) {
                 problems.add(String.valueOf(invalid.getMessage()));
             }
@@ -144,7 +166,7 @@ final class JobRunCommand extends ChangeCommand {
         if (!problems.isEmpty()) {
             throw new OperatingFault(String.join(System.lineSeparator(), problems));
         }
-        return submissions;
+        return jobs;
     }
 
     /** Writes the check index into the body: a number, or {@code REGION:N} for each region. */

@@ -34,8 +34,8 @@ final class JobScaleCommand extends ChangeCommand {
     @Override
     int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         int count = count(change.get(change.size() - 1));
-        List<String> groups = new RowLookup(agent)
-                .job(job).taskGroups().stream().map(ApiJob.Named::name).toList();
+        ApiJob.Outline row = new RowLookup(agent).job(job);
+        List<String> groups = row.taskGroups().stream().map(ApiJob.Named::name).toList();
         String group = change.size() > 1 ? change.get(0) : groups.size() == 1 ? groups.get(0) : "";
         if (!groups.contains(group)) {
             throw new OperatingFault("job " + job + " has the groups " + String.join(", ", groups)
@@ -44,6 +44,9 @@ final class JobScaleCommand extends ChangeCommand {
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("Count", count);
         body.putObject("Target").put("Job", job).put("Group", group);
         JsonNode written = agent.put("/v1/job/" + AgentClient.encoded(job) + "/scale", body);
+        if (row.state().stop()) {
+            output().inform("job " + job + " stays stopped: steppe job start runs it with this count");
+        }
         return follow(agent, job, ApiJson.read(written, ApiJob.Changed.class).evalId());
     }
 

@@ -3,6 +3,7 @@ package dev.steppe.cli.operator;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.object.ApiDeployment;
 import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJobCondition;
 import dev.steppe.agent.object.ApiJobState;
 import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiQueue;
@@ -13,6 +14,7 @@ import dev.steppe.base.OperatingFault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -27,19 +29,55 @@ final class JobStatusCommand extends RemoteCommand {
     @Override
     int execute(AgentClient agent) throws OperatingFault, InterruptedException {
         if (job.isEmpty()) {
-            list(agent.read("/v1/jobs"));
+            list(agent.read("/v1/jobs"), agent.find("/v1/jobs/attention"));
         } else {
             show(agent);
         }
         return 0;
     }
 
-    private void list(JsonNode jobs) {
+    /** {@code attention} is null if the agent is of a release without that list. */
+    private void list(JsonNode jobs, @Nullable JsonNode attention) {
         List<List<String>> rows = new ArrayList<>();
         for (ApiJob.Stub row : ApiJson.readList(jobs, ApiJob.Stub.class)) {
             rows.add(List.of(row.id(), row.type(), Integer.toString(row.priority()), status(row.status(), row.stop())));
         }
-        print(root -> root.set("jobs", jobs), text -> text.table(List.of("JOB", "TYPE", "PRIORITY", "STATUS"), rows));
+        print(
+                root -> {
+                    root.set("jobs", jobs);
+                    root.set("attention", attention);
+                },
+                text -> {
+                    text.table(List.of("JOB", "TYPE", "PRIORITY", "STATUS"), rows);
+                    if (attention != null) {
+                        printAttention(ApiJson.read(attention, ApiJobCondition.Page.class), text);
+                    }
+                });
+    }
+
+    /** In the agent's order, the worst first. */
+    private static void printAttention(ApiJobCondition.Page page, ReportText text) {
+        if (page.jobs().isEmpty()) {
+            return;
+        }
+        text.line("");
+        text.table(
+                List.of("NEEDS ATTENTION", "CONDITION", "REASON"),
+                page.jobs().stream()
+                        .map(row -> List.of(row.id(), row.condition(), row.reason()))
+                        .toList());
+        int moreCount =
+                page.counts().values().stream().mapToInt(Integer::intValue).sum()
+                        - page.jobs().size();
+        if (moreCount > 0) {
+            text.line("and " + moreCount + " more");
+        }
+    }
+
+    private static void printCondition(ApiJobCondition condition, ReportText text) {
+        if (!condition.reason().isEmpty()) {
+            text.line(condition.condition() + ": " + condition.reason());
+        }
     }
 
     private static String status(String status, boolean isStopped) {
@@ -75,6 +113,7 @@ final class JobStatusCommand extends RemoteCommand {
         JsonNode deployment = agent.read(path + "/deployment");
         JsonNode queue = agent.find(path + "/queue");
         JsonNode state = agent.find(path + "/state");
+        JsonNode condition = agent.find(path + "/condition");
         print(
                 root -> {
                     root.set("job", json);
@@ -82,6 +121,7 @@ final class JobStatusCommand extends RemoteCommand {
                     root.set("allocations", allocations);
                     root.set("queue", queue);
                     root.set("state", state);
+                    root.set("condition", condition);
                 },
                 text -> {
                     text.line("job " + job + ", version " + row.state().version() + ": "
@@ -90,6 +130,9 @@ final class JobStatusCommand extends RemoteCommand {
                             + row.priority()
                             + ", namespace " + row.namespace() + ", region "
                             + row.state().region());
+                    if (condition != null) {
+                        printCondition(ApiJson.read(condition, ApiJobCondition.class), text);
+                    }
                     if (state != null && state.isObject()) {
                         printState(ApiJson.read(state, ApiJobState.class), text);
                     }
@@ -102,11 +145,14 @@ final class JobStatusCommand extends RemoteCommand {
                         text.line("deployment " + id(latest.id()) + " of version "
                                 + latest.jobVersion() + ": "
                                 + latest.status());
+                        if (List.of("failed", "cancelled").contains(latest.status())) {
+                            text.line(latest.statusDescription());
+                        }
                         new DeploymentTable(List.of(new RegionDeployment("", deployment))).print(text);
                     }
                     if (!allocations.isEmpty()) {
                         text.line("");
-                        text.table(AllocationListing.HEADINGS, AllocationListing.of(allocations, this::id));
+                        AllocationListing.print(allocations, this::id, text);
                     }
                 });
     }

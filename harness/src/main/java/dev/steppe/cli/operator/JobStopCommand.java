@@ -44,9 +44,10 @@ final class JobStopCommand extends ChangeCommand {
         JsonNode written =
                 agent.delete("/v1/job/" + AgentClient.encoded(job) + "?purge=" + isPurged + "&global=" + isGlobal);
         warn(written);
+        boolean isRepeated = row.state().stop() && row.regionNames().isEmpty();
         return followEvaluation(
                 agent,
                 ApiJson.read(written, ApiJob.Changed.class).evalId(),
-                "job " + job + (isPurged ? " purged" : " stopped"));
+                "job " + job + (isPurged ? " purged" : isRepeated ? " was stopped already" : " stopped"));
     }
 }

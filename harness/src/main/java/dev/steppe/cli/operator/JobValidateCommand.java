@@ -21,7 +21,7 @@ final class JobValidateCommand extends RemoteCommand {
     @Override
     int execute(AgentClient agent) throws OperatingFault, IOException, InterruptedException {
         JobFileArgument.Submission submission = file.read();
-        JsonNode response = agent.put("/v1/validate/job", submission.body());
+        JsonNode response = JobDestination.of(agent, submission).put("/v1/validate/job", submission.body());
         warn(response);
         String problems = ApiJson.read(response, ApiJob.Validation.class).error();
         if (!problems.isEmpty()) {

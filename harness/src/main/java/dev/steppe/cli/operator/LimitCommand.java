@@ -35,6 +35,11 @@ final class LimitCommand extends RemoteCommand {
         if (name == null ? deletes : deletes == (amount != null)) {
             throw misused("give NAME with either AMOUNT or --delete, or nothing to list the limits");
         }
+        if (deletes
+                && ApiJson.readList(agent.read("/v1/operator/limits"), ApiLimit.class).stream()
+                        .noneMatch(limit -> limit.name().equals(name))) {
+            throw new OperatingFault("there is no limit \"" + name + "\": steppe operator limit lists all");
+        }
         if (name != null) {
             String path = "/v1/operator/limit/" + AgentClient.encoded(name);
             warn(

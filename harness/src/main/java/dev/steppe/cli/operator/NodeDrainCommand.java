@@ -155,6 +155,9 @@ final class NodeDrainCommand extends RemoteCommand {
         }
         ApiNode.LastDrain last =
                 ApiJson.read(reply.json(), ApiNode.Summary.class).lastDrain();
+        if (last == null && action.isMonitored) {
+            throw new OperatingFault("node " + id(nodeId) + " has no drain to wait for: begin one with --enable");
+        }
         return last == null ? "complete" : last.status();
     }
 }

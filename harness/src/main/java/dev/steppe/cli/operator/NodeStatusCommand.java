@@ -79,7 +79,7 @@ final class NodeStatusCommand extends RemoteCommand {
                             + capacity.disk().diskMb() + " MiB disk");
                     if (!allocations.isEmpty()) {
                         text.line("");
-                        text.table(AllocationListing.HEADINGS, AllocationListing.of(allocations, this::id));
+                        AllocationListing.print(allocations, this::id, text);
                     }
                 });
     }

@@ -6,6 +6,7 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiNamespace;
 import dev.steppe.agent.object.ApiQuota;
 import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.model.quota.QuotaLimit;
 import java.io.IOException;
@@ -46,9 +47,13 @@ final class QuotaCommands {
             throws OperatingFault, InterruptedException {
         JsonNode row = agent.find(prefix + AgentClient.encoded(name));
         if (row == null) {
-            throw new OperatingFault("there is no quota \"" + name + "\" in this region: steppe quota list shows all");
+            throw missing(name);
         }
         return row;
+    }
+
+    private static OperatingFault missing(String name) {
+        return new OperatingFault("there is no quota \"" + name + "\" in this region: steppe quota list shows all");
     }
 
     /** {@code steppe quota init} */
@@ -200,7 +205,11 @@ final class QuotaCommands {
 
         @Override
         int execute(AgentClient agent) throws OperatingFault, InterruptedException {
-            agent.delete("/v1/quota/" + AgentClient.encoded(name));
+            String path = "/v1/quota/" + AgentClient.encoded(name);
+            if (new RowLookup(agent).isAbsent(path)) {
+                throw missing(name);
+            }
+            agent.delete(path);
             print(root -> root.put("name", name), text -> text.line("quota " + name + " deleted"));
             return 0;
         }

@@ -7,6 +7,7 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiMove;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.console.Console;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -28,6 +29,10 @@ import picocli.CommandLine.Parameters;
 final class RebalanceCommand extends RemoteCommand {
     private static final String PATH = "/v1/operator/rebalance";
     private static final int MOVES_DEFAULT = 100;
+    /** The leader begins or skips a move at once, unless its group cannot spare an allocation. That may last. */
+    private static final long QUIET_MS = 2_000;
+
+    private static final int POLLS_MAX = 10;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "GOAL", description = "even, compact, repair or room.")
     private @Nullable String goal;
@@ -67,10 +72,12 @@ final class RebalanceCommand extends RemoteCommand {
             throw misused("--max-moves, --apply and --yes need a GOAL, and --cancel takes none");
         }
         if (goal != null) {
-            plan(agent, goal);
-            return 0;
+            return plan(agent, goal);
         }
         if (cancels) {
+            if (ApiJson.readList(agent.read(PATH), ApiMove.class).stream().noneMatch(move -> is(move, "waiting"))) {
+                output().inform("no move waits, so there is nothing to cancel");
+            }
             agent.delete(PATH);
         }
         JsonNode json = agent.read(PATH);
@@ -90,7 +97,7 @@ final class RebalanceCommand extends RemoteCommand {
         return 0;
     }
 
-    private void plan(AgentClient agent, String kind) throws OperatingFault, InterruptedException {
+    private int plan(AgentClient agent, String kind) throws OperatingFault, InterruptedException {
         ObjectNode request = JsonNodeFactory.instance
                 .objectNode()
                 .put("Goal", kind)
@@ -107,22 +114,61 @@ final class RebalanceCommand extends RemoteCommand {
             throw new OperatingFault(
                     "the plan is no longer " + shownId + ", and nothing was moved: see the new one without --apply");
         }
-        boolean starts = (isConfirmed || shownId != null) && !plan.moves().isEmpty();
-        if (starts) {
-            agent.put(PATH, json);
-        }
-        print(root -> root.put("id", planId).put("started", starts).set("plan", json), text -> {
-            table(text, plan.moves());
-            text.line(plan.summary() + (plan.complete() ? "" : "; the goal is not reached"));
-            if (starts) {
-                text.line("the moves have begun: steppe operator rebalance shows how far they are");
-            } else {
-                text.line(
-                        plan.moves().isEmpty()
-                                ? "there is nothing to move"
-                                : "nothing was moved: repeat the command with --apply " + planId);
+        boolean isWanted = isConfirmed || shownId != null;
+        boolean starts = isWanted && !plan.moves().isEmpty();
+        List<ApiMove> moves = starts ? start(agent, json, plan.moves()) : plan.moves();
+        boolean isSkipped = starts && moves.stream().allMatch(move -> is(move, "skipped"));
+        print(
+                root -> root.put("id", planId)
+                        .put("started", starts && !isSkipped)
+                        .set("plan", json),
+                text -> {
+                    table(text, moves);
+                    text.line(plan.summary() + (plan.complete() ? "" : "; the goal is not reached"));
+                    if (isSkipped) {
+                        text.line("nothing was moved: all moves were skipped");
+                    } else if (starts) {
+                        text.line((moves.stream().anyMatch(RebalanceCommand::hasBegun)
+                                        ? "the moves have begun"
+                                        : "the moves wait for their groups")
+                                + ": steppe operator rebalance shows how far they are");
+                    } else {
+                        text.line(
+                                plan.moves().isEmpty()
+                                        ? "there is nothing to move"
+                                        : "nothing was moved: repeat the command with --apply " + planId);
+                    }
+                });
+        return isSkipped || (isWanted && !starts && !plan.complete()) ? Console.ERROR_EXIT_CODE : 0;
+    }
+
+    /** Queues the moves, and returns their states once one has begun, all are skipped, or nothing happens. */
+    private static List<ApiMove> start(AgentClient agent, JsonNode plan, List<ApiMove> planned)
+            throws OperatingFault, InterruptedException {
+        agent.put(PATH, plan);
+        List<ApiMove> moves = planned;
+        long index = 0;
+        for (int i = 0; i < POLLS_MAX; i++) {
+            AgentClient.Reply reply = agent.poll(PATH, index, QUIET_MS);
+            List<ApiMove> all = ApiJson.readList(reply.json(), ApiMove.class);
+            // Moves of an earlier plan that are still under way come first.
+            moves = all.isEmpty() ? moves : all.subList(Math.max(0, all.size() - planned.size()), all.size());
+            boolean isDecided = moves.stream().anyMatch(RebalanceCommand::hasBegun)
+                    || moves.stream().allMatch(move -> is(move, "skipped"));
+            if (isDecided || reply.index() == index) {
+                break;
             }
-        });
+            index = reply.index();
+        }
+        return moves;
+    }
+
+    private static boolean is(ApiMove move, String state) {
+        return state.equals(move.state());
+    }
+
+    private static boolean hasBegun(ApiMove move) {
+        return is(move, "moving") || is(move, "done");
     }
 
     private static String idOf(JsonNode moves) {

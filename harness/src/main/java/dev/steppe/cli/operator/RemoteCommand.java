@@ -42,7 +42,7 @@ abstract class RemoteCommand implements Callable<Integer> {
             names = {"--region", "-region"},
             paramLabel = "NAME",
             defaultValue = "${env:NOMAD_REGION:-}",
-            description = "The region. Default: NOMAD_REGION, or the agent's.")
+            description = "The region. Default: NOMAD_REGION, that of a job file, or the agent's.")
     private String region = "";
 
     @Option(

@@ -9,6 +9,8 @@ import dev.steppe.agent.object.ApiQueue;
 import dev.steppe.agent.object.SchedulerConfiguration;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -128,6 +130,20 @@ abstract class SchedulerConfigCommand extends RemoteCommand {
 
         @Override
         int execute(AgentClient agent) throws OperatingFault, InterruptedException {
+            if (Stream.of(
+                            algorithm,
+                            preemptsForService,
+                            preemptsForBatch,
+                            preemptsForSystem,
+                            preemptsForSysbatch,
+                            oversubscribesMemory,
+                            rejectsJobs,
+                            pausesPlanning,
+                            reserveAfter,
+                            reservesByPriority)
+                    .allMatch(Objects::isNull)) {
+                throw misused("nothing would change: name a setting");
+            }
             ObjectNode config = read(agent);
             if (algorithm != null) {
                 config.put("SchedulerAlgorithm", algorithm);

@@ -3,6 +3,7 @@ package dev.steppe.cli.operator;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.console.Console;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import picocli.CommandLine.Command;
@@ -34,10 +35,7 @@ public final class UiCommand extends RemoteCommand {
                                 .put("url", url)
                                 .toPrettyString(),
                         out -> out.println(url));
-        if (!onlyPrints) {
-            open(url);
-        }
-        return 0;
+        return onlyPrints ? 0 : open(url);
     }
 
     private static String oneTimeSecret(AgentClient agent) throws OperatingFault, InterruptedException {
@@ -46,15 +44,17 @@ public final class UiCommand extends RemoteCommand {
                 .asText());
     }
 
-    private void open(String url) {
+    private int open(String url) {
         String opener = System.getProperty("os.name").startsWith("Mac") ? "open" : "xdg-open";
         try {
             new ProcessBuilder(opener, url)
                     .redirectOutput(Redirect.DISCARD)
                     .redirectError(Redirect.DISCARD)
                     .start();
+            return 0;
         } catch (IOException missing) {
             output().warn("cannot start " + opener + ": open the address in a browser yourself");
+            return Console.ERROR_EXIT_CODE;
         }
     }
 }

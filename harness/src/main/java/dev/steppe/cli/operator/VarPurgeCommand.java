@@ -2,6 +2,7 @@ package dev.steppe.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
 import picocli.CommandLine.Command;
 
@@ -22,7 +23,11 @@ final class VarPurgeCommand extends VariableWrite {
 
     @Override
     int execute(AgentClient agent) throws OperatingFault, InterruptedException {
+        boolean isAbsent = new RowLookup(agent).isAbsent(target(path()));
         JsonNode unused = write(agent);
+        if (isAbsent) {
+            throw new OperatingFault("variable " + path() + " does not exist: list all with steppe var list");
+        }
         print(root -> root.put("path", path()), text -> text.line("variable " + path() + " purged"));
         return 0;
     }

@@ -53,7 +53,18 @@ public final class JobFileArgument {
      */
     @SuppressWarnings("ArrayRecordComponent") // Nothing compares submissions.
     public record Submission(Job job, ObjectNode body, byte[] file) {
-        /** The regions that the job names, in their order. */
+        /** The field {@code region} of the file; empty if it has none. */
+        public String region() {
+            // Like an agent, takes the name of a field in any letter case.
+            return body.path("Job")
+                    .propertyStream()
+                    .filter(field -> field.getKey().equalsIgnoreCase("Region"))
+                    .map(field -> field.getValue().asText(""))
+                    .findFirst()
+                    .orElse("");
+        }
+
+        /** The regions of its {@code multiregion} block, in their order. */
         public List<String> regions() {
             Multiregion multiregion = job.multiregion();
             return multiregion == null ? List.of() : multiregion.regionNames();

@@ -1,0 +1,99 @@
+package dev.steppe.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.object.ApiEvaluation;
+import dev.steppe.agent.object.ApiJob;
+import dev.steppe.agent.object.ApiJobCondition;
+import dev.steppe.agent.object.ApiJson;
+import dev.steppe.agent.remote.AgentClient;
+import dev.steppe.agent.remote.ChangeEnding;
+import dev.steppe.agent.remote.ChangeEnding.Outcome;
+import dev.steppe.base.OperatingFault;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a change of a job has achieved. An evaluation is also complete if it has done nothing, and may name a deployment
+ * that succeeded long ago. Such a change is judged by the job's condition.
+ *
+ * @param remark what the outcome alone does not tell; may be empty
+ */
+record ChangeVerdict(Outcome outcome, String remark) {
+    private static final ChangeVerdict SUCCESSFUL = new ChangeVerdict(Outcome.SUCCESSFUL, "");
+
+    /** {@code job} was read after the change. */
+    static ChangeVerdict of(AgentClient agent, ApiJob.Outline job, ChangeEnding ending)
+            throws OperatingFault, InterruptedException {
+        if (!job.regionNames().isEmpty()) {
+            return ending.outcome() == Outcome.SUCCESSFUL
+                    ? ofRollout(agent, job)
+                    : new ChangeVerdict(ending.outcome(), "");
+        }
+        ApiEvaluation evaluation = ApiJson.read(ending.evaluation(), ApiEvaluation.class);
+        long index = evaluation.stub().createIndex();
+        boolean isDeployed = ending.deployments().stream()
+                .anyMatch(row ->
+                        !row.status().equals("successful") || row.deployment().modifyIndex() >= index);
+        ApiJobCondition condition = isDeployed ? null : conditionOf(agent, job.id());
+        if (condition == null) {
+            return new ChangeVerdict(ending.outcome(), "");
+        }
+        String reason = condition.reason();
+        if (condition.condition().equals("stopped") && isCanceled(agent, job.id())) {
+            return new ChangeVerdict(Outcome.FAILED, reason);
+        } else if (ending.outcome() == Outcome.FAILED) {
+            return new ChangeVerdict(Outcome.FAILED, evaluation.stub().statusDescription());
+        } else if (ending.outcome() == Outcome.UNPLACED
+                || !evaluation.failures().isEmpty()) {
+            return new ChangeVerdict(Outcome.UNPLACED, "");
+        }
+        boolean isSameVersion = index > job.state().indexes().jobModifyIndex();
+        if ((!isSameVersion && reason.isEmpty()) || hasPlacedSince(agent, job.id(), index)) {
+            return SUCCESSFUL;
+        } else if (condition.condition().equals("failed")) {
+            return new ChangeVerdict(Outcome.FAILED, "Nothing was started. " + reason);
+        } else if (condition.condition().equals("waiting") && !reason.isEmpty()) {
+            return new ChangeVerdict(Outcome.UNPLACED, "Nothing was started. " + reason);
+        }
+        String same = isSameVersion ? "The job is unchanged, and nothing had to be started. " : "";
+        return new ChangeVerdict(Outcome.SUCCESSFUL, (same + reason).strip());
+    }
+
+    /** A service or system job may have gone down in a region since the deployments of its version. */
+    private static ChangeVerdict ofRollout(AgentClient agent, ApiJob.Outline job)
+            throws OperatingFault, InterruptedException {
+        boolean isLasting = job.type().equals("service") || job.type().equals("system");
+        for (String region : isLasting ? job.regionNames() : List.<String>of()) {
+            ApiJobCondition condition = conditionOf(agent.inRegion(region), job.id());
+            if (condition != null && condition.condition().equals("failed")) {
+                return new ChangeVerdict(Outcome.FAILED, region + ": " + condition.reason());
+            }
+        }
+        return SUCCESSFUL;
+    }
+
+    /** Null if the job is gone, or the agent is of a release without conditions. */
+    static @Nullable ApiJobCondition conditionOf(AgentClient agent, String jobId)
+            throws OperatingFault, InterruptedException {
+        JsonNode json = agent.find(pathOf(jobId) + "/condition");
+        return json == null ? null : ApiJson.read(json, ApiJobCondition.class);
+    }
+
+    /** Whether the job has an allocation from the log entry {@code index} or a later one. */
+    static boolean hasPlacedSince(AgentClient agent, String jobId, long index)
+            throws OperatingFault, InterruptedException {
+        return agent.read(pathOf(jobId) + "/allocations")
+                .valueStream()
+                .anyMatch(row -> row.path("CreateIndex").asLong() >= index);
+    }
+
+    private static boolean isCanceled(AgentClient agent, String jobId) throws OperatingFault, InterruptedException {
+        JsonNode job = agent.find(pathOf(jobId));
+        return job != null
+                && !ApiJson.read(job, ApiJob.class).statusDescription().isEmpty();
+    }
+
+    private static String pathOf(String jobId) {
+        return "/v1/job/" + AgentClient.encoded(jobId);
+    }
+}

@@ -1,0 +1,173 @@
+package dev.steppe.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.steppe.agent.dev.CheckedAgent;
+import dev.steppe.agent.dev.DevOptions;
+import dev.steppe.waiting.Eventually;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Commands that achieve nothing say so, and commands show the reasons that the API has. */
+final class IdleCommandsTest {
+    private static final String QUICK = "update { min_healthy_time = \"1ms\" }\n";
+    private static final String BATCH = "type = \"batch\"\n";
+    private static final String NOWHERE = "datacenters = [\"nowhere\"]\n";
+
+    @TempDir
+    private static Path directory;
+
+    @AutoClose
+    private static CheckedAgent agent;
+
+    @BeforeAll
+    static void start() throws Exception {
+        agent = new CheckedAgent(new DevOptions(List.of("global"), false, 3, 0, directory.resolve("data")));
+        agent.api().await("/v1/nodes", nodes -> nodes.size() == 3);
+    }
+
+    private static CommandRun steppe(String line, Object... more) {
+        return CommandRun.of(line.split(" "), more, "--address=" + agent.address());
+    }
+
+    private static void prints(int exitCode, String expected, String line, Object... more) {
+        CommandRun run = steppe(line, more).endedWith(exitCode);
+        assertTrue((run.out() + run.err()).contains(expected), run.toString());
+    }
+
+    private static Path job(String id, String settings) throws IOException {
+        return Files.writeString(directory.resolve(id + ".hcl"), """
+                job "%s" {
+                  %s
+                  group "g" {
+                    task "t" { driver = "docker" }
+                  }
+                }
+                """.formatted(id, settings));
+    }
+
+    private static JsonNode allocationOf(String job) throws Exception {
+        return agent.api()
+                .await(
+                        "/v1/job/" + job + "/allocations",
+                        rows -> rows.at("/0/ClientStatus").asText().equals("running"))
+                .path(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            var purge absent                 | 1  | does not exist
+            quota delete absent              | 1  | there is no quota
+            operator limit absent --delete   | 1  | there is no limit
+            operator scheduler set-config    | 64 | nothing would change
+            operator autopilot set-config    | 64 | nothing would change
+            operator rebalance --cancel      | 0  | nothing to cancel
+            """)
+    void saysThatThereIsNothingToDo(String line, int exitCode, String message) {
+        prints(exitCode, message, line);
+    }
+
+    @Test
+    void repeatedRequestsSucceedAndSaySo() throws Exception {
+        Path file = job("web", QUICK);
+        steppe("job run", file).endedWith(0);
+        prints(0, "The job is unchanged", "job run", file);
+        prints(0, "no allocation had to be replaced", "job eval -force-reschedule web");
+
+        String id = allocationOf("web").path("ID").asText();
+        steppe("alloc stop " + id).endedWith(0);
+        prints(0, "has ended already", "alloc stop " + id);
+        prints(0, "its stop was requested", "job status web");
+        steppe("job stop web").endedWith(0);
+        prints(0, "was stopped already", "job stop web");
+
+        steppe("job run", job("convert", BATCH + "parameterized {}")).endedWith(0);
+        prints(0, " dispatched", "job dispatch -idempotency-token x convert");
+        prints(0, "was dispatched already", "job dispatch -idempotency-token x convert");
+    }
+
+    @Test
+    void refusesWhatADeploymentDoesNotWaitForAndShowsWhyItFailed() throws Exception {
+        steppe("job run -detach", job("slow", "update {\nmin_healthy_time = \"4m\"\n}"))
+                .endedWith(0);
+        String id = allocationOf("slow").path("DeploymentID").asText();
+
+        steppe("job promote -detach slow").isRefused(1, "has no canaries to promote");
+        steppe("deployment unblock " + id).isRefused(1, "is running, not blocked");
+        prints(0, "runs already", "deployment resume " + id);
+
+        steppe("deployment fail " + id).endedWith(0);
+        String reason = agent.api()
+                .read("/v1/deployment/" + id)
+                .path("StatusDescription")
+                .asText();
+        prints(0, "failed\n" + reason + "\n", "job status slow");
+    }
+
+    @Test
+    void systemJobThatNoNodeSuitsIsUnplaced() throws Exception {
+        prints(2, "unplaced", "job run", job("daemon", "type = \"system\"\n" + NOWHERE));
+    }
+
+    @Test
+    void everyForcedLaunchThatSucceedsHasItsOwnChild() throws Exception {
+        steppe("job run", job("report", BATCH + "periodic { crons = [\"0 0 1 1 *\"] }"))
+                .endedWith(0);
+        int launchCount = 0;
+        for (int i = 0; i < 4; i++) {
+            launchCount += steppe("job periodic force -detach report").exitCode() == 0 ? 1 : 0;
+        }
+        assertEquals(launchCount, agent.api().read("/v1/jobs?prefix=report/").size());
+    }
+
+    @Test
+    void canceledJobNamesItsDependencyAndDoesNotStart() throws Exception {
+        steppe("job run", job("render", BATCH + NOWHERE)).endedWith(2);
+        steppe("job run", job("encode", BATCH + "meta { steppe_after_success = \"render\" }"))
+                .endedWith(2);
+        steppe("job stop render").endedWith(0);
+
+        String reason = "It was canceled, because job render did not succeed.";
+        agent.api()
+                .await(
+                        "/v1/job/encode",
+                        job -> job.path("StatusDescription").asText().equals(reason));
+        assertEquals(
+                reason,
+                agent.api().read("/v1/job/encode/condition").path("Reason").asText());
+        prints(0, reason, "job status encode");
+        assertTrue(steppe("job start encode").exitCode() > 0);
+    }
+
+    @Test
+    void outageComesFirstAndNoCommandClaimsToHaveEndedIt() throws Exception {
+        String node = agent.api().read("/v1/nodes").at("/0/ID").asText();
+        String name = agent.api().read("/v1/node/" + node).path("Name").asText();
+        String pinned = "constraint {\nattribute = \"${node.unique.name}\"\nvalue = \"" + name + "\"\n}";
+        steppe("node drain -monitor " + node).isRefused(1, "has no drain to wait for");
+        Path file = job("db", QUICK + pinned);
+        steppe("job run", file).endedWith(0);
+        steppe("node drain -enable -force " + node).endedWith(0);
+
+        Eventually.holds(
+                "the outage is listed",
+                () -> steppe("job status")
+                        .out()
+                        .matches(
+                                "(?s).*NEEDS ATTENTION +CONDITION +REASON\\ndb +failed +Group g is down.*its node is drained.*"));
+        prints(2, "version 0: unplaced", "job run", file);
+        prints(1, "the goal is not reached", "operator rebalance room db --yes");
+        steppe("job stop -purge db").endedWith(0);
+        steppe("node drain -disable " + node).endedWith(0);
+    }
+}
