@@ -26,7 +26,7 @@ final class ArchitectureTest extends ArchitectureContract {
             client.artifact    | IO | client.archive client.files download
             client.qemu        | IO | client.driver client.files client.process
             client.vault       | IO | client.driver client.provider connect
-            client.machine     | IO | client.driver
+            client.machine     | IO | client.driver client.fingerprint
             client.disk        | IO | client.archive client.driver client.files download
             client.health      | IO | client.driver client.provider connect
             client.setup       | IO | client.artifact client.driver client.files client.network client.provider client.template

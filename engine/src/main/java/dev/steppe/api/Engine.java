@@ -97,7 +97,7 @@ public interface Engine extends WorkControl, AutoCloseable {
 
     /**
      * Registers a node, or changes its attributes and capacity. What no longer fits is evicted, the least important
-     * first.
+     * first. A node that a client has described keeps its allocations on parts that the client merely misses.
      */
     CompletableFuture<EngineAnswer> register(Node node);
 

@@ -152,6 +152,22 @@ public final class GroupConditions {
         return null;
     }
 
+    /**
+     * Whether an allocation that is on the node may stay there under this version of the group. It holds its devices
+     * and ports, and its drivers have started it, so a probe that misses them now is no reason to replace it.
+     */
+    public boolean letsStay(Node node) {
+        for (NodeRequirement requirement : requirements) {
+            boolean isHeld = requirement instanceof NodeRequirement.Drivers
+                    || requirement instanceof NodeRequirement.Devices
+                    || requirement instanceof NetworkRequirement;
+            if (!isHeld && !requirement.isMetBy(node)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** All reasons why the node cannot run the group, in order; empty if it can. */
     List<String> refusals(Node node) {
         return requirements.stream()

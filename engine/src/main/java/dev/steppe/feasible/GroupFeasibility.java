@@ -134,6 +134,12 @@ public final class GroupFeasibility {
         return placementConstraints.refusal(row);
     }
 
+    /** Whether an allocation that is on the node may stay, by {@link GroupConditions#letsStay} and its neighbours. */
+    public boolean letsStay(int nodeOrdinal) {
+        NodeRow row = view.nodeAt(nodeOrdinal);
+        return cache.conditions().letsStay(row.node()) && placementConstraints.refusal(row) == null;
+    }
+
     /**
      * All reasons why the node is infeasible, in the same order. Checks every requirement: for display, not for
      * planners.

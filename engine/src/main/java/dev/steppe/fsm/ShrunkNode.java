@@ -1,9 +1,7 @@
 package dev.steppe.fsm;
 
-import dev.steppe.capacity.NodeLoad;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobVersion;
-import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -28,15 +26,13 @@ final class ShrunkNode {
     static void evict(EntryTx entry, Node before) {
         StateTx state = entry.state();
         NodeRow row = Objects.requireNonNull(state.node(before.id()));
-        if (!state.follows(ApplyRule.SHRUNK_NODES_EVICT) || !mayHaveLess(row.node(), before)) {
+        NodeLoss loss = state.follows(ApplyRule.SHRUNK_NODES_EVICT) ? NodeLoss.of(before, row.node(), state) : null;
+        if (loss == null) {
             return;
         }
-        List<Allocation> live = new ArrayList<>(state.liveAllocationsOn(row.ordinal()));
-        live.sort(Comparator.comparingInt(each -> -priorityOf(each, state))); // stable: the oldest first among equals
-        NodeLoad kept = new NodeLoad(row.node());
         DeploymentDeltas deltas = new DeploymentDeltas();
-        for (Allocation allocation : live) {
-            if (kept.take(allocation.resources(), allocation.held()) != null) {
+        for (Allocation allocation : byImportance(row, state)) {
+            if (!loss.keeps(allocation)) {
                 AllocationEdit victim = AllocationRows.named(entry, allocation.id());
                 deltas.health(victim, Allocation.Health.UNKNOWN);
                 AllocationRows.evict(entry, victim, null, DESCRIPTION);
@@ -45,15 +41,11 @@ final class ShrunkNode {
         deltas.flush(entry);
     }
 
-    /** An earlier release may have left the node overcommitted, and its mere restart evicts nothing. */
-    private static boolean mayHaveLess(Node now, Node before) {
-        Equipment has = now.equipment();
-        Equipment had = before.equipment();
-        return !now.capacity().covers(before.capacity())
-                || !now.amounts().covers(before.amounts())
-                || has.allocationsMax() != had.allocationsMax()
-                || !has.cores().equals(had.cores())
-                || !has.devices().equals(had.devices());
+    /** The live allocations of the node by priority, and the oldest first among equals. */
+    static List<Allocation> byImportance(NodeRow row, StateReads state) {
+        List<Allocation> live = new ArrayList<>(state.liveAllocationsOn(row.ordinal()));
+        live.sort(Comparator.comparingInt(each -> -priorityOf(each, state)));
+        return live;
     }
 
     private static int priorityOf(Allocation allocation, StateReads state) {

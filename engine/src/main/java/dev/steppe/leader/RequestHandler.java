@@ -6,6 +6,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.CommandRules;
 import dev.steppe.fsm.CommandTable;
+import dev.steppe.fsm.SparingRegistration;
 import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
@@ -277,8 +278,9 @@ final class RequestHandler {
     private void propose(
             GatewayMessage.Propose propose, Principal sender, StateView view, int level, Consumer<Answer> onResponse) {
         Command command = propose.command() instanceof Command.RegisterNodes register
-                ? new Command.RegisterNodes(
-                        register.nodes().stream().map(sender::claim).toList())
+                ? new Command.RegisterNodes(register.nodes().stream()
+                        .map(node -> SparingRegistration.of(sender.claim(node), view, level))
+                        .toList())
                 : propose.command();
         Refusal refusal = CommandTable.of(command).checkLevel(command, level);
         refusal = refusal == null ? CommandRules.levelOf(command, level) : refusal;

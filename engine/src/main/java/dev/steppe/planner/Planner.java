@@ -16,6 +16,7 @@ import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.MissingParts;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Evaluation;
@@ -549,8 +550,12 @@ public final class Planner {
                                             groupContext.request(ordinal, Wish.Where.only(allocation.nodeId()), false),
                                             node.ordinal())
                             == null;
+            boolean canStay = hasCapacity
+                    || (view.follows(ApplyRule.UNCONFIRMED_LOSSES_EVICT_NOTHING)
+                            && MissingParts.isSizeDetected(node.node())
+                            && groupContext.feasibility().letsStay(node.ordinal()));
             search().keep(allocation);
-            return hasCapacity;
+            return canStay;
         }
 
         @Override

@@ -1,10 +1,13 @@
 package dev.steppe.verify;
 
+import dev.steppe.feasible.GroupConditions;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.MemberLoss;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.MissingParts;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
 import dev.steppe.model.placement.Allocation;
@@ -102,7 +105,16 @@ final class StopCheck {
             return null;
         }
         String reason = context.infeasibility(LegacyChecks.UPDATE, context.job().spec(), wanted, node);
-        return reason == null ? constraintsCheck.ofUpdate(row, node, wanted) : reason;
+        return reason == null || lacksOnlyWhatIsHeld(context, wanted, node.node())
+                ? constraintsCheck.ofUpdate(row, node, wanted)
+                : reason;
+    }
+
+    private static boolean lacksOnlyWhatIsHeld(PlanContext context, TaskGroup wanted, Node node) {
+        return context.view().follows(ApplyRule.UNCONFIRMED_LOSSES_EVICT_NOTHING)
+                && MissingParts.isSizeDetected(node)
+                && GroupConditions.of(context.job().spec(), wanted, context.conditionParser())
+                        .letsStay(node);
     }
 
     private static boolean isOnlyRunLimitChanged(PlanContext context, AllocationCursor row, TaskGroup wanted) {

@@ -11,6 +11,7 @@ import dev.steppe.client.driver.ExecSession;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.driver.TaskStats;
 import dev.steppe.client.fingerprint.MachineCounters;
+import dev.steppe.client.fingerprint.MachineSize;
 import dev.steppe.client.fingerprint.MissingAddressException;
 import dev.steppe.client.fingerprint.NodeFingerprint;
 import dev.steppe.client.machine.ClientMachine;
@@ -24,7 +25,6 @@ import dev.steppe.client.provider.Provider;
 import dev.steppe.client.provider.ProviderConfig;
 import dev.steppe.client.provider.Providers;
 import dev.steppe.jobspec.NomadVersion;
-import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.AllocationId;
 import java.io.IOException;
@@ -61,6 +61,7 @@ public final class ClientRuntime implements AutoCloseable {
     private final Node declared;
     private final NodeVolumes volumes;
     private final NodeMetaStore meta;
+    private final NodeSize nodeSize;
     private final Providers providers;
     private final ClientMachine machine;
     private final EventLoop loop;
@@ -87,9 +88,10 @@ public final class ClientRuntime implements AutoCloseable {
         this.machine = machine;
         volumes = new NodeVolumes(config, declared.equipment().volumes());
         meta = new NodeMetaStore(machine, config.directory(), declared.meta());
+        nodeSize = new NodeSize(machine, config, machine.measure());
         loop = machine.loop();
         providers = openProviders(listener);
-        announcement = new Announcement(fingerprint(), 0);
+        announcement = new Announcement(described(nodeSize.detected()), 0);
         requests = machine.newPool("steppe-request");
         usage = new UsageMeter(
                 new Sampler.Threads(loop, machine.newPool("steppe-sample"), config.nanoClock(), config.epochClock()),
@@ -226,6 +228,8 @@ public final class ClientRuntime implements AutoCloseable {
                 .containsAll(before.node.equipment().drivers().keySet());
         if (!now.equals(withoutStorageUsage(before.node)) && (hasAll || now.equals(lastLook))) {
             announcement = new Announcement(found, before.changeCount + 1);
+        } else {
+            announce(); // The size does not wait for a driver.
         }
         lastLook = now;
     }
@@ -234,11 +238,7 @@ public final class ClientRuntime implements AutoCloseable {
     private static Node withoutStorageUsage(Node node) {
         TreeMap<String, String> attributes = new TreeMap<>(node.attributes());
         attributes.keySet().removeIf(name -> name.startsWith(STORAGE));
-        return node.toBuilder()
-                .attributes(attributes)
-                .capacity(
-                        new Resources(node.capacity().cpuMhz(), node.capacity().memoryMb(), 0))
-                .build();
+        return node.toBuilder().attributes(attributes).build();
     }
 
     /** This machine as a node, as servers should know it. */
@@ -253,11 +253,15 @@ public final class ClientRuntime implements AutoCloseable {
 
     /** This machine as a node, now: drivers may have come or gone, and the disk may be fuller. Blocks. */
     public Node fingerprint() throws IOException {
+        return described(nodeSize.observe(machine.measure()));
+    }
+
+    private Node described(MachineSize detected) throws IOException {
         return published(machine.onHost(
                 () -> NetworkOffer.of(config.settings().network())
                         .publishedBy(NodeFingerprint.ofThisMachine()
                                 .with(config.settings().machine())
-                                .describe(declared, config.reserved(), drivers(), config.directory())),
+                                .describe(declared, detected, config.reserved(), drivers(), config.directory())),
                 declared));
     }
 
@@ -489,9 +493,23 @@ public final class ClientRuntime implements AutoCloseable {
                 }));
     }
 
-    /** {@code node} with what operators and providers have changed while the client ran. */
+    /**
+     * Confirms that the machine has lost the parts that it no longer detects, and tells the servers, which evict what
+     * no longer fits.
+     *
+     * @return the parts in words; empty if none is missing
+     */
+    public CompletionStage<String> confirmSize() {
+        return work(nodeSize::confirm)
+                .thenCompose(lost -> call(() -> {
+                    announce();
+                    return lost.list();
+                }));
+    }
+
+    /** {@code node} with what operators, providers and probes have changed while the client ran. */
     private Node published(Node node) {
-        return providers.publishedBy(meta.publishedBy(volumes.publishedBy(node)));
+        return providers.publishedBy(meta.publishedBy(volumes.publishedBy(nodeSize.publishedBy(node))));
     }
 
     private void announce() {

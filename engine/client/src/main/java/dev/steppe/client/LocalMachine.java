@@ -3,6 +3,8 @@ package dev.steppe.client;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.driver.DriverStatus;
 import dev.steppe.client.driver.TaskDriver;
+import dev.steppe.client.fingerprint.MachineSize;
+import dev.steppe.client.fingerprint.NodeFingerprint;
 import dev.steppe.client.machine.BootId;
 import dev.steppe.client.machine.ClientMachine;
 import dev.steppe.client.machine.DirectoryLock;
@@ -128,6 +130,11 @@ final class LocalMachine implements ClientMachine {
     @Override
     public SortedMap<String, DriverStatus> driverStatuses() {
         return drivers.statuses();
+    }
+
+    @Override
+    public MachineSize measure() throws IOException {
+        return NodeFingerprint.ofThisMachine().measure(directory);
     }
 
     @Override

@@ -330,7 +330,13 @@ public enum ApplyRule {
     /**
      * An allocation that is moved, or stopped on request, stores that reason. Before, its node is said to be drained.
      */
-    MIGRATIONS_NAME_THEIR_CAUSE(4);
+    MIGRATIONS_NAME_THEIR_CAUSE(4),
+    /**
+     * A node whose size a client detects evicts only for a loss that was configured or confirmed, and an update in
+     * place there does not ask again for the drivers, devices and networks that the allocation uses. Before, whatever a
+     * probe missed was lost.
+     */
+    UNCONFIRMED_LOSSES_EVICT_NOTHING(4);
 
     /** The newest level that this build supports; its leader raises the region to it. */
     public static final int NEWEST_LEVEL = 4;

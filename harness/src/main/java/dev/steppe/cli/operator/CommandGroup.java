@@ -57,6 +57,7 @@ public abstract class CommandGroup implements Runnable {
                 NodeStatusCommand.class,
                 NodeDrainCommand.class,
                 NodeEligibilityCommand.class,
+                NodeConfirmSizeCommand.class,
                 RemovalCommands.NodePurge.class,
                 RemovalCommands.NodeFiles.class,
                 NodeMetadata.class,

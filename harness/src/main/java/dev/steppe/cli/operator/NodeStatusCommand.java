@@ -34,7 +34,14 @@ final class NodeStatusCommand extends RemoteCommand {
     }
 
     private void list(JsonNode nodes) {
-        print(root -> root.set("nodes", nodes), text -> text.table(HEADINGS, rows(nodes, this::id)));
+        print(root -> root.set("nodes", nodes), text -> {
+            text.table(HEADINGS, rows(nodes, this::id));
+            for (ApiNode.Summary row : ApiJson.readList(nodes, ApiNode.Summary.class)) {
+                if (!row.statusDescription().isEmpty()) {
+                    text.line(id(row.id()) + ": " + row.statusDescription());
+                }
+            }
+        });
     }
 
     /** The id of the node whose id begins with {@code digits}. */
@@ -77,6 +84,9 @@ final class NodeStatusCommand extends RemoteCommand {
                     text.line(capacity.cpu().cpuShares() + " MHz, "
                             + capacity.memory().memoryMb() + " MiB memory, "
                             + capacity.disk().diskMb() + " MiB disk");
+                    if (!summary.statusDescription().isEmpty()) {
+                        text.line(summary.statusDescription());
+                    }
                     if (!allocations.isEmpty()) {
                         text.line("");
                         AllocationListing.print(allocations, this::id, text);

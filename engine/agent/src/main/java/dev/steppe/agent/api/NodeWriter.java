@@ -7,6 +7,7 @@ import dev.steppe.jobspec.NomadVersion;
 import dev.steppe.jobspec.Times;
 import dev.steppe.model.node.Drain;
 import dev.steppe.model.node.Drains;
+import dev.steppe.model.node.MissingParts;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeNetwork;
 import dev.steppe.model.node.NodeRow;
@@ -81,7 +82,7 @@ public final class NodeWriter {
                 /* drain= */ row.drains().current() != null,
                 row.eligibility() == Eligibility.ELIGIBLE ? "eligible" : "ineligible",
                 row.status().name().toLowerCase(Locale.ROOT),
-                /* statusDescription= */ "",
+                MissingParts.of(node).message(),
                 drivers,
                 lastDrain(row.drains()),
                 row.createIndex(),

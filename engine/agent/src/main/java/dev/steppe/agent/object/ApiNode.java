@@ -101,6 +101,10 @@ public record ApiNode(
 
             @JsonProperty("Static") Map<String, String> configured) {}
 
+    /** The parts that a node has given up, in words; empty if it missed none. */
+    @Schema("ConfirmedLoss")
+    public record ConfirmedLoss(String lost) {}
+
     /** The response to a change of a node. */
     @Schema("NodeWritten")
     public record Changed(List<String> evalIds, long evalCreateIndex, long nodeModifyIndex, long index) {

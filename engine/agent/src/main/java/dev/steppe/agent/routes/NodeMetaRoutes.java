@@ -27,7 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Routes that read and change the metadata of a node. Its client keeps it, and servers pass requests on to it. */
+/** Routes for the metadata and the size of a node. Its client keeps both, and servers pass requests on to it. */
 final class NodeMetaRoutes {
     private static final String PATH = "/v1/client/metadata";
 
@@ -51,7 +51,21 @@ final class NodeMetaRoutes {
                                 NodeMetaRoutes::apply)
                         .needs(Capability.NODE_WRITE)
                         .with("node_id")
-                        .reading(Field.ofQuery("NodeID", "node_id"), Field.object("Meta")));
+                        .reading(Field.ofQuery("NodeID", "node_id"), Field.object("Meta")),
+                Route.write(
+                                "PUT",
+                                "/v1/client/confirm-size",
+                                "confirms that a node has lost the parts that it no longer detects",
+                                ApiNode.ConfirmedLoss.class,
+                                NodeMetaRoutes::confirmSize)
+                        .needs(Capability.NODE_WRITE)
+                        .with("node_id"));
+    }
+
+    private static CompletionStage<Written> confirmSize(Call call) {
+        return client(call, call.query().text("node_id"))
+                .confirmSize()
+                .thenApply(lost -> new Written(0, new ApiNode.ConfirmedLoss(lost)));
     }
 
     private static CompletionStage<Written> apply(Call call) {
@@ -98,7 +112,7 @@ final class NodeMetaRoutes {
         Destination agent = call.region().client(row.node());
         if (agent == null) {
             throw new RequestRefused(
-                    NOT_IMPLEMENTED, "the node is simulated or embedded: no client keeps its metadata");
+                    NOT_IMPLEMENTED, "the node is simulated or embedded: no client keeps its metadata or size");
         }
         throw new ServedElsewhere(agent);
     }

@@ -5,6 +5,7 @@ import dev.steppe.client.driver.DriverStatus;
 import dev.steppe.ip.InterfaceAddress;
 import dev.steppe.jobspec.TaskVault;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeNetwork;
@@ -21,7 +22,6 @@ import java.util.TreeMap;
 /** Describes this machine as a node. Blocks, for some hundred milliseconds if there are GPUs. */
 public final class NodeFingerprint {
     private static final int DESCRIPTION_MAX = 500;
-    private static final long MIB = 1 << 20;
     private static final String GPU_PROGRAM = "nvidia-smi";
 
     private final MachineFiles files;
@@ -54,42 +54,46 @@ public final class NodeFingerprint {
         return new NodeFingerprint(files, gpuProgram, stated);
     }
 
+    /** Probes the size of the machine, whose allocations keep their files in {@code directory}. */
+    public MachineSize measure(Path directory) throws IOException {
+        Processors processors = Processors.of(files);
+        List<DeviceGroup> devices = List.of();
+        String deviceFault = "";
+        try {
+            devices = NvidiaDevices.listedBy(gpuProgram);
+        } catch (IOException fault) {
+            deviceFault = String.valueOf(fault.getMessage());
+        }
+        long diskBytes = Files.getFileStore(directory).getTotalSpace();
+        return new MachineSize(
+                processors.ids(), processors.frequencyMhz(), memoryBytes(), diskBytes, devices, deviceFault);
+    }
+
     /**
-     * The node {@code declared} with everything that was found out. Attributes that it has already are kept, and its
-     * networks, unless it has only the plain host network.
+     * The node {@code declared} with the attributes, drivers and networks that were found out. Attributes that it has
+     * already are kept, and its networks, unless it has only the plain host network.
      *
      * @param reserved kept for other programs
      * @param drivers what each driver says
      * @param directory where allocations will keep their files
      */
-    public Node describe(Node declared, Resources reserved, Map<String, DriverStatus> drivers, Path directory)
+    public Node describe(
+            Node declared, MachineSize detected, Resources reserved, Map<String, DriverStatus> drivers, Path directory)
             throws IOException {
-        MachineConfig.Totals totals = config.totals();
-        Processors processors = Processors.of(files).withTotalMhz(totals.cpuMhz());
-        List<Integer> cores =
-                processors.ids().stream().filter(config.cores()::offers).toList();
-        long usableMhz =
-                (long) processors.totalMhz() * cores.size() / processors.ids().size();
         FileStore store = Files.getFileStore(directory);
-        long memoryBytes = totals.memoryMb() > 0 ? totals.memoryMb() * MIB : memoryBytes();
-        long freeDiskBytes = store.getUsableSpace();
         Equipment equipment = declared.equipment();
         List<NodeNetwork> networks = equipment.networks().equals(Equipment.PLAIN.networks())
                 ? HostNetworks.of(config.networks(), InterfaceAddress.ofThisMachine())
                 : equipment.networks();
         SortedMap<String, String> attributes = new TreeMap<>();
-        processors(processors, attributes);
-        attributes.put("cpu.reservablecores", Integer.toString(cores.size()));
-        attributes.put("cpu.usablecompute", Integer.toString(left(usableMhz, reserved.cpuMhz())));
+        processors(detected, reserved, attributes);
         attributes.putAll(SystemAttributes.of(files));
         attributes.put(TaskVault.ATTRIBUTE, "false"); // Vault's provider overrides it.
-        attributes.put("memory.totalbytes", Long.toString(memoryBytes));
+        attributes.put("memory.totalbytes", Long.toString(detected.totalMemoryBytes(config)));
         attributes.put("unique.storage.volume", store.name());
-        attributes.put("unique.storage.bytestotal", Long.toString(store.getTotalSpace()));
-        // Not what is free: the allocations that have filled the disk are counted by their own size.
-        long diskBytes = totals.diskMb() > 0 ? totals.diskMb() * MIB : store.getTotalSpace();
-        attributes.put("unique.storage.bytesoffered", Long.toString(diskBytes));
-        attributes.put("unique.storage.bytesfree", Long.toString(freeDiskBytes));
+        attributes.put("unique.storage.bytestotal", Long.toString(detected.diskBytes()));
+        attributes.put("unique.storage.bytesoffered", Long.toString(detected.totalDiskBytes(config)));
+        attributes.put("unique.storage.bytesfree", Long.toString(store.getUsableSpace()));
         networks.stream()
                 .flatMap(network -> network.addresses().stream())
                 .filter(address -> address.alias().equals(NodeNetwork.DEFAULT_ALIAS))
@@ -111,31 +115,26 @@ public final class NodeFingerprint {
         attributes.putAll(declared.attributes());
         return declared.toBuilder()
                 .attributes(attributes)
-                .capacity(new Resources(
-                        left(usableMhz, reserved.cpuMhz()),
-                        left(memoryBytes / MIB, reserved.memoryMb()),
-                        left(diskBytes / MIB, reserved.diskMb())))
-                .equipment(equipment.toBuilder()
-                        .drivers(health)
-                        .cores(new Equipment.Cores(cores, processors.coreMhz()))
-                        .devices(NvidiaDevices.listedBy(gpuProgram))
-                        .networks(networks)
-                        .build())
+                .equipment(
+                        equipment.toBuilder().drivers(health).networks(networks).build())
                 .build();
     }
 
-    private static int left(long total, int reserved) {
-        return (int) Math.max(0, Math.min(Integer.MAX_VALUE, total - reserved));
-    }
-
-    private static void processors(Processors processors, Map<String, String> attributes) {
+    private void processors(MachineSize detected, Resources reserved, Map<String, String> attributes) {
         String arch = System.getProperty("os.arch", "");
         attributes.put("cpu.arch", arch.equals("aarch64") ? "arm64" : arch);
-        attributes.put("cpu.frequency", Integer.toString(processors.frequencyMhz()));
-        attributes.put("cpu.numcores", Integer.toString(processors.ids().size()));
-        attributes.put("cpu.totalcompute", Integer.toString(processors.totalMhz()));
-        if (!processors.model().isEmpty()) {
-            attributes.put("cpu.modelname", processors.model());
+        attributes.put("cpu.frequency", Integer.toString(detected.frequencyMhz()));
+        attributes.put("cpu.numcores", Integer.toString(detected.cores().size()));
+        attributes.put("cpu.totalcompute", Integer.toString(detected.totalMhz(config)));
+        attributes.put(
+                "cpu.reservablecores",
+                Integer.toString(detected.offeredCores(config).size()));
+        attributes.put(
+                "cpu.usablecompute",
+                Integer.toString(detected.capacity(config, reserved).cpuMhz()));
+        String model = files.value("proc/cpuinfo", "model name", ':');
+        if (!model.isEmpty()) {
+            attributes.put("cpu.modelname", model);
         }
     }
 

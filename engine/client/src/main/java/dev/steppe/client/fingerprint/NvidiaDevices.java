@@ -3,7 +3,6 @@ package dev.steppe.client.fingerprint;
 import dev.steppe.model.node.DeviceGroup;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,44 +12,49 @@ import java.util.concurrent.TimeUnit;
 
 /** The GPUs that {@code nvidia-smi} lists, one group for each model. */
 final class NvidiaDevices {
-    private static final System.Logger LOG = System.getLogger(NvidiaDevices.class.getName());
     private static final long TIMEOUT_MS = 20_000;
 
     private NvidiaDevices() {}
 
-    /** @param program {@code nvidia-smi}; no devices if it is not there, fails or hangs */
-    static List<DeviceGroup> listedBy(String program) {
+    /**
+     * The devices that {@code program} lists; none if the machine does not have the program.
+     *
+     * @throws IOException if the program fails or hangs, which says nothing about the devices
+     */
+    static List<DeviceGroup> listedBy(String program) throws IOException {
         return listedBy(program, TIMEOUT_MS);
     }
 
-    static List<DeviceGroup> listedBy(String program, long timeoutMs) {
+    static List<DeviceGroup> listedBy(String program, long timeoutMs) throws IOException {
         String[] command = {
             program, "--query-gpu=uuid,name,memory.total,driver_version", "--format=csv,noheader,nounits"
         };
+        Process process;
         try {
-            Process process = new ProcessBuilder(command)
+            process = new ProcessBuilder(command)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
-            process.getOutputStream().close();
-            // The pipe holds the lines of hundreds of GPUs, so the program can end before any is read.
-            try (InputStream output = process.getInputStream()) {
-                if (!process.waitFor(timeoutMs, TimeUnit.MILLISECONDS)) {
-                    LOG.log(
-                            Level.WARNING,
-                            program + " has not ended within " + timeoutMs + " ms; the node has no GPUs until it does");
-                    process.descendants().forEach(ProcessHandle::destroyForcibly);
-                    process.destroyForcibly();
-                    return List.of();
-                }
-                // Not to the end of the stream, which a child of the program may hold open.
-                String lines = new String(output.readNBytes(output.available()), StandardCharsets.UTF_8);
-                return process.exitValue() == 0 ? groups(lines) : List.of();
-            }
         } catch (IOException absent) {
             return List.of();
+        }
+        // The pipe holds the lines of hundreds of GPUs, so the program can end before any is read.
+        try (InputStream output = process.getInputStream()) {
+            process.getOutputStream().close();
+            if (!process.waitFor(timeoutMs, TimeUnit.MILLISECONDS)) {
+                throw new IOException(program + " has not ended within " + timeoutMs + " ms");
+            } else if (process.exitValue() != 0) {
+                throw new IOException(program + " has ended with code " + process.exitValue());
+            }
+            // Not to the end of the stream, which a child of the program may hold open.
+            return groups(new String(output.readNBytes(output.available()), StandardCharsets.UTF_8));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return List.of();
+            throw new IOException(program + " was interrupted", e);
+        } finally {
+            if (process.isAlive()) {
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
+                process.destroyForcibly();
+            }
         }
     }
 
@@ -59,7 +63,10 @@ final class NvidiaDevices {
         Map<String, TreeMap<String, String>> attributes = new TreeMap<>();
         for (String line : response.lines().toList()) {
             String[] fields = line.split(",", -1);
-            if (fields.length == 4) {
+            // A value that the program could not read is in brackets, such as [Unknown Error].
+            if (fields.length == 4
+                    && !fields[0].startsWith("[")
+                    && !fields[1].strip().startsWith("[")) {
                 String name = fields[1].strip();
                 instances
                         .computeIfAbsent(name, any -> new ArrayList<>())

@@ -8,10 +8,8 @@ import java.util.List;
  *
  * @param ids ascending
  * @param frequencyMhz speed of one core
- * @param totalMhz CPU shares of all cores
- * @param model as its maker calls it; may be empty
  */
-record Processors(List<Integer> ids, int frequencyMhz, int totalMhz, String model) {
+record Processors(List<Integer> ids, int frequencyMhz) {
     private static final int UNKNOWN_MHZ = 1_000;
     private static final String FREQUENCY = "sys/devices/system/cpu/cpu0/cpufreq/";
 
@@ -26,17 +24,7 @@ record Processors(List<Integer> ids, int frequencyMhz, int totalMhz, String mode
         kilohertz = kilohertz > 0 ? kilohertz : number(files.line(FREQUENCY + "cpuinfo_max_freq"));
         int mhz = kilohertz > 0 ? kilohertz / 1_000 : number(files.value("proc/cpuinfo", "cpu MHz", ':'));
         mhz = mhz > 0 ? mhz : UNKNOWN_MHZ;
-        return new Processors(ids, mhz, ids.size() * mhz, files.value("proc/cpuinfo", "model name", ':'));
-    }
-
-    /** The same with the shares that an operator states; 0 keeps the detected ones. */
-    Processors withTotalMhz(int statedMhz) {
-        return statedMhz > 0 ? new Processors(ids, frequencyMhz, statedMhz, model) : this;
-    }
-
-    /** CPU shares of one core. */
-    int coreMhz() {
-        return totalMhz / ids.size();
+        return new Processors(ids, mhz);
     }
 
     /** A list such as {@code 0-3,8}. */

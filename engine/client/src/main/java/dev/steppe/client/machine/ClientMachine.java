@@ -2,6 +2,8 @@ package dev.steppe.client.machine;
 
 import dev.steppe.client.driver.DriverStatus;
 import dev.steppe.client.driver.TaskDriver;
+import dev.steppe.client.fingerprint.MachineSize;
+import java.io.IOException;
 import java.util.SortedMap;
 import java.util.concurrent.Executor;
 
@@ -40,6 +42,9 @@ public interface ClientMachine extends AutoCloseable {
 
     /** What each driver says about itself now. Blocks. */
     SortedMap<String, DriverStatus> driverStatuses();
+
+    /** What the probes find of the machine's size now. Blocks. */
+    MachineSize measure() throws IOException;
 
     /** What the client remembers of its allocations. */
     RecordFiles records();

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.client.driver.DriverStatus;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.DeviceGroup;
-import dev.steppe.model.node.Equipment;
 import dev.steppe.model.node.Node;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,12 +45,15 @@ final class NodeFingerprintTest {
                 "ill", new DriverStatus(true, false, "broken", new TreeMap<>()),
                 "docker", DriverStatus.absent("not installed"));
 
-        Node node = NodeFingerprint.of(root, root.resolve("smi").toString())
-                .describe(declared, new Resources(600, 0, 0), drivers, root);
+        NodeFingerprint fingerprint =
+                NodeFingerprint.of(root, root.resolve("smi").toString());
+        MachineSize size = fingerprint.measure(root);
+        Node node = fingerprint.describe(declared, size, NOTHING, drivers, root);
 
-        assertEquals(List.of(0, 1, 2, 6), node.equipment().cores().ids());
-        assertEquals(4 * 2_400 - 600, node.capacity().cpuMhz());
-        assertTrue(node.capacity().memoryMb() > 100 && node.capacity().diskMb() > 0, node.toString());
+        assertEquals(List.of(0, 1, 2, 6), size.cores());
+        Resources capacity = size.capacity(MachineConfig.DETECTED, new Resources(600, 0, 0));
+        assertEquals(4 * 2_400 - 600, capacity.cpuMhz());
+        assertTrue(capacity.memoryMb() > 100 && capacity.diskMb() > 0, size.toString());
         assertEquals("broken", node.attributes().get("unique.driver.ill.description"));
         assertEquals("Fast 9000", node.attributes().get("cpu.modelname"));
         assertEquals("debian", node.attributes().get("os.name"));
@@ -59,12 +61,21 @@ final class NodeFingerprintTest {
         assertEquals("small-0", node.attributes().get("unique.hostname"));
         assertEquals("1", node.attributes().get("driver.exec"));
         assertEquals(Map.of("exec", true, "ill", false), node.equipment().drivers());
-        DeviceGroup gpus = node.equipment().devices().get(0);
+        DeviceGroup gpus = size.devices().get(0);
         assertEquals("nvidia/gpu/Tesla T4", gpus.id());
         assertEquals("15360 MiB", gpus.attributes().get("memory"));
         assertEquals(
                 List.of("GPU-1", "GPU-2"),
                 gpus.instances().stream().map(DeviceGroup.Instance::id).toList());
+    }
+
+    @Test
+    void aFailedProbeForDevicesIsNamed() throws IOException {
+        write("smi", "#!/bin/sh\nexit 18\n");
+        Files.setPosixFilePermissions(root.resolve("smi"), PosixFilePermissions.fromString("rwx------"));
+        MachineSize size =
+                NodeFingerprint.of(root, root.resolve("smi").toString()).measure(root);
+        assertEquals(root.resolve("smi") + " has ended with code 18", size.deviceFault());
     }
 
     @Test
@@ -75,13 +86,16 @@ final class NodeFingerprintTest {
                 new MachineConfig.Totals(8_000, 1_024, 5_000),
                 new MachineConfig.Cores(List.of(), List.of(0)));
 
-        Node node = NodeFingerprint.of(root, root.resolve("no-gpus").toString())
-                .with(stated)
-                .describe(Node.of("n1", "dc1", NOTHING), new Resources(100, 24, 1_000), Map.of(), root);
+        NodeFingerprint fingerprint =
+                NodeFingerprint.of(root, root.resolve("no-gpus").toString()).with(stated);
+        MachineSize size = fingerprint.measure(root);
+        Resources reserved = new Resources(100, 24, 1_000);
+        Node node = fingerprint.describe(Node.of("n1", "dc1", NOTHING), size, reserved, Map.of(), root);
 
-        assertEquals(new Resources(5_900, 1_000, 4_000), node.capacity());
-        assertEquals(
-                new Equipment.Cores(List.of(1, 2, 3), 2_000), node.equipment().cores());
+        assertEquals(new Resources(5_900, 1_000, 4_000), size.capacity(stated, reserved));
+        assertEquals(List.of(1, 2, 3), size.offeredCores(stated));
+        assertEquals(2_000, size.coreMhz(stated));
+        assertEquals("", size.deviceFault(), "most machines have no GPUs");
         assertEquals("8000", node.attributes().get("cpu.totalcompute"));
         assertEquals("5900", node.attributes().get("cpu.usablecompute"));
     }
@@ -102,7 +116,9 @@ final class NodeFingerprintTest {
 
     @Test
     void thisMachineCanBeDescribed() throws IOException {
-        Node node = NodeFingerprint.ofThisMachine().describe(Node.of("n1", "dc1", NOTHING), NOTHING, Map.of(), root);
+        NodeFingerprint fingerprint = NodeFingerprint.ofThisMachine();
+        Node node =
+                fingerprint.describe(Node.of("n1", "dc1", NOTHING), fingerprint.measure(root), NOTHING, Map.of(), root);
         assertEquals("linux", node.attributes().get("kernel.name"));
         assertEquals("host", node.equipment().networks().get(0).mode());
         assertEquals(

@@ -64,6 +64,8 @@ enum EngineMark {
     PERIODIC_LAUNCHED,
     TASK_STATES_STORED,
     NODE_SHRUNK,
+    /** A node seemed too small for its allocations, and kept them. */
+    PROBE_MISSED_PARTS,
     LIMIT_REACHED,
     DEPENDENCY_MET,
     MOVE_BEGUN;
@@ -78,6 +80,7 @@ enum EngineMark {
             PERIODIC_LAUNCHED,
             TASK_STATES_STORED,
             NODE_SHRUNK,
+            PROBE_MISSED_PARTS,
             LIMIT_REACHED,
             DEPENDENCY_MET,
             MOVE_BEGUN);

@@ -64,8 +64,8 @@ final class EvictionChecker {
         NodeUsage usage = new NodeUsage(node.node());
         usage.addAmounts(row);
         view.liveAllocationsOn(node.ordinal()).forEach(usage::addAmounts);
-        findings.check(
-                usage.free().stream().anyMatch(amount -> amount < 0), "PL22", "its node still has room for", row);
+        boolean hasItsParts = new NodeUsage(node.node()).addCoresAndDevices(row.held());
+        findings.check(usage.isOvercommitted() || !hasItsParts, "PL22", "its node may still have room for", row);
         findings.met(EngineMark.NODE_SHRUNK);
     }
 

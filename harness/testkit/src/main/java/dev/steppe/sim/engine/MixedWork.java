@@ -78,9 +78,10 @@ final class MixedWork {
         Node node = workload.node(ordinal);
         Resources full = node.capacity();
         int divisor = node.equipment().devices().isEmpty() ? 16 : 4;
-        return node.toBuilder()
+        Node small = node.toBuilder()
                 .capacity(new Resources(full.cpuMhz() / divisor, full.memoryMb() / divisor, full.diskMb() / divisor))
                 .build();
+        return isSteered ? new Probes(small).whole(small) : small;
     }
 
     /** Key, priority, pool and sizes depend on kind and ordinal alone; policies and times are drawn anew. */

@@ -11,6 +11,7 @@ import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.need.VolumeAsk;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Equipment;
+import dev.steppe.model.node.MissingParts;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.node.NodeStatus;
@@ -159,7 +160,9 @@ final class NodeUsage {
             int staticPort = requested.get(i).staticPort();
             hasPorts = staticPort == 0 ? isDynamic(node, number) : number == staticPort;
         }
+        List<String> healthy = new NodeUsage(node).healthyDeviceIds();
         return hasPorts
+                && held.devices().stream().allMatch(device -> healthy.containsAll(device.instances()))
                 && row.resources().equals(amounts(group, node))
                 && held.amounts().equals(group.amounts())
                 && held.limits().equals(group.limits())
@@ -260,6 +263,24 @@ final class NodeUsage {
                 .toList();
     }
 
+    private List<String> healthyDeviceIds() {
+        return node.equipment().devices().stream()
+                .flatMap(group -> group.instances().stream())
+                .filter(DeviceGroup.Instance::healthy)
+                .map(DeviceGroup.Instance::id)
+                .toList();
+    }
+
+    /** Whether the amounts exceed what the node has, even if it still has the parts that its probes miss. */
+    boolean isOvercommitted() {
+        Resources missing = MissingParts.of(node).resources();
+        List<Long> free = free();
+        return free.get(0) + missing.cpuMhz() < 0
+                || free.get(1) + missing.memoryMb() < 0
+                || free.get(2) + missing.diskMb() < 0
+                || free.get(3) < 0;
+    }
+
     /** CPU, memory and disk. */
     List<Long> free() {
         Resources capacity = node.capacity();
@@ -299,13 +320,16 @@ final class NodeUsage {
     }
 
     private long fittingDeviceCount(int thousandths) {
-        long wholeCount = deviceIds().size() - deviceThousandths.size() - heldDeviceCount;
+        long wholeCount = healthyDeviceIds().stream()
+                        .filter(id -> !deviceThousandths.containsKey(id))
+                        .count()
+                - heldDeviceCount;
         if (thousandths % WHOLE_DEVICE == 0) {
             return times(wholeCount, thousandths / WHOLE_DEVICE);
         } else if (heldDeviceCount > 0) {
             return times(wholeCount, 1);
         }
-        return deviceIds().stream()
+        return healthyDeviceIds().stream()
                 .mapToLong(id -> times(WHOLE_DEVICE - deviceThousandths.getOrDefault(id, 0), thousandths))
                 .sum();
     }

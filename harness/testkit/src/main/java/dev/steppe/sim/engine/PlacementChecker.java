@@ -31,7 +31,8 @@ import java.util.function.LongSupplier;
  * fails, and are recomputed from the rows of the committed state.
  *
  * <ul>
- *   <li>PL1: The live allocations of a node never exceed its capacity.
+ *   <li>PL1: The live allocations of a node never exceed its capacity and the parts that its probes miss. Nothing is
+ *       placed on those parts.
  *   <li>PL2: No port of an address is assigned twice.
  *   <li>PL3: No core or device is assigned twice, and the shares of a device never exceed it.
  *   <li>PL4: Every missing allocation has an open or blocked evaluation.
@@ -138,8 +139,10 @@ final class PlacementChecker {
             findings.check(usage.addCoresAndDevices(row.held()), "PL3", "a core or device is taken or absent", row);
             usage.addAmounts(row);
         }
-        findings.check(
-                usage.free().stream().allMatch(amount -> amount >= 0), "PL1", "a node is overcommitted by", live);
+        boolean isWithinCapacity = usage.free().stream().allMatch(amount -> amount >= 0);
+        boolean hasNew = live.stream().anyMatch(row -> row.createIndex() == view.index());
+        findings.check(hasNew ? isWithinCapacity : !usage.isOvercommitted(), "PL1", "a node is overcommitted by", live);
+        findings.metIf(!isWithinCapacity, EngineMark.PROBE_MISSED_PARTS);
         List<Long> free = List.of(
                 (long) view.freeCpuMhz(ordinal), (long) view.freeMemoryMb(ordinal), (long) view.freeDiskMb(ordinal));
         findings.check(

@@ -46,6 +46,7 @@ final class SimClient {
 
     private static final long START_MAX_MS = 200;
     private static final long STOP_MAX_MS = 800;
+    private static final long MISJUDGEMENT_MAX_MS = 15_000;
 
     /** How the tasks of a release behave until the faults end. */
     enum Fate {
@@ -86,6 +87,7 @@ final class SimClient {
     private final long retryMs;
     private final SortedMap<AllocationId, Run> runs = new TreeMap<>();
     private final SortedSet<AllocationId> unreported = new TreeSet<>();
+    private final Probes probes;
     private Node node;
     private long silentUntilMs;
     private long assignedIndex;
@@ -96,6 +98,7 @@ final class SimClient {
     SimClient(EngineWorld world, Node node, SeededRandom random) {
         this.world = world;
         this.node = node;
+        probes = new Probes(node);
         this.random = random;
         ttlMs = world.setup().scheduling().heartbeatMs();
         retryMs = ttlMs / 2;
@@ -114,12 +117,27 @@ final class SimClient {
     void moveTo(String rack) {
         SortedMap<String, String> meta = new TreeMap<>(node.meta());
         meta.put("rack", rack);
-        node = node.toBuilder().meta(meta).build();
-        register();
+        change(node.toBuilder().meta(meta).build());
     }
 
     void offer(String name, long amount) {
-        node = node.withAmount(name, amount);
+        change(node.withAmount(name, amount));
+    }
+
+    /** Its probes fail for a while. Meanwhile an operator may confirm the loss. */
+    void misjudgeSize() {
+        int permille = (int) random.between(100, 900);
+        world.tell(node.id(), "seems to have " + permille + " permille of its size");
+        change(probes.missing(node, permille));
+        long durationMs = random.skewed(MISJUDGEMENT_MAX_MS);
+        if (random.hits(400)) {
+            world.after(durationMs / 2, () -> change(Probes.confirmed(node)));
+        }
+        world.after(durationMs, () -> change(probes.whole(node)));
+    }
+
+    private void change(Node changed) {
+        node = changed;
         register();
     }
 

@@ -15,7 +15,7 @@ import dev.steppe.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Holds, releases and chains jobs, changes the limit of the region and the amounts of nodes, and rebalances. */
+/** Holds, releases and chains jobs, changes the limit of the region and the sizes of nodes, and rebalances. */
 record WorkOperator(EngineWorld world, SimFleet fleet, JobOperator jobs, MixedWork work) {
     private static final Rebalancer REBALANCER = new Rebalancer(List.of(), new PluginChecks(List.of()));
     private static final List<RebalanceGoal> GOALS =
@@ -31,7 +31,7 @@ record WorkOperator(EngineWorld world, SimFleet fleet, JobOperator jobs, MixedWo
             return;
         }
         Job job = random.of(all);
-        switch (random.below(13)) {
+        switch (random.below(15)) {
             case 0, 1 -> {
                 jobs.propose(new Command.HoldJob(job.key(), true));
                 world.after(random.skewed(HOLD_MAX_MS), () -> jobs.propose(new Command.HoldJob(job.key(), false)));
@@ -51,6 +51,7 @@ record WorkOperator(EngineWorld world, SimFleet fleet, JobOperator jobs, MixedWo
                                 ? RebalanceGoal.roomFor(job)
                                 : RebalanceGoal.repair());
             case 7, 8, 9 -> submitBehind(job.key().namespace(), all, random);
+            case 10, 11 -> random.of(fleet.clients()).misjudgeSize();
             default -> rebalance(random.of(GOALS));
         }
     }

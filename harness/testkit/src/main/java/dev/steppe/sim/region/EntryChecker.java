@@ -54,6 +54,12 @@ final class EntryChecker {
         for (AllocationId id : after.journal().allocations()) {
             Allocation then = before.allocation(id);
             Allocation now = after.allocation(id);
+            boolean isEvicted = now != null && now.status().desired() == DesiredStatus.EVICT;
+            require(
+                    !isEvicted || !(command instanceof Command.RegisterNodes),
+                    "TK10",
+                    region,
+                    "evicts an allocation from a node that has lost nothing");
             if (now != null && !now.slot().job().equals(SimJobs.APP)) {
                 continue;
             }

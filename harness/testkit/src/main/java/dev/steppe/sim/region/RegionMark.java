@@ -68,6 +68,8 @@ enum RegionMark {
     RECORDS_WIPED,
     /** The wall clock of a node jumped. */
     CLOCK_SET,
+    /** A node seemed smaller than it is. */
+    PROBE_FAILED,
     /** A driver reported that a task has not started. */
     START_FAILED,
     /** A task failed by itself. */

@@ -2,6 +2,7 @@ package dev.steppe.sim.region;
 
 import dev.steppe.check.InvariantViolated;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.DesiredStatus;
 import dev.steppe.model.rollout.Deployment;
@@ -64,6 +65,8 @@ final class RestPhase {
         });
         restore(living);
         world.run(SUBMISSION_MAX_MS, () -> false);
+        boolean isWhole = world.run(AGREEMENT_MAX_MS, () -> living.stream().allMatch(RestPhase::hasWholeNodes));
+        check(isWhole, "TK10", living, "has a node that stays too small", RestPhase::hasWholeNodes);
         boolean isAtRest = world.run(REST_MAX_MS, () -> living.stream().allMatch(this::isAtRest));
         check(isAtRest, "L2", living, "did not come to rest", this::isAtRest);
         awaitStops(living);
@@ -72,6 +75,13 @@ final class RestPhase {
             rollOut(living);
             awaitAgreement(living);
         }
+    }
+
+    private static boolean hasWholeNodes(SimRegion region) {
+        return region.nodes().stream().map(SimNode::declared).allMatch(declared -> {
+            NodeRow row = region.view().node(declared.id());
+            return row == null || row.node().capacity().equals(declared.capacity());
+        });
     }
 
     private void awaitStops(List<SimRegion> living) {

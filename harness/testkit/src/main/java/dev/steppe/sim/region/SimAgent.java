@@ -5,6 +5,7 @@ import dev.steppe.client.ClientConfig;
 import dev.steppe.client.ClientRuntime;
 import dev.steppe.client.driver.DriverStatus;
 import dev.steppe.client.driver.TaskDriver;
+import dev.steppe.client.fingerprint.MachineSize;
 import dev.steppe.client.machine.ClientMachine;
 import dev.steppe.client.machine.EventLoop;
 import dev.steppe.client.machine.RecordFiles;
@@ -135,6 +136,11 @@ final class SimAgent implements ClientMachine {
         SortedMap<String, DriverStatus> statuses = new TreeMap<>();
         drivers.forEach((name, driver) -> statuses.put(name, driver.status()));
         return statuses;
+    }
+
+    @Override
+    public MachineSize measure() {
+        return MachineSize.of(node.probe());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.steppe.sim.region;
 
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
  *   <li>The machine loses power, which loses or tears the unforced writes of the last 5 seconds, or its clock jumps an
  *       hour.
  *   <li>Records are damaged or deleted, with or without the node's id.
+ *   <li>A probe finds next to no processors and memory.
  *   <li>The driver is slow, or its starts fail or seem to fail.
  *   <li>A task crashes, fails its check, ignores the stop signal, or is restarted by an operator.
  * </ul>
@@ -115,6 +117,17 @@ final class SimNode {
 
     long wallClockMs() {
         return world.nowMs() + clockOffsetMs;
+    }
+
+    /** What a look at the machine finds. */
+    Resources probe() {
+        Resources whole = declared.capacity();
+        if (choose("probe", 2) == 0) {
+            return whole;
+        }
+        world.met(RegionMark.PROBE_FAILED);
+        world.tell(name, "seems to have next to no processors and memory");
+        return new Resources(1, 1, whole.diskMb());
     }
 
     /** How the machine deviates at this point; 0 = not at all. */

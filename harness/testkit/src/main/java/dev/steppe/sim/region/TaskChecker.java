@@ -38,6 +38,7 @@ import java.util.function.Consumer;
  *   <li>TK7: An allocation fails only if a task failed or its record was lost. A reboot costs no attempt.
  *   <li>TK8: Main tasks start after the prestart tasks have succeeded. Poststop tasks always run, and run last.
  *   <li>TK9: A failed task waits for its restart delay, whatever the wall clock shows.
+ *   <li>TK10: A probe that finds too little evicts nothing, and its node is whole again once probes work.
  * </ul>
  */
 final class TaskChecker {

@@ -31,6 +31,7 @@ export function NodePage({ params: { id } }) {
       actions=${node && can('node:write') && html`
         <${NodeActions} node=${node} allocationCount=${use?.allocationCount} />`}>
       <${Loaded} read=${read}>${() => html`
+        ${node.StatusDescription && html`<${Notice} tone="wait"><span>${node.StatusDescription}</span><//>`}
         ${node.DrainStrategy && html`<${Drain} strategy=${node.DrainStrategy} />`}
         <div class="grid">
           <${Card} title="Allocated">${use && html`<${Allocated} use=${use} />`}<//>
