@@ -20,6 +20,7 @@ final class GateActionTest {
             export HOME=$PWD PATH=$PWD/bin:$PATH RUNNER_TEMP=$PWD/temp GITHUB_REPOSITORY=a/b
             export GATE_BUILD='cp source built' GATE_BENCHMARKS=built GATE_BASE=HEAD~ GATE_SOURCE=$PWD/gate.jar
             export GATE_NAME=gate GATE_PULL_REQUEST=1 GATE_COMMIT=abc123
+            echo 'enable -n mapfile readarray 2>/dev/null || true' >without-bash-4 && export BASH_ENV=$PWD/without-bash-4
             mkdir -p bin head && cd head
             """;
 
@@ -76,6 +77,14 @@ final class GateActionTest {
     void neverComparesTheHeadWithItself() throws Exception {
         expect(0, "compares base head", "GATE_BENCHMARKS=$PWD/built GATE_REQUIRE_BASE=true \"$ACTION/compare\"");
         expect(1, "compared with itself", "GATE_BENCHMARKS=$HOME/gate.jar \"$ACTION/compare\"");
+    }
+
+    @Test
+    void splitsTheOptionsAsAShellWould() throws Exception {
+        expect(0, "<gate><--load><single --jobs 5><*>", """
+                printf '#!/bin/sh\\nprintf "<%%s>" "$@"' >../bin/java
+                GATE_OPTIONS='--load "single --jobs 5" *' "$ACTION/compare"
+                """);
     }
 
     @Test

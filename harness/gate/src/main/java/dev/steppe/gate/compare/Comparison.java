@@ -62,7 +62,7 @@ final class Comparison {
         addUnmatched(match.onlyInBase, onlyInBase);
         addUnmatched(match.onlyInHead, onlyInHead);
         head.bytecodes().forEach((name, methods) -> {
-            Map<String, Double> before = base.bytecodes().get(match.baseBenchmarks.getOrDefault(name, ""));
+            MethodCounts before = base.bytecodes().get(match.baseBenchmarks.getOrDefault(name, ""));
             if (before != null) {
                 growth.put(name, MethodGrowth.of(name, before, methods));
             }
@@ -129,7 +129,7 @@ final class Comparison {
 
     private boolean isDecided(String parameterized) {
         List<MetricSeries> times = series(Measure.TIMES).stream()
-                .filter(time -> time.name().benchmark().equals(parameterized))
+                .filter(time -> time.name().benchmark().equals(parameterized) && time.isNeeded())
                 .toList();
         return hasClearCount(parameterized)
                 || (!isCutShort
@@ -179,7 +179,24 @@ final class Comparison {
                 && config.measures().contains(Measure.TIMES)
                 && (isCutShort
                         || series(Measure.TIMES).stream()
-                                .anyMatch(time -> time.isTime() && time.verdict() == Verdict.UNCLEAR));
+                                .anyMatch(
+                                        time -> time.isTime() && time.isNeeded() && time.verdict() == Verdict.UNCLEAR));
+    }
+
+    /** Whether further pairs may find the first suspect among the times. */
+    boolean awaitsSuspect() {
+        List<MetricSeries> times = series(Measure.TIMES);
+        return times.stream().noneMatch(MetricSeries::isSuspect)
+                && times.stream().anyMatch(MetricSeries::hintsAtRegression);
+    }
+
+    /** The percentiles up to p99 that have no verdict, since a fork had too few samples. */
+    List<MetricName> lackingSamples() {
+        return series.values().stream()
+                .filter(known -> known.lacksSamples() && !known.name().is(Percentile.P999))
+                .filter(known -> known.verdict() == Verdict.UNCLEAR)
+                .map(MetricSeries::name)
+                .toList();
     }
 
     Verdict verdict() {
@@ -241,14 +258,20 @@ final class Comparison {
     }
 
     private static String regression(GateReport.Metric metric) {
-        RatioInterval worse = metric.worsening();
-        if (Double.isInfinite(worse.ratio()) || metric.name().isOfCalls()) {
+        RatioInterval change = metric.change();
+        if (Double.isInfinite(change.ratio()) || metric.name().isOfCalls()) {
             return metric.name() + " went from " + GateText.amount(metric.base()) + " to "
                     + GateText.amount(metric.head());
         }
-        return metric.name() + " is worse by " + GateText.share(worse.ratio() - 1) + " ("
-                + GateText.share(worse.low() - 1) + " to " + GateText.share(worse.high() - 1) + "), and "
-                + GateText.share(metric.threshold()) + " is allowed";
+        double lossMin = Math.min(metric.loss(change.low()), metric.loss(change.high()));
+        return metric.name() + " is worse by " + GateText.share(metric.loss(change.ratio())) + " ("
+                + GateText.share(lossMin) + " to " + GateText.share(metric.lossMax()) + "), and "
+                + GateText.share(metric.allowed()) + " is allowed";
+    }
+
+    /** Empty for a base of 0, which has no percentages. */
+    private static String byAtMost(GateReport.Metric metric) {
+        return metric.base() == 0 ? "" : " by " + GateText.share(metric.lossMax());
     }
 
     /** What else the reader should know. */
@@ -265,14 +288,20 @@ final class Comparison {
                 notes.add(known.name() + " has grown, but the benchmark is clearly faster");
             } else if (known.isUnconfirmed()) {
                 notes.add(known.name() + " seems worse by "
-                        + GateText.share(known.metric().worsening().ratio() - 1)
+                        + GateText.share(
+                                known.metric().loss(known.metric().change().ratio()))
                         + ", which a second round could not check: run the gate again");
+            } else if (known.isReported() && known.lacksSamples() && known.verdict() == Verdict.UNCLEAR) {
+                notes.add(known.name() + " has too few samples (" + known.sampleCount() + " in a fork, and it needs "
+                        + known.name().percentile().orElseThrow().samplesMin() + "): "
+                        + (known.name().isOfLoad()
+                                ? "submit more jobs"
+                                : "set more iterations, or a longer iterationTime"));
             } else if (known.isReported()
                     && known.verdict() == Verdict.UNCLEAR
                     && !isCutShort
                     && !known.isDisturbed()) {
-                notes.add(known.name() + " varies so much that it may be worse by "
-                        + GateText.share(known.metric().worsening().high() - 1)
+                notes.add(known.name() + " varies so much that it may be worse" + byAtMost(known.metric())
                         + (isDecided(known.name().benchmark())
                                 ? ", so the benchmark's other metrics decide"
                                 : ": set more pairs or iterations, or ignore it"));

@@ -9,14 +9,14 @@ public sealed interface Fork {
     /**
      * The fork ran to its end.
      *
-     * @param bytecodes by benchmark with its parameters, and by method: those of one operation; empty if not counted
+     * @param bytecodes by benchmark with its parameters; empty if not counted
      * @param java the version of the JVM, on which counts depend
      * @param results as JMH writes them; an empty array for a load
      * @param othersPct the part of the machine that other processes used meanwhile, percent
      */
     record Measured(
             SortedMap<MetricName, Reading> readings,
-            Map<String, Map<String, Double>> bytecodes,
+            Map<String, MethodCounts> bytecodes,
             String java,
             JsonNode results,
             double othersPct)

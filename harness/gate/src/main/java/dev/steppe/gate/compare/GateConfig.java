@@ -104,7 +104,7 @@ public record GateConfig(
     }
 
     boolean isIgnored(MetricName name, String unit) {
-        boolean isElapsed = Reading.isTime(unit) && !name.part().equals(OperationProfiler.CPU);
+        boolean isElapsed = Reading.isTime(unit) && !name.stem().equals(OperationProfiler.CPU);
         return (clock == Clock.CPU && isElapsed) || rules.isIgnored(name);
     }
 

@@ -17,8 +17,6 @@ public final class GateConfigFile {
     private static final int ITERATIONS_MAX = 1_000;
     private static final long ITERATION_MAX_MS = 600_000;
     private static final long TIME_MAX_MS = 86_400_000;
-    /** The gate needs these for itself. */
-    private static final List<String> OWN_ARGUMENTS = List.of("-f", "-rf", "-rff", "-o", "-l", "-lp", "-h");
 
     private GateConfigFile() {}
 
@@ -100,11 +98,8 @@ public final class GateConfigFile {
 
     private static List<String> arguments(HclSection root) {
         List<String> arguments = root.texts("arguments");
-        for (String argument : arguments) {
-            if (OWN_ARGUMENTS.contains(argument)) {
-                root.problem("arguments", "contains " + argument + ", which the gate sets itself; remove it");
-            }
-        }
+        JmhArguments.of(arguments)
+                .check(!root.text("mainClass", "").isEmpty(), problem -> root.problem("arguments", problem));
         return arguments;
     }
 

@@ -25,10 +25,13 @@ public record GateReport(
      * @param unit as JMH writes it
      * @param measure the kind of the forks that it comes from
      * @param isHigherBetter whether a ratio above 1 is an improvement
-     * @param base median over the forks
-     * @param head median over the forks
+     * @param base geometric mean over the forks
+     * @param head geometric mean over the forks
+     * @param change {@code head} over {@code base}
+     * @param judged the ratio on which the verdict rests: the same, but with the offsets of the readings
      * @param threshold the change for the worse that is allowed, as a fraction
      * @param pairs compared forks of each build
+     * @param sampleCount for a percentile or a mean, the fewest samples of a fork; 0 if that is not known
      */
     public record Metric(
             MetricName name,
@@ -38,13 +41,35 @@ public record GateReport(
             double base,
             double head,
             RatioInterval change,
+            RatioInterval judged,
             double threshold,
             Verdict verdict,
-            int pairs) {
+            int pairs,
+            long sampleCount) {
 
         /** How large the metric is now, as a multiple of what it was, if more is worse; else the inverse. */
         RatioInterval worsening() {
-            return isHigherBetter ? change.inverse() : change;
+            return isHigherBetter ? judged.inverse() : judged;
+        }
+
+        /** By which fraction of {@code base} a head with this ratio is worse. */
+        double loss(double ratio) {
+            return isHigherBetter ? 1 - ratio : ratio - 1;
+        }
+
+        /** The largest {@link #loss} within the confidence interval. */
+        double lossMax() {
+            return Math.max(loss(change.low()), loss(change.high()));
+        }
+
+        /** The loss that {@code limit} allows. A throughput may fall as far as the time for an operation may rise. */
+        double lossAllowedBy(double limit) {
+            return isHigherBetter ? limit / (1 + limit) : limit;
+        }
+
+        /** The threshold, as a fraction of {@code base}. */
+        public double allowed() {
+            return lossAllowedBy(threshold);
         }
 
         /** The change that such a measurement can just see, as a fraction. */
@@ -76,8 +101,12 @@ public record GateReport(
     /** A regression that no metric shows: a benchmark of the head build failed, or a count has drifted. */
     public record Failure(MetricName name, String reason) {}
 
-    /** The bytecodes that a method itself executes for one operation of a benchmark. */
-    public record Growth(String benchmark, String method, double base, double head) {}
+    /**
+     * The bytecodes that a method itself executes for one operation of a benchmark.
+     *
+     * @param caller for a method of the JDK, the nearest caller outside the JDK for which it grew most; else empty
+     */
+    public record Growth(String benchmark, String method, String caller, double base, double head) {}
 
     /** The same, but unclear if it passes although something was not judged. */
     public GateReport strictly() {

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Measures two builds in turns and compares them: first their counts, then their times.
@@ -23,18 +24,22 @@ import java.util.function.Predicate;
  *
  * <ul>
  *   <li>Counts pass with one pair if they agree within a tenth of their threshold. Otherwise up to 6 pairs follow.
- *   <li>Times get 6 pairs, and up to 12 while nothing decides. A pair is repeated if other processes or guests used
- *       over a quarter of the processors. If that persists, the runner counts as busy, and a time has a verdict only if
- *       its whole confidence interval lies 25 points beyond the threshold.
+ *   <li>Times get 6 pairs, and up to 12 while nothing decides, or a time is worse with 80% confidence and none is
+ *       suspect. A pair is repeated if other processes or guests used over a quarter of the processors. If that
+ *       persists, the runner counts as busy, and a time has a verdict only if its whole confidence interval lies 25
+ *       points beyond the threshold.
  *   <li>If the whole interval of the typical time is better by more than the threshold, the gate's own counts do not
  *       fail that benchmark. The benchmark's counters still do, and with the clock {@code cpu} so do sleeps, parks and
  *       forces.
  *   <li>A metric is suspect if it worsened beyond its threshold, and the ratio's 95% confidence interval excludes 1. A
  *       suspect count is a regression if each build repeated it within a tenth of the threshold. Any other suspect must
  *       show again in the second round, with an interval that widens with the number of suspects.
- *   <li>A metric is unclear if its variance could hide a change of twice its threshold, and of 3% for a count or 10%
- *       for a time. A benchmark is decided by its {@code bytecodes}, or else by all of its times. The result is unclear
- *       if a benchmark is undecided, or if a suspect could not be measured again.
+ *   <li>A metric is unclear if its variance could hide a change of twice its threshold, and of 3% for a count, 20% for
+ *       a mean, or 10% for another time. A benchmark is decided by its {@code bytecodes}, or else by all of its times
+ *       except {@code p99.9} and percentiles with too few samples. The result is unclear if a benchmark is undecided,
+ *       or if a suspect could not be measured again.
+ *   <li>{@code p99} needs 100 samples in each fork, and {@code p99.9} 1,000. With fewer, a percentile is a regression
+ *       or unclear. {@code p99.9} is left out if both builds have fewer.
  *   <li>A base that cannot list its benchmarks passes with a note.
  *   <li>JMH allocates too, so 1 MB is added to both sides of a ratio of allocated bytes: for each iteration of a
  *       counted fork, and for each second of a timed fork. Likewise 0.01 is added to sleeps, parks and forces, and the
@@ -48,6 +53,9 @@ import java.util.function.Predicate;
  * counters are for one shot.
  */
 public final class GateRun {
+    /** A mean of fewer operations is named among the limits. */
+    private static final int MEAN_OPERATIONS_MIN = 500;
+
     private final GateConfig config;
     private final ForkRunner forks;
     private final ForkListener listener;
@@ -140,7 +148,7 @@ public final class GateRun {
         boolean isPatient = measure == Measure.TIMES && (round == 2 || !comparison.isDecidedByCounts());
         int most = isPatient ? 2 * pairs : pairs;
         return pairCount < least
-                || (round == 1 && pairCount < 2 * pairs && comparison.awaitsGain())
+                || (round == 1 && pairCount < 2 * pairs && (comparison.awaitsGain() || comparison.awaitsSuspect()))
                 || (pairCount < most && !comparison.series(measure).stream().allMatch(known -> known.isClear(round)));
     }
 
@@ -260,6 +268,10 @@ public final class GateRun {
             unjudged.add(
                     (areMeasured ? "small changes in the times of " : "the times of ") + GateText.some(withoutTimes));
         }
+        List<MetricName> lackingSamples = all(Comparison::lackingSamples);
+        if (!lackingSamples.isEmpty()) {
+            unjudged.add(GateText.some(lackingSamples) + " (too few samples)");
+        }
         List<String> withoutBase = names(Comparison::failsOnlyInBase);
         if (!withoutBase.isEmpty()) {
             unjudged.add("all of " + GateText.some(withoutBase));
@@ -288,7 +300,24 @@ public final class GateRun {
         if (!config.measures().contains(Measure.COUNTS)) {
             limits.add("Counts were not measured.");
         }
+        List<MetricSeries> times = all(comparison -> comparison.series(Measure.TIMES));
+        List<String> leftOut = withSamples(times.stream().filter(MetricSeries::isLeftOut));
+        if (!leftOut.isEmpty()) {
+            limits.add("Too few samples to compare " + GateText.some(leftOut) + ": a fork needs "
+                    + Percentile.P999.samplesMin() + ".");
+        }
+        List<String> ofFew = withSamples(times.stream()
+                .filter(time -> time.name().isMean() && time.sampleCount() > 0)
+                .filter(time -> time.sampleCount() < MEAN_OPERATIONS_MIN));
+        if (!ofFew.isEmpty()) {
+            limits.add("A stall may be too rare for the few operations of a fork: " + GateText.some(ofFew) + ".");
+        }
         return limits;
+    }
+
+    private static List<String> withSamples(Stream<MetricSeries> series) {
+        return series.map(known -> known.name() + " (" + known.sampleCount() + ")")
+                .toList();
     }
 
     private <T> List<T> all(Function<Comparison, List<T>> part) {

@@ -37,10 +37,20 @@ public final class GateText {
     /** The change from base to head with its confidence interval. */
     public static String change(GateReport.Metric metric) {
         RatioInterval interval = metric.change();
+        boolean isNegligible = metric.loss(interval.ratio()) > metric.allowed()
+                && metric.worsening().ratio() <= 1 + metric.threshold()
+                && metric.verdict() == Verdict.PASS;
+        String remark = isNegligible ? ", a negligible amount" : "";
         if (interval.low() == interval.high()) {
-            return interval.ratio() == 1 ? "none" : percent(interval.ratio());
+            return interval.ratio() == 1 ? "none" : percent(interval.ratio()) + remark;
         }
-        return percent(interval.ratio()) + " (" + percent(interval.low()) + " to " + percent(interval.high()) + ")";
+        return percent(interval.ratio()) + " (" + percent(interval.low()) + " to " + percent(interval.high()) + ")"
+                + remark;
+    }
+
+    /** A method that grew, with its caller if it belongs to the JDK. */
+    public static String method(GateReport.Growth growth) {
+        return growth.caller().isEmpty() ? growth.method() : growth.method() + ", called from " + growth.caller();
     }
 
     /** The bytecodes of a method in both builds. */

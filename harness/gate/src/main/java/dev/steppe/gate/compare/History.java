@@ -71,7 +71,8 @@ public final class History {
             if (first.isPresent() && worse > allowed) {
                 String text = metric.name() + " has drifted from " + GateText.amount(then) + " at "
                         + first.get().path("label").asText() + " to " + GateText.amount(metric.head()) + ", and "
-                        + GateText.share(allowed) + " is allowed: win that back, or remove the older lines of " + file;
+                        + GateText.share(metric.lossAllowedBy(allowed))
+                        + " is allowed: win that back, or remove the older lines of " + file;
                 boolean isOverruled =
                         metric.verdict() == Verdict.PASS && metric.worsening().low() > 1 + metric.threshold();
                 if (!isOverruled && metric.worsening().low() > 1 + BLAMED_MIN * metric.threshold()) {

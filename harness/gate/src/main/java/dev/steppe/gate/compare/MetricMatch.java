@@ -60,7 +60,8 @@ final class MetricMatch {
         String parameters = name.benchmark().substring(name.method().length());
         String renamed = rules.renamed().getOrDefault(name.benchmark(), "");
         boolean isOfThisMethod = new MetricName(renamed, "").method().equals(benchmark.name());
-        String part = rules.renamed().getOrDefault(":" + name.part(), name.part());
+        String stem = rules.renamed().getOrDefault(":" + name.stem(), name.stem());
+        String part = rules.renamed().getOrDefault(":" + name.part(), stem + name.suffix());
         MetricName expected = new MetricName(
                 isOfThisMethod ? renamed : benchmark.name() + parameters,
                 part.startsWith(":") ? part.substring(1) : part);
@@ -71,7 +72,9 @@ final class MetricMatch {
     private boolean isSimilar(MetricName baseName, MetricName headName) {
         MetricName expected = inHead(baseName);
         return (expected.part().equals(headName.part())
-                        || (INVERSE_MODES.contains(expected.part()) && INVERSE_MODES.contains(headName.part())))
+                        || (INVERSE_MODES.contains(expected.stem())
+                                && INVERSE_MODES.contains(headName.stem())
+                                && expected.suffix().equals(headName.suffix())))
                 && (headName.parameters().containsAll(expected.parameters())
                         || expected.parameters().containsAll(headName.parameters()));
     }

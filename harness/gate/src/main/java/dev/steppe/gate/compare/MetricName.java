@@ -3,13 +3,16 @@ package dev.steppe.gate.compare;
 import dev.steppe.gate.fork.CallProbes;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The name of a metric, {@code BENCHMARK:PART}.
  *
  * @param benchmark class and method, with the parameters in brackets
- * @param part a mode of JMH such as {@code avgt}, a percentile such as {@code p99}, or the name of a counter
+ * @param part a mode of JMH such as {@code avgt}, a percentile such as {@code p99}, or the name of a counter or of a
+ *     method in a group; a statistic of such a part follows after a colon, as in {@code avgt:mean} and {@code read:p99}
  */
 public record MetricName(String benchmark, String part) implements Comparable<MetricName> {
     /** The part with the executed bytecodes of an operation. */
@@ -22,10 +25,8 @@ public record MetricName(String benchmark, String part) implements Comparable<Me
     public static final String FSYNCS = "fsyncs";
     /** The part with the processor's instructions for an operation. */
     public static final String INSTRUCTIONS = "instructions";
-    /** The part with the median duration. */
-    public static final String MEDIAN = "p50";
-    /** The part with a high percentile of the durations. */
-    public static final String TAIL = "p99";
+    /** Ends the part with the mean of all operations. */
+    public static final String MEAN = "mean";
     /** Begins the name of a load, where a benchmark has its class. */
     public static final String LOAD = "load ";
 
@@ -34,10 +35,58 @@ public record MetricName(String benchmark, String part) implements Comparable<Me
     private static final Set<String> WORK =
             Set.of(BYTECODES, ALLOCATED, ALLOCATED_WHEN_TIMED, INSTRUCTIONS, CallProbes.COPIED);
     private static final Set<String> WAITS = Set.of(CallProbes.SLEEPS, CallProbes.PARKS, CallProbes.FORCES, FSYNCS);
-    private static final Set<String> TYPICAL_TIMES = Set.of("avgt", "thrpt", "ss", MEDIAN);
+    private static final Set<String> TYPICAL_TIMES = Set.of("avgt", "thrpt", "ss", Percentile.P50.part());
 
     private static final Comparator<MetricName> ORDER =
             Comparator.comparing(MetricName::benchmark).thenComparing(MetricName::part);
+
+    /** The name of a statistic of this metric, such as its {@link #MEAN}. */
+    public MetricName with(String statistic) {
+        return new MetricName(benchmark, part + ":" + statistic);
+    }
+
+    /** The percentile that ends the part, if any. */
+    Optional<Percentile> percentile() {
+        return Stream.of(Percentile.values())
+                .filter(percentile -> lastWord().equals(percentile.part()))
+                .findAny();
+    }
+
+    boolean is(Percentile percentile) {
+        return lastWord().equals(percentile.part());
+    }
+
+    boolean isMean() {
+        return lastWord().equals(MEAN);
+    }
+
+    private String lastWord() {
+        return part.substring(part.lastIndexOf(':') + 1);
+    }
+
+    /** The part without the statistic that {@link #with} has added. */
+    String stem() {
+        boolean hasStatistic = part.contains(":") && (isMean() || percentile().isPresent());
+        return hasStatistic ? part.substring(0, part.lastIndexOf(':')) : part;
+    }
+
+    /** The statistic with its colon; empty if the part is only a {@link #stem}. */
+    String suffix() {
+        return part.substring(stem().length());
+    }
+
+    /** The metric whose rules apply if this one has none of its own; this one if there is no other. */
+    MetricName parent() {
+        String parent = stem();
+        if (part.equals(ALLOCATED)) {
+            parent = ALLOCATED_WHEN_TIMED;
+        } else if (part.equals(MEAN)) {
+            parent = Percentile.P50.part();
+        } else if (is(Percentile.P999)) {
+            parent = part.substring(0, part.length() - lastWord().length()) + Percentile.P99.part();
+        }
+        return new MetricName(benchmark, parent);
+    }
 
     /** The benchmark without its parameters. */
     String method() {
@@ -76,7 +125,7 @@ public record MetricName(String benchmark, String part) implements Comparable<Me
     }
 
     /** Whether this is the elapsed time of a typical operation, or its inverse. */
-    boolean isTypicalTime() {
+    public boolean isTypicalTime() {
         return TYPICAL_TIMES.contains(part);
     }
 

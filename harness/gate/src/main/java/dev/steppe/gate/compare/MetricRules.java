@@ -50,20 +50,19 @@ public record MetricRules(
         renamed = Collections.unmodifiableSortedMap(new TreeMap<>(renamed));
     }
 
+    /** The statistics of an ignored part are ignored, too. */
     public boolean isIgnored(MetricName name) {
-        return matchesAny(ignored, ruledAs(name));
+        return matchesAny(ignored, ruledAs(name))
+                || matchesAny(ignored, ruledAs(new MetricName(name.benchmark(), name.stem())));
     }
 
-    /** Both kinds of forks measure allocated bytes. The rules for timed forks cover both, unless a rule says more. */
+    /** The rules for the parent of a metric cover the metric, unless a rule tells them apart. */
     private MetricName ruledAs(MetricName name) {
-        if (!name.part().equals(MetricName.ALLOCATED)) {
-            return name;
-        }
-        MetricName timed = new MetricName(name.benchmark(), MetricName.ALLOCATED_WHEN_TIMED);
+        MetricName parent = name.parent();
         boolean hasOwnRule = Stream.concat(thresholds.keySet().stream(), ignored.stream())
                 .anyMatch(pattern -> NamePattern.matches(pattern, name.toString())
-                        && !NamePattern.matches(pattern, timed.toString()));
-        return hasOwnRule ? name : timed;
+                        && !NamePattern.matches(pattern, parent.toString()));
+        return hasOwnRule || parent.equals(name) ? name : ruledAs(parent);
     }
 
     public boolean isGauge(MetricName name) {
@@ -90,7 +89,7 @@ public record MetricRules(
 
     private static double defaultThreshold(MetricName name, String unit) {
         if (Reading.isTime(unit)) {
-            return name.part().equals(MetricName.TAIL) ? TAIL_THRESHOLD : TIME_THRESHOLD;
+            return name.is(Percentile.P99) || name.is(Percentile.P999) ? TAIL_THRESHOLD : TIME_THRESHOLD;
         }
         if (name.isOfLoad() || name.isOfCalls()) {
             return BATCHED_COUNTER_THRESHOLD;

@@ -10,12 +10,17 @@ final class MetricSeries {
     private static final double LEVEL = 0.95;
     /** Times that could miss a change of this size, or of twice the threshold, have nothing to say. */
     private static final double TIMES_MUST_SEE = 0.1;
+    /** The same for means, which contain every disturbance. */
+    private static final double MEANS_MUST_SEE = 0.2;
     /** The same for counts. */
     private static final double COUNTS_MUST_SEE = 0.03;
     /** Counts agree if they differ by at most this part of the threshold. Noisy counts hardly do so by chance. */
     private static final double AGREEMENT = 0.1;
     /** Counts are judged after every pair, and each look is a chance to err. */
     private static final int COUNT_LOOKS = 5;
+
+    /** A time that is worse with this confidence is worth further pairs. */
+    private static final double HINT_LEVEL = 0.8;
 
     /** On a busy machine, a whole confidence interval must lie this far beyond the threshold. */
     private static final double BUSY_MARGIN = 0.25;
@@ -77,6 +82,44 @@ final class MetricSeries {
         return Reading.isTime(unit);
     }
 
+    /** The fewest samples of a fork; 0 if that is not known. */
+    long sampleCount() {
+        return Math.min(sampleCount(Pair::base), sampleCount(Pair::head));
+    }
+
+    private long sampleCount(Function<Pair, Reading> side) {
+        return all().stream().map(side).mapToLong(Reading::sampleCount).min().orElse(0);
+    }
+
+    /**
+     * Whether this is a percentile for which a fork had too few samples. It cannot pass, but it can regress: slow
+     * operations are a reason for few samples.
+     */
+    boolean lacksSamples() {
+        return lacksSamples(Pair::base) || lacksSamples(Pair::head);
+    }
+
+    private boolean lacksSamples(Function<Pair, Reading> side) {
+        long count = sampleCount(side);
+        return count > 0
+                && count < name.percentile().map(Percentile::samplesMin).orElse(0);
+    }
+
+    /** Whether this is a p99.9 for which neither build has enough samples. It would only repeat the largest sample. */
+    boolean isLeftOut() {
+        return name.is(Percentile.P999) && lacksSamples(Pair::base) && lacksSamples(Pair::head);
+    }
+
+    /** Whether times decide a benchmark only if this one is clear. On most machines, p99.9 never is. */
+    boolean isNeeded() {
+        return !name.is(Percentile.P999) && !lacksSamples();
+    }
+
+    /** Whether the first round points to a regression, and has too few pairs to make the metric a suspect. */
+    boolean hintsAtRegression() {
+        return !isLeftOut() && !isSuspect() && isWorse(first, HINT_LEVEL);
+    }
+
     /** Whether some of the pairs ran on a busy machine. */
     boolean isDisturbed() {
         return isDisturbed(all());
@@ -103,7 +146,7 @@ final class MetricSeries {
     /** Whether this round tells if the metric became worse. */
     boolean isClear(int round) {
         return round == 1
-                ? isSuspect() || isHarmless(first)
+                ? isSuspect() || !isNeeded() || isHarmless(first)
                 : !isSuspect() || isConfirmed() || (second.size() > 1 && isHarmless(second));
     }
 
@@ -118,7 +161,9 @@ final class MetricSeries {
 
     /** Whether the first round shows the metric to be worse, and no second round has been able to check that. */
     boolean isUnconfirmed() {
-        return needsSecondRound() && (isCutShort || isDisturbed(second));
+        // A busy second round refutes only what a busy first round has shown.
+        boolean isRefuted = isDisturbed(first) && isHarmless(second);
+        return needsSecondRound() && (isCutShort || (isDisturbed(second) && !isRefuted));
     }
 
     boolean needsSecondRound() {
@@ -126,7 +171,7 @@ final class MetricSeries {
     }
 
     boolean isSuspect() {
-        return !isOverruled && isWorse(first, LEVEL);
+        return !isOverruled && !isLeftOut() && isWorse(first, LEVEL);
     }
 
     /** Whether each build has repeated its count, or the second round alone says the same as the first. */
@@ -162,7 +207,7 @@ final class MetricSeries {
         if (pairs.size() < 2) {
             return pairs.isEmpty() || !agrees(pairs.get(0));
         }
-        double mustSee = measure == Measure.COUNTS ? COUNTS_MUST_SEE : TIMES_MUST_SEE;
+        double mustSee = measure == Measure.COUNTS ? COUNTS_MUST_SEE : name.isMean() ? MEANS_MUST_SEE : TIMES_MUST_SEE;
         return worsening(pairs, LEVEL).high() > 1 + Math.max(mustSee, 2 * threshold);
     }
 
@@ -177,12 +222,15 @@ final class MetricSeries {
                 && all().stream()
                         .allMatch(
                                 pair -> pair.base().value() == 0 && pair.head().value() == 0);
-        return !isAbsent && first.size() + second.size() >= (measure == Measure.COUNTS ? 1 : 2);
+        return !isAbsent && !isLeftOut() && first.size() + second.size() >= (measure == Measure.COUNTS ? 1 : 2);
     }
 
     Verdict verdict() {
         if (isSuspect() && isConfirmed()) {
             return Verdict.REGRESSION;
+        }
+        if (lacksSamples()) {
+            return Verdict.UNCLEAR;
         }
         if (isOverruled || (!isSuspect() && isClearlyBetter())) {
             return Verdict.PASS;
@@ -193,26 +241,26 @@ final class MetricSeries {
     /** The metric with the verdict that both rounds lead to. */
     GateReport.Metric metric() {
         List<Pair> all = all();
+        RatioInterval judged = RatioInterval.of(all, LEVEL);
+        Figures figures = Figures.of(all, judged);
         return new GateReport.Metric(
                 name,
                 unit,
                 measure,
                 isHigherBetter,
-                median(all, Pair::base),
-                median(all, Pair::head),
-                RatioInterval.of(all, LEVEL),
+                figures.base(),
+                figures.head(),
+                figures.change(),
+                judged,
                 threshold,
                 verdict(),
-                all.size());
+                all.size(),
+                sampleCount());
     }
 
     private List<Pair> all() {
         List<Pair> all = new ArrayList<>(first);
         all.addAll(second);
         return all;
-    }
-
-    private static double median(List<Pair> pairs, Function<Pair, Reading> side) {
-        return Reading.quantile(pairs.stream().map(side).map(Reading::value).toList(), 0.5);
     }
 }

@@ -10,12 +10,16 @@ import java.util.List;
  * @param high upper end of the interval; equal to {@code low} if all pairs agree exactly
  */
 public record RatioInterval(double ratio, double low, double high) {
-    private static final RatioInterval EQUAL = new RatioInterval(1, 1, 1);
+    private static final RatioInterval EQUAL = exactly(1);
 
     /** The values of one metric in two forks that ran one after the other; disturbed on a busy machine. */
     record Pair(Reading base, Reading head, boolean isDisturbed) {
         Pair(Reading base, Reading head) {
             this(base, head, false);
+        }
+
+        double offset() {
+            return (base.offset() + head.offset()) / 2;
         }
     }
 
@@ -24,19 +28,23 @@ public record RatioInterval(double ratio, double low, double high) {
         if (pairs.stream().allMatch(pair -> pair.base().value() == pair.head().value())) {
             return EQUAL;
         }
-        boolean isPositive = pairs.stream()
+        return hasLogarithms(pairs) ? ofLogarithms(pairs, level) : ofDifferences(pairs, level);
+    }
+
+    static RatioInterval exactly(double ratio) {
+        return new RatioInterval(ratio, ratio, ratio);
+    }
+
+    static boolean hasLogarithms(List<Pair> pairs) {
+        return pairs.stream()
                 .allMatch(pair -> pair.base().value() + pair.base().offset() > 0
                         && pair.head().value() + pair.head().offset() > 0);
-        return isPositive ? ofLogarithms(pairs, level) : ofDifferences(pairs, level);
     }
 
     private static RatioInterval ofLogarithms(List<Pair> pairs, double level) {
         double[] logs = pairs.stream()
-                .mapToDouble(pair -> {
-                    double offset = (pair.base().offset() + pair.head().offset()) / 2;
-                    return Math.log(
-                            (pair.head().value() + offset) / (pair.base().value() + offset));
-                })
+                .mapToDouble(pair -> Math.log(
+                        (pair.head().value() + pair.offset()) / (pair.base().value() + pair.offset())))
                 .toArray();
         double mean = mean(logs);
         double error = error(logs, level);
@@ -51,7 +59,7 @@ public record RatioInterval(double ratio, double low, double high) {
                 .orElseThrow();
         boolean isAlwaysMore = pairs.stream().allMatch(pair -> pair.head().value() > 0);
         if (base == 0 && isAlwaysMore) {
-            return new RatioInterval(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
+            return exactly(Double.POSITIVE_INFINITY);
         }
         double head = pairs.stream()
                 .mapToDouble(pair -> pair.head().value())

@@ -12,12 +12,23 @@ import org.jspecify.annotations.Nullable;
  * @param offset added to both sides of a ratio, so that amounts which JMH itself causes make no difference
  * @param unit as JMH writes it, such as {@code ns/op}
  * @param threadCount the threads whose rates a throughput adds up
+ * @param sampleCount the operations from which a percentile or a mean comes; 0 if that is not known
  */
-public record Reading(double value, double offset, String unit, int threadCount) {
+public record Reading(double value, double offset, String unit, int threadCount, long sampleCount) {
     private static final String RATE = "ops/";
     private static final Map<String, Double> NS = Map.of(
             "ns", 1.0, "us", 1e3, "μs", 1e3, "µs", 1e3, "ms", 1e6, "s", 1e9, "min", 60e9, "m", 60e9, "hr", 3_600e9,
             "day", 86_400e9);
+
+    /** Without a number of samples. */
+    public Reading(double value, double offset, String unit, int threadCount) {
+        this(value, offset, unit, threadCount, 0);
+    }
+
+    /** A percentile or a mean of durations. */
+    public static Reading ofSamples(double value, String unit, long sampleCount) {
+        return new Reading(value, 0, unit, 1, sampleCount);
+    }
 
     /** A plain amount. */
     public static Reading of(double value, String unit) {
@@ -55,7 +66,7 @@ public record Reading(double value, double offset, String unit, int threadCount)
         double converted = isThroughput(otherUnit)
                 ? threadCount * unitNs(otherUnit) / operationNs
                 : operationNs / unitNs(otherUnit);
-        return new Reading(converted, 0, otherUnit, threadCount);
+        return new Reading(converted, 0, otherUnit, threadCount, sampleCount);
     }
 
     /** Interpolates between the neighbours; not a number if there are no values. */

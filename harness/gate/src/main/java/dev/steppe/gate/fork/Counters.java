@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Instrumented classes of the JDK call {@link #add}, so that method uses only classes that are not instrumented.
  */
 public final class Counters {
+    /** In the name of a count, stands between a method of the JDK and its caller. No name of a method contains it. */
+    public static final String CALLED_FROM = ";";
+
     private static final AtomicLong RUNNING_FIXTURES = new AtomicLong();
+    private static final Callers CALLERS = new Callers();
 
     private static volatile boolean isOpen;
     private static volatile AtomicLong[] counts = new AtomicLong[1024];
@@ -38,7 +42,35 @@ public final class Counters {
         }
     }
 
-    /** The same for an amount of bytes. */
+    /** Counts bytecodes of a method of the JDK, also for its caller. */
+    public static void addInJdk(int method, int amount) {
+        if (isOpen && addIfCounted(method, amount)) {
+            CALLERS.attribute(method, amount);
+        }
+    }
+
+    /** Counts bytecodes of a method outside the JDK. */
+    public static void addOutsideJdk(int method, int amount) {
+        if (isOpen && addIfCounted(method, amount)) {
+            CALLERS.run(method);
+        }
+    }
+
+    /** A method outside the JDK begins. */
+    public static void enter(int method) {
+        if (isOpen) {
+            CALLERS.enter(method);
+        }
+    }
+
+    /** A method outside the JDK returns. */
+    public static void leave(int method) {
+        if (isOpen) {
+            CALLERS.leave(method);
+        }
+    }
+
+    /** Counts an amount of bytes. */
     public static void addBytes(long bytes, int method) {
         if (isOpen) {
             addIfCounted(method, bytes);
@@ -70,11 +102,13 @@ public final class Counters {
         return array instanceof long[] || array instanceof double[] ? Long.BYTES : Integer.BYTES;
     }
 
-    private static void addIfCounted(int method, long amount) {
+    private static boolean addIfCounted(int method, long amount) {
         HarnessThread harness = currentHarnessThread();
-        if (harness == null ? RUNNING_FIXTURES.get() == 0 : harness.isInOperation) {
+        boolean isCounted = harness == null ? RUNNING_FIXTURES.get() == 0 : harness.isInOperation;
+        if (isCounted) {
             counts[method].getAndAdd(amount);
         }
+        return isCounted;
     }
 
     /** JMH calls a benchmark method. */
@@ -108,7 +142,7 @@ public final class Counters {
         isOpen = true;
     }
 
-    /** Stops counting; returns the counts above 0 by method, and resets them. */
+    /** Stops counting; returns the counts above 0 by method, and by method and caller, and resets them. */
     public static synchronized Map<String, Long> close() {
         isOpen = false;
         Map<String, Long> taken = new TreeMap<>();
@@ -118,6 +152,7 @@ public final class Counters {
                 taken.put(names[method], count + taken.getOrDefault(names[method], 0L));
             }
         }
+        CALLERS.drain(names, taken);
         return taken;
     }
 

@@ -43,6 +43,8 @@ public final class CountingTransformer implements ClassFileTransformer {
         "jdk/internal/vm/"
     };
 
+    private static final String[] JDK = {"java/", "javax/", "jdk/", "sun/", "com/sun/"};
+
     /** Further methods that the first compiler replaces. */
     private static final Set<String> INTRINSICS = Set.of(
             "java/lang/StringUTF16.getChar",
@@ -157,7 +159,12 @@ public final class CountingTransformer implements ClassFileTransformer {
     private void instrument(ClassNode type, MethodNode method) {
         String name = type.name.concat(".").concat(method.name);
         if (!countsForces && !INTRINSICS.contains(name)) {
-            Probes.countBytecodes(method, Counters.register(name));
+            int counter = Counters.register(name);
+            boolean isInJdk = isAmong(JDK, type.name);
+            Probes.countBytecodes(method, counter, isInJdk);
+            if (!isInJdk) {
+                Probes.markFrame(method, counter);
+            }
             CallProbes.insert(method, name);
         }
         if (method.name.equals("force") && isAmong(FORCING, type.name) && !Probes.calls(method, "force", type.name)) {

@@ -34,7 +34,7 @@ final class Probes {
     }
 
     /** Counts the instructions of each basic block at once, also those that an exception then skips. */
-    static void countBytecodes(MethodNode method, int counter) {
+    static void countBytecodes(MethodNode method, int counter, boolean isInJdk) {
         Set<LabelNode> handlers = new HashSet<>();
         for (TryCatchBlockNode block : method.tryCatchBlocks) {
             handlers.add(block.handler);
@@ -49,9 +49,13 @@ final class Probes {
                 first = first == null ? instruction : first;
                 length++;
             }
+            if (isHandler && !isInJdk && isCall(instruction)) {
+                // The handler's probe comes last. Until then, the method that threw would pass for the caller.
+                method.instructions.insertBefore(instruction, add("addOutsideJdk", counter, 0));
+            }
             boolean isEnd = instruction instanceof LabelNode ? targets.contains(instruction) : leaves(instruction);
             if (isEnd && first != null) {
-                InsnList probe = add(counter, length);
+                InsnList probe = add(isInJdk ? "addInJdk" : "addOutsideJdk", counter, length);
                 if (isHandler) {
                     // The handlers of finally and synchronized cover their own beginning. With a call there, the
                     // first compiler refuses the method.
@@ -68,6 +72,21 @@ final class Probes {
             isHandler = isEnd ? handlers.contains(instruction) : isHandler;
         }
         method.maxStack += 2;
+    }
+
+    /**
+     * Reports when the method begins and returns. Must follow {@link #countBytecodes}, which would count the probes.
+     */
+    static void markFrame(MethodNode method, int counter) {
+        for (AbstractInsnNode instruction : method.instructions.toArray()) {
+            if (instruction.getOpcode() >= Opcodes.IRETURN && instruction.getOpcode() <= Opcodes.RETURN) {
+                method.instructions.insertBefore(instruction, push(counter));
+                method.instructions.insertBefore(instruction, call("leave", "(I)V"));
+            }
+        }
+        method.instructions.insert(call("enter", "(I)V"));
+        method.instructions.insert(push(counter));
+        method.maxStack += 1;
     }
 
     /** Counts each call of the method. */
@@ -129,6 +148,10 @@ final class Probes {
         return targets;
     }
 
+    private static boolean isCall(AbstractInsnNode instruction) {
+        return instruction.getOpcode() >= Opcodes.INVOKEVIRTUAL && instruction.getOpcode() <= Opcodes.INVOKEDYNAMIC;
+    }
+
     /** Whether execution may continue elsewhere than at the next instruction. */
     private static boolean leaves(AbstractInsnNode instruction) {
         int opcode = instruction.getOpcode();
@@ -138,10 +161,14 @@ final class Probes {
     }
 
     static InsnList add(int counter, int amount) {
+        return add("add", counter, amount);
+    }
+
+    private static InsnList add(String adder, int counter, int amount) {
         InsnList probe = new InsnList();
         probe.add(push(counter));
         probe.add(push(amount));
-        probe.add(call("add", "(II)V"));
+        probe.add(call(adder, "(II)V"));
         return probe;
     }
 

@@ -15,10 +15,12 @@ import dev.steppe.gate.compare.GateReport;
  *       run adds its {@code proposal}.
  *   <li>Each of {@code metrics} has its {@code verdict}, {@code name}, {@code unit}, {@code measure},
  *       {@code threshold}, number of {@code pairs}, and whether {@code lower} or {@code higher} is {@code better}.
- *       {@code base} and {@code head} are medians. {@code ratio}, {@code ciLow} and {@code ciHigh} are head over base,
- *       or null for a base of 0.
+ *       {@code base} and {@code head} are geometric means over the forks. {@code ratio}, {@code ciLow} and
+ *       {@code ciHigh} are head over base, or null for a base of 0. A percentile or a mean has the fewest
+ *       {@code samples} of a fork, if they are known.
  *   <li>{@code failures} have a {@code name} and a {@code reason}. {@code methods} have the {@code benchmark}, the
- *       {@code method}, and its bytecodes in {@code base} and {@code head}.
+ *       {@code method}, and its bytecodes in {@code base} and {@code head}. A method of the JDK has its {@code caller}
+ *       outside the JDK, if it has one.
  * </ul>
  */
 public final class GateDocument {
@@ -51,6 +53,9 @@ public final class GateDocument {
             metric.put("verdict", measured.verdict().text());
             metric.put("pairs", measured.pairs());
             metric.put("measure", measured.measure().text());
+            if (measured.sampleCount() > 0) {
+                metric.put("samples", measured.sampleCount());
+            }
         }
         ArrayNode failures = root.putArray("failures");
         for (GateReport.Failure failure : report.details().failures()) {
@@ -58,11 +63,14 @@ public final class GateDocument {
         }
         ArrayNode methods = root.putArray("methods");
         for (GateReport.Growth growth : report.details().growth()) {
-            methods.addObject()
+            ObjectNode method = methods.addObject()
                     .put("benchmark", growth.benchmark())
                     .put("method", growth.method())
                     .put("base", growth.base())
                     .put("head", growth.head());
+            if (!growth.caller().isEmpty()) {
+                method.put("caller", growth.caller());
+            }
         }
         report.details().limits().forEach(root.putArray("limits")::add);
         report.details().unjudged().forEach(root.putArray("unjudged")::add);

@@ -52,7 +52,7 @@ public final class GateScreen {
                 benchmark = growth.benchmark();
                 out.println("Methods with more bytecodes for an operation of " + benchmark + ":");
             }
-            out.println("  " + growth.method() + " " + GateText.growth(growth));
+            out.println("  " + GateText.method(growth) + " " + GateText.growth(growth));
         }
     }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.gate.compare.StudentT;
 import dev.steppe.gate.run.JmhResults;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class JmhFile {
     private static final double[] PERCENTILES = {0, 50, 90, 95, 99, 99.9, 99.99, 99.999, 99.9999, 100};
     private static final double LEVEL = 0.999; // JMH's own
+    private static final String PERCENTILES_FIELD = "scorePercentiles";
     private static final String RAW = "rawData";
     private static final String HISTOGRAM = "rawDataHistogram";
 
@@ -33,10 +35,16 @@ final class JmhFile {
             int forkCount = known.path("forks").asInt() + 1;
             known.put("forks", forkCount);
             merge(known.path("primaryMetric"), result.path("primaryMetric"), forkCount);
+            boolean isSampled = known.path("primaryMetric").has(HISTOGRAM);
             JsonNode others = known.path("secondaryMetrics");
-            result.path("secondaryMetrics")
-                    .properties()
-                    .forEach(entry -> merge(others.path(entry.getKey()), entry.getValue(), forkCount));
+            result.path("secondaryMetrics").properties().forEach(entry -> {
+                JsonNode metric = others.path(entry.getKey());
+                JsonNode before = metric.path(PERCENTILES_FIELD);
+                merge(metric, entry.getValue(), forkCount);
+                if (isSampled && JmhResults.isMethodOfGroup(others, entry.getKey())) {
+                    average(before, entry.getValue(), forkCount, metric);
+                }
+            });
         }
     }
 
@@ -67,9 +75,20 @@ final class JmhFile {
         known.putArray("scoreConfidence")
                 .add(number(Double.isNaN(error) ? score : score - error))
                 .add(number(Double.isNaN(error) ? score : score + error));
-        ObjectNode percentiles = known.putObject("scorePercentiles");
+        ObjectNode percentiles = known.putObject(PERCENTILES_FIELD);
         for (double percentile : PERCENTILES) {
             percentiles.set(String.valueOf(percentile), number(percentile(counts, percentile)));
+        }
+    }
+
+    /** The raw data of a group's method are means of iterations, so its percentiles are averaged over the forks. */
+    private static void average(JsonNode before, JsonNode fork, int forkCount, JsonNode metric) {
+        ObjectNode percentiles = metric.withObjectProperty(PERCENTILES_FIELD);
+        for (Map.Entry<String, JsonNode> percentile : before.properties()) {
+            double known = percentile.getValue().asDouble();
+            double added =
+                    fork.path(PERCENTILES_FIELD).path(percentile.getKey()).asDouble(known);
+            percentiles.set(percentile.getKey(), number(known + (added - known) / forkCount));
         }
     }
 

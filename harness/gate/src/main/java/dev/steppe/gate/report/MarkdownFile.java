@@ -33,7 +33,7 @@ final class MarkdownFile {
             text.append("\n| benchmark | method that grew | bytecodes for an operation |\n|---|---|---|\n");
         }
         for (GateReport.Growth growth : report.details().growth()) {
-            text.append("| " + escaped(growth.benchmark()) + " | " + escaped(growth.method()) + " | "
+            text.append("| " + escaped(growth.benchmark()) + " | " + escaped(GateText.method(growth)) + " | "
                     + GateText.growth(growth) + " |\n");
         }
         report.details()
@@ -53,7 +53,7 @@ final class MarkdownFile {
                     GateText.amount(metric.base()),
                     GateText.amount(metric.head()),
                     GateText.change(metric),
-                    100 * metric.threshold(),
+                    100 * metric.allowed(),
                     metric.verdict() == Verdict.PASS
                             ? ""
                             : "**" + metric.verdict().text() + "**"));

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.gate.compare.GateReport;
-import dev.steppe.gate.compare.MetricName;
 import java.util.Locale;
 import java.util.Map;
 
@@ -41,11 +40,10 @@ final class TrackerFiles {
     static String bencher(GateReport report) {
         ObjectNode benchmarks = JsonNodeFactory.instance.objectNode();
         for (GateReport.Metric metric : report.metrics()) {
-            boolean isPrimary = !metric.name().part().contains(".")
+            boolean isPrimary = metric.name().isTypicalTime()
                     && (LATENCY.containsKey(metric.unit()) || THROUGHPUT.containsKey(metric.unit()));
-            boolean isTail = metric.name().part().equals(MetricName.TAIL);
             double factor = LATENCY.getOrDefault(metric.unit(), THROUGHPUT.getOrDefault(metric.unit(), 1.0));
-            String measure = isPrimary && !isTail
+            String measure = isPrimary
                     ? LATENCY.containsKey(metric.unit()) ? "latency" : "throughput"
                     : metric.name().part();
             double value = metric.head() * factor;

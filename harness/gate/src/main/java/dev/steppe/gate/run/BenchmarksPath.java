@@ -34,20 +34,22 @@ public record BenchmarksPath(String text, String mainClass, List<String> flags, 
 
     /** The jars and directories of a class path, whether they exist or not; {@code DIR/*} stands for its jars. */
     public static List<Path> elements(String classPath) throws IOException {
-        if (Files.exists(Path.of(classPath))) {
+        // On Windows, Path.of throws for a text with a star, or with a second drive.
+        if (new File(classPath).exists()) {
             return List.of(Path.of(classPath));
         }
         List<Path> elements = new ArrayList<>();
         for (String element : classPath.split(File.pathSeparator, -1)) {
-            Path directory = Path.of(element.substring(0, Math.max(0, element.length() - 1)));
-            if (element.endsWith("*") && Files.isDirectory(directory)) {
-                try (Stream<Path> files = Files.list(directory)) {
+            boolean hasStar = element.endsWith("*");
+            Path path = Path.of(hasStar ? element.substring(0, element.length() - 1) : element);
+            if (hasStar && Files.isDirectory(path)) {
+                try (Stream<Path> files = Files.list(path)) {
                     files.filter(file -> file.toString().endsWith(".jar"))
                             .sorted()
                             .forEach(elements::add);
                 }
             } else if (!element.isEmpty()) {
-                elements.add(Path.of(element));
+                elements.add(path);
             }
         }
         return elements;

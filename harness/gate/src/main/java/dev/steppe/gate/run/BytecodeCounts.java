@@ -1,8 +1,10 @@
 package dev.steppe.gate.run;
 
+import dev.steppe.gate.compare.MethodCounts;
 import dev.steppe.gate.compare.MetricName;
 import dev.steppe.gate.compare.Reading;
 import dev.steppe.gate.fork.CallProbes;
+import dev.steppe.gate.fork.Counters;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -16,13 +18,13 @@ import java.util.function.Predicate;
 /**
  * What {@code BytecodeProfiler} has written about one fork.
  *
- * @param perOperation by benchmark with its parameters, and by method: the bytecodes of one operation
+ * @param perOperation by benchmark with its parameters
  * @param calls the metrics of {@link CallProbes} for one operation
  * @param operationsPerIteration by benchmark with its parameters
  * @param fault why there are no counts; empty if there are
  */
 record BytecodeCounts(
-        Map<String, Map<String, Double>> perOperation,
+        Map<String, MethodCounts> perOperation,
         Map<MetricName, Double> calls,
         Map<String, Double> operationsPerIteration,
         String fault) {
@@ -36,7 +38,7 @@ record BytecodeCounts(
         if (!Files.exists(file)) {
             return new BytecodeCounts(Map.of(), Map.of(), Map.of(), "JMH did not call the profiler");
         }
-        Map<String, Map<String, Double>> counts = new TreeMap<>();
+        Map<String, MethodCounts> counts = new TreeMap<>();
         Map<MetricName, Double> calls = new TreeMap<>();
         Map<String, Long> operationCounts = new TreeMap<>();
         Map<String, Integer> iterationCounts = new TreeMap<>();
@@ -49,7 +51,8 @@ record BytecodeCounts(
             }
             iterationCounts.merge(benchmark, 1, Integer::sum);
             operationCounts.merge(benchmark, content.readLong(), Long::sum);
-            Map<String, Double> methods = counts.computeIfAbsent(benchmark, unused -> new TreeMap<>());
+            MethodCounts methods =
+                    counts.computeIfAbsent(benchmark, unused -> new MethodCounts(new TreeMap<>(), new TreeMap<>()));
             for (int left = content.readInt(); left > 0; left--) {
                 String counter = content.readUTF();
                 double count = (double) content.readLong();
@@ -58,17 +61,16 @@ record BytecodeCounts(
                         .findAny()
                         .orElse("");
                 if (part.isEmpty()) {
-                    methods.merge(method(counter), count, Double::sum);
+                    add(counter, count, methods);
                 } else if (isCounted.test(method(counter.substring(part.length() + 1)))) {
                     calls.merge(new MetricName(benchmark, part), count, Double::sum);
                 }
             }
         }
-        counts.values().forEach(methods -> methods.keySet().removeIf(isCounted.negate()));
+        counts.values().forEach(methods -> methods.byMethod().keySet().removeIf(isCounted.negate()));
         counts.keySet().removeIf(benchmark -> operationCounts.getOrDefault(benchmark, 0L) == 0);
-        counts.forEach((benchmark, methods) ->
-                methods.replaceAll((method, count) -> count / operationCounts.getOrDefault(benchmark, 1L)));
-        counts.values().removeIf(Map::isEmpty);
+        counts.forEach((benchmark, methods) -> divide(methods, operationCounts.getOrDefault(benchmark, 1L)));
+        counts.values().removeIf(methods -> methods.byMethod().isEmpty());
         calls.replaceAll((name, count) -> count / operationCounts.getOrDefault(name.benchmark(), 1L));
         Map<String, Double> perIteration = new TreeMap<>();
         operationCounts.forEach((benchmark, count) ->
@@ -77,12 +79,29 @@ record BytecodeCounts(
                 counts, calls, perIteration, counts.isEmpty() ? "no benchmark method was seen to run" : "");
     }
 
+    private static void add(String counter, double count, MethodCounts methods) {
+        int callerAt = counter.indexOf(Counters.CALLED_FROM);
+        if (callerAt < 0) {
+            methods.byMethod().merge(method(counter), count, Double::sum);
+        } else {
+            methods.byCaller()
+                    .computeIfAbsent(method(counter.substring(0, callerAt)), unused -> new TreeMap<>())
+                    .merge(method(counter.substring(callerAt + 1)), count, Double::sum);
+        }
+    }
+
+    private static void divide(MethodCounts methods, long operationCount) {
+        methods.byMethod().replaceAll((method, count) -> count / operationCount);
+        methods.byCaller().values().forEach(callers -> callers.replaceAll((caller, count) -> count / operationCount));
+    }
+
     /** The bytecodes and the calls of each benchmark. Copies that are small beside its bytecodes make no difference. */
     Map<MetricName, Reading> readings() {
         Map<MetricName, Reading> readings = new TreeMap<>();
         perOperation.forEach((benchmark, methods) -> {
-            double bytecodes =
-                    methods.values().stream().mapToDouble(Double::doubleValue).sum();
+            double bytecodes = methods.byMethod().values().stream()
+                    .mapToDouble(Double::doubleValue)
+                    .sum();
             readings.put(new MetricName(benchmark, MetricName.BYTECODES), Reading.of(bytecodes, "#/op"));
             for (String part : CALL_PARTS) {
                 MetricName name = new MetricName(benchmark, part);

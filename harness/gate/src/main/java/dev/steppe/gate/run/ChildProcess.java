@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A process that is watched until it ends. It ends with this one at the latest, together with those that it starts. */
 final class ChildProcess {
     private static final long POLL_MS = 100;
+    private static final int END_POLLS_MAX = 20;
     private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
     static {
@@ -42,8 +44,9 @@ final class ChildProcess {
             process.getOutputStream().close();
             return watch(process, log, limits);
         } finally {
-            kill(process);
+            List<ProcessHandle> killed = kill(process);
             RUNNING.remove(process);
+            awaitEnd(killed);
         }
     }
 
@@ -74,9 +77,18 @@ final class ChildProcess {
         }
     }
 
-    private static void kill(Process process) {
-        List<ProcessHandle> started = process.descendants().toList();
-        process.destroyForcibly();
-        started.forEach(ProcessHandle::destroyForcibly);
+    /** Returns the process and those that it has started. */
+    private static List<ProcessHandle> kill(Process process) {
+        List<ProcessHandle> all = Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                .toList();
+        all.forEach(ProcessHandle::destroyForcibly);
+        return all;
+    }
+
+    /** Windows deletes no file that a process still has open. */
+    private static void awaitEnd(List<ProcessHandle> killed) throws InterruptedException {
+        for (int i = 0; i < END_POLLS_MAX && killed.stream().anyMatch(ProcessHandle::isAlive); i++) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MS);
+        }
     }
 }

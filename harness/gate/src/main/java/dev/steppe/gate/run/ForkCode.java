@@ -29,6 +29,7 @@ final class ForkCode {
     private static final String PACKAGE = "dev.steppe.gate.fork.";
 
     static final String OPERATION_PROFILER = PACKAGE + "OperationProfiler";
+    static final String ITERATION_PROFILER = PACKAGE + "IterationProfiler";
     static final String BYTECODE_PROFILER = PACKAGE + "BytecodeProfiler";
 
     private final Path directory;
@@ -36,7 +37,7 @@ final class ForkCode {
     /** Writes the classes into {@code directory}, which exists. */
     ForkCode(Path directory) throws IOException {
         this.directory = directory.toAbsolutePath();
-        write(profilers(), "OperationProfiler", "ProcessorTime", "BytecodeProfiler");
+        write(profilers(), "OperationProfiler", "ProcessorTime", "IterationProfiler", "BytecodeProfiler");
         Path transformer = this.directory.resolve("transformer");
         write(transformer, "CountingTransformer", "Probes", "CallProbes");
         Files.write(
@@ -68,7 +69,7 @@ final class ForkCode {
         attributes.putValue("Can-Retransform-Classes", "true");
         try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(agent()), manifest)) {
             for (Map.Entry<String, byte[]> file :
-                    files("CountingAgent", "Counters").entrySet()) {
+                    files("CountingAgent", "Counters", "Callers").entrySet()) {
                 jar.putNextEntry(new JarEntry(file.getKey()));
                 jar.write(file.getValue());
             }

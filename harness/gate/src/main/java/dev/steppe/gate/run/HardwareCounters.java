@@ -15,6 +15,9 @@ final class HardwareCounters {
 
     /** Why instructions cannot be counted; empty if they can. Overwrites {@code log}. */
     static String obstacle(Path log) throws InterruptedException {
+        if (!System.getProperty("os.name", "").equals("Linux")) {
+            return "that needs Linux";
+        }
         ProcessBuilder probe = new ProcessBuilder("perf", "stat", "-x", ",", "-e", MetricName.INSTRUCTIONS, "true")
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());

@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,10 +37,6 @@ public final class JmhForks implements ForkRunner {
     private static final String UNLOCKED = "-Djmh.ignoreLock=true";
 
     private static final String LIST_HEAD = "Benchmarks:";
-    /** Counts need no compiler to finish, only classes to be loaded and caches to be filled. */
-    private static final int COUNTED_WARMUP_ITERATIONS = 2;
-
-    private static final int COUNTED_ITERATIONS = 3;
     /** JMH allocates about 6 KB in an iteration. Beside this amount, that is less than the threshold. */
     private static final double ITERATION_OFFSET_BYTES = 1e6;
 
@@ -50,6 +45,7 @@ public final class JmhForks implements ForkRunner {
     private final ForkCode code;
     private final Path log;
     private final Path results;
+    private final JmhCommandLine commandLine;
     private final ForkSupervisor supervisor;
     private final Set<String> counted = new HashSet<>();
     private final SortedMap<String, String> uncounted = new TreeMap<>(); // with the reason
@@ -74,6 +70,7 @@ public final class JmhForks implements ForkRunner {
         code = new ForkCode(directory);
         log = directory.resolve("jmh.log");
         results = directory.resolve("jmh-result.json");
+        commandLine = new JmhCommandLine(config, results);
         supervisor = new ForkSupervisor(config, log);
     }
 
@@ -102,9 +99,7 @@ public final class JmhForks implements ForkRunner {
     public SortedSet<String> list(ForkSide side) throws OperatingFault, IOException, InterruptedException {
         String include = config.jmh().include();
         ChildProcess.End end = ChildProcess.run(
-                process(side, include.isEmpty() ? List.of("-l") : List.of("-l", include)),
-                log,
-                new ChildProcess.Durations(LIST_MAX_MS, LIST_MAX_MS));
+                process(side, commandLine.listing()), log, new ChildProcess.Durations(LIST_MAX_MS, LIST_MAX_MS));
         ForkLog printed = ForkLog.read(log);
         List<String> lines = printed.lines();
         int headAt = lines.indexOf(LIST_HEAD);
@@ -113,6 +108,7 @@ public final class JmhForks implements ForkRunner {
                     include + " is no regular expression: correct it, or put a backslash before brackets");
         }
         if (end.exitCode() != 0 || headAt < 0) {
+            checkArguments(printed);
             if (changesJava(printed)) {
                 return list(side);
             }
@@ -124,26 +120,21 @@ public final class JmhForks implements ForkRunner {
     }
 
     @Override
-    public Fork run(ForkSide side, String benchmark, Measure measure) throws IOException, InterruptedException {
+    public Fork run(ForkSide side, String benchmark, Measure measure)
+            throws OperatingFault, IOException, InterruptedException {
         return measure == Measure.COUNTS ? count(side, benchmark) : time(side, benchmark);
     }
 
-    private Fork time(ForkSide side, String benchmark) throws IOException, InterruptedException {
+    private Fork time(ForkSide side, String benchmark) throws OperatingFault, IOException, InterruptedException {
         if (instructionsObstacle == null) {
             instructionsObstacle = HardwareCounters.obstacle(log);
         }
         boolean hasInstructions = instructionsObstacle.isEmpty()
                 && !config.rules().isIgnored(new MetricName(benchmark, MetricName.INSTRUCTIONS));
-        GateConfig.Effort effort = config.effort();
-        ForkSupervisor.Exit exit = fork(
-                side,
-                arguments(
-                        benchmark,
-                        effort.warmupIterations(),
-                        effort.iterations(),
-                        hasInstructions ? List.of(HardwareCounters.PROFILER) : List.of()));
+        List<String> profilers = hasInstructions ? List.of(HardwareCounters.PROFILER) : List.of();
+        ForkSupervisor.Exit exit = fork(side, commandLine.fork(benchmark, Measure.TIMES, profilers));
         if (!hasResults(exit)) {
-            return failure(exit);
+            return failure(side, exit);
         }
         JsonNode document = new ObjectMapper().readTree(results.toFile());
         SortedMap<MetricName, Reading> readings = JmhResults.readings(document, config.rules());
@@ -154,15 +145,14 @@ public final class JmhForks implements ForkRunner {
         return new Fork.Measured(readings, Map.of(), java(document), document, exit.othersPct());
     }
 
-    private Fork count(ForkSide side, String benchmark) throws IOException, InterruptedException {
+    private Fork count(ForkSide side, String benchmark) throws OperatingFault, IOException, InterruptedException {
         Path file = code.directory().resolve(BytecodeProfiler.COUNTS_FILE);
         Files.deleteIfExists(file);
         String profiler = ForkCode.BYTECODE_PROFILER + ":" + code.directory();
-        ForkSupervisor.Exit exit =
-                fork(side, arguments(benchmark, COUNTED_WARMUP_ITERATIONS, COUNTED_ITERATIONS, List.of(profiler)));
+        ForkSupervisor.Exit exit = fork(side, commandLine.fork(benchmark, Measure.COUNTS, List.of(profiler)));
         if (!hasResults(exit)) {
             boolean mayBeTheAgent = exit.abnormal() == null && !counted.contains(benchmark);
-            return mayBeTheAgent ? runWithoutAgent(side, benchmark, exit.log()) : failure(exit);
+            return mayBeTheAgent ? runWithoutAgent(side, benchmark, exit.log()) : failure(side, exit);
         }
         JsonNode document = new ObjectMapper().readTree(results.toFile());
         SortedMap<MetricName, Reading> readings = JmhResults.counters(document, config.rules());
@@ -183,11 +173,10 @@ public final class JmhForks implements ForkRunner {
 
     /** Tells a benchmark that is broken from one that only cannot be counted. */
     private Fork runWithoutAgent(ForkSide side, String benchmark, ForkLog withAgent)
-            throws IOException, InterruptedException {
-        ForkSupervisor.Exit exit =
-                fork(side, arguments(benchmark, COUNTED_WARMUP_ITERATIONS, COUNTED_ITERATIONS, List.of()));
+            throws OperatingFault, IOException, InterruptedException {
+        ForkSupervisor.Exit exit = fork(side, commandLine.fork(benchmark, Measure.COUNTS, List.of()));
         if (!hasResults(exit)) {
-            return failure(exit);
+            return failure(side, exit);
         }
         uncounted.put(benchmark, "it fails only with the counting agent (" + withAgent.reason() + ")");
         return new Fork.Measured(new TreeMap<>(), Map.of(), "", JsonNodeFactory.instance.arrayNode(), exit.othersPct());
@@ -206,7 +195,20 @@ public final class JmhForks implements ForkRunner {
                 && Files.readString(results).contains("primaryMetric");
     }
 
-    private Fork failure(ForkSupervisor.Exit exit) {
+    private void checkArguments(ForkLog printed) throws OperatingFault {
+        String refusal = commandLine.refusal(printed);
+        if (!refusal.isEmpty()) {
+            throw new OperatingFault(
+                    "JMH cannot run with " + String.join(" ", config.jmh().arguments()) + " (" + refusal
+                            + "): correct arguments in the configuration");
+        }
+    }
+
+    private Fork failure(ForkSide side, ForkSupervisor.Exit exit) throws OperatingFault {
+        // The base may lack a profiler that the head has added.
+        if (side == ForkSide.HEAD) {
+            checkArguments(exit.log());
+        }
         return Objects.requireNonNullElseGet(
                 exit.abnormal(),
                 () -> new Fork.Failed(reason(exit.log()), exit.log().text()));
@@ -215,28 +217,6 @@ public final class JmhForks implements ForkRunner {
     private String reason(ForkLog printed) {
         return printed.reason()
                 + (printed.blamesJava() ? " (if " + java + " is to blame, name another with --java)" : "");
-    }
-
-    private List<String> arguments(String benchmark, int warmupIterations, int iterations, List<String> profilers) {
-        List<String> own = config.jmh().arguments();
-        List<String> arguments = new ArrayList<>(List.of("^\\Q" + benchmark + "\\E$"));
-        arguments.addAll(List.of("-f", "1", "-rf", "json", "-rff", results.toString()));
-        Map<String, String> defaults = new LinkedHashMap<>();
-        defaults.put("-wi", String.valueOf(warmupIterations));
-        defaults.put("-w", config.effort().iterationMs() + "ms");
-        defaults.put("-i", String.valueOf(iterations));
-        defaults.put("-r", config.effort().iterationMs() + "ms");
-        defaults.put("-foe", "true");
-        defaults.forEach((name, value) -> {
-            if (!own.contains(name)) {
-                arguments.addAll(List.of(name, value));
-            }
-        });
-        arguments.addAll(own);
-        // The last profiler starts last and stops first, so gc leaves out what the others allocate.
-        profilers.forEach(profiler -> arguments.addAll(List.of("-prof", profiler)));
-        arguments.addAll(List.of("-prof", ForkCode.OPERATION_PROFILER, "-prof", "gc"));
-        return arguments;
     }
 
     private ProcessBuilder process(ForkSide side, List<String> arguments) {

@@ -3,10 +3,13 @@ package dev.steppe.gate.run;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.gate.compare.MetricName;
 import dev.steppe.gate.compare.MetricRules;
+import dev.steppe.gate.compare.Percentile;
 import dev.steppe.gate.compare.Reading;
+import dev.steppe.gate.fork.IterationProfiler;
 import dev.steppe.gate.fork.OperationProfiler;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -14,11 +17,14 @@ import java.util.stream.Collectors;
 /**
  * The metrics of one fork in the JSON that JMH writes.
  *
- * <p>Other processes can only slow an iteration down, so a time counts by the lower quartile of its iterations, and a
- * throughput by the upper one. Counters count by their mean.
+ * <p>A time has two metrics. Other processes can only slow an iteration down, so the first is the lower quartile of the
+ * iterations, or the upper one of a throughput: it shows small changes. The second is the mean of all operations: it
+ * shows rare stalls. In the mode {@code sample}, percentiles of all samples take the place of the first. Each method of
+ * a {@code @Group} has the same metrics. Counters count by their mean.
  */
 public final class JmhResults {
     private static final String ALLOCATED = MetricName.ALLOCATED_WHEN_TIMED;
+    private static final String HISTOGRAM = "rawDataHistogram";
     private static final String ALLOCATION_RATE = "gc.alloc.rate";
     /** JMH itself allocates up to this much in a second, MB. */
     private static final double OWN_ALLOCATION_RATE = 1;
@@ -46,17 +52,63 @@ public final class JmhResults {
     private void add(JsonNode result) {
         String benchmark = benchmark(result);
         JsonNode primary = result.path("primaryMetric");
-        if (primary.has("rawDataHistogram")) {
-            put(new MetricName(benchmark, MetricName.MEDIAN), Reading.of(percentile(primary, 0.5), unit(primary)));
-            put(new MetricName(benchmark, MetricName.TAIL), Reading.of(percentile(primary, 0.99), unit(primary)));
-        } else {
-            int threadCount = result.path("threads").asInt(1);
-            put(
-                    new MetricName(benchmark, result.path("mode").asText()),
-                    new Reading(best(values(primary), unit(primary)), 0, unit(primary), threadCount));
-        }
         JsonNode secondary = result.path("secondaryMetrics");
-        secondary.properties().forEach(entry -> addSecondary(benchmark, entry.getKey(), secondary));
+        IterationWeights weights = new IterationWeights(result);
+        int threadCount = result.path("threads").asInt(1);
+        boolean isSampled = primary.has(HISTOGRAM);
+        if (isSampled) {
+            addSamples(benchmark, primary);
+        } else {
+            MetricName name = new MetricName(benchmark, result.path("mode").asText());
+            put(name, new Reading(best(values(primary), unit(primary)), 0, unit(primary), threadCount));
+            put(
+                    name.with(MetricName.MEAN),
+                    new Reading(weights.mean(primary), 0, unit(primary), threadCount, weights.operationCount()));
+        }
+        for (Map.Entry<String, JsonNode> entry : secondary.properties()) {
+            MetricName name = new MetricName(benchmark, entry.getKey());
+            JsonNode metric = entry.getValue();
+            boolean isOfGroup = isMethodOfGroup(secondary, entry.getKey());
+            if (isOfGroup && isSampled) {
+                JsonNode samples = secondary.path(IterationProfiler.SAMPLES + entry.getKey());
+                addSamplesOfMethod(name, metric, samples.path("score").asLong());
+            } else if (isOfGroup) {
+                put(name.with(MetricName.MEAN), Reading.of(weights.mean(metric), unit(metric)));
+            } else if (entry.getKey().equals(OperationProfiler.CPU)) {
+                put(name.with(MetricName.MEAN), Reading.of(weights.meanWithFixtures(metric), unit(metric)));
+            }
+            addSecondary(benchmark, entry.getKey(), secondary);
+        }
+    }
+
+    private void addSamples(String benchmark, JsonNode metric) {
+        SortedMap<Double, Long> counts = new TreeMap<>();
+        metric.path(HISTOGRAM)
+                .forEach(fork -> fork.forEach(iteration -> iteration.forEach(bucket ->
+                        counts.merge(bucket.path(0).asDouble(), bucket.path(1).asLong(), Long::sum))));
+        long sampleCount = counts.values().stream().mapToLong(Long::longValue).sum();
+        for (Percentile percentile : Percentile.values()) {
+            put(
+                    new MetricName(benchmark, percentile.part()),
+                    Reading.ofSamples(atRank(counts, percentile.rank(sampleCount)), unit(metric), sampleCount));
+        }
+        double sum = counts.entrySet().stream()
+                .mapToDouble(bucket -> bucket.getKey() * bucket.getValue())
+                .sum();
+        put(
+                new MetricName(benchmark, MetricName.MEAN),
+                Reading.ofSamples(sum / sampleCount, unit(metric), sampleCount));
+    }
+
+    /** JMH writes no histogram for a method of a group, but its percentiles and its score are those of all samples. */
+    private void addSamplesOfMethod(MetricName name, JsonNode metric, long sampleCount) {
+        for (Percentile percentile : Percentile.values()) {
+            JsonNode value = metric.path("scorePercentiles").path(String.valueOf(percentile.percent()));
+            put(name.with(percentile.part()), Reading.ofSamples(value.asDouble(Double.NaN), unit(metric), sampleCount));
+        }
+        put(
+                name.with(MetricName.MEAN),
+                Reading.ofSamples(metric.path("score").asDouble(Double.NaN), unit(metric), sampleCount));
     }
 
     private void addSecondary(String benchmark, String key, JsonNode secondary) {
@@ -71,6 +123,7 @@ public final class JmhResults {
                     new MetricName(benchmark, isCounted ? MetricName.ALLOCATED : part),
                     new Reading(bytes, own, unit(secondary.path(key)), 1));
         } else if (!part.startsWith("gc.")
+                && !part.startsWith(IterationProfiler.PREFIX)
                 && !isOwnPercentile(part)
                 && !part.endsWith(OperationProfiler.PER_OPERATION)) {
             MetricName name = new MetricName(benchmark, part);
@@ -111,6 +164,11 @@ public final class JmhResults {
         }
     }
 
+    /** Whether the metric with this {@code key} among a result's {@code secondary} metrics is a method of a group. */
+    public static boolean isMethodOfGroup(JsonNode secondary, String key) {
+        return secondary.has(IterationProfiler.SAMPLES + key);
+    }
+
     /** Class, method and parameters, for instance {@code a.Copy.bytes[length=8]}. */
     public static String benchmark(JsonNode result) {
         List<String> parameters = new ArrayList<>();
@@ -122,11 +180,11 @@ public final class JmhResults {
         return parameters.isEmpty() ? name : name + parameters.stream().collect(Collectors.joining(",", "[", "]"));
     }
 
-    private static String unit(JsonNode metric) {
+    static String unit(JsonNode metric) {
         return metric.path("scoreUnit").asText();
     }
 
-    private static List<Double> values(JsonNode metric) {
+    static List<Double> values(JsonNode metric) {
         List<Double> values = new ArrayList<>();
         metric.path("rawData")
                 .forEach(fork -> fork.forEach(sample -> {
@@ -141,25 +199,13 @@ public final class JmhResults {
         return Reading.quantile(values, Reading.isThroughput(unit) ? 0.75 : 0.25);
     }
 
-    /** A percentile of the durations in each iteration, and of these the lower quartile. */
-    private static double percentile(JsonNode metric, double part) {
-        List<Double> ofIterations = new ArrayList<>();
-        metric.path("rawDataHistogram")
-                .forEach(fork -> fork.forEach(iteration -> ofIterations.add(percentileOf(iteration, part))));
-        return Reading.quantile(ofIterations, 0.25);
-    }
-
-    /** {@code counted}: pairs of a value and its count, by value. */
-    private static double percentileOf(JsonNode counted, double part) {
-        long count = 0;
-        for (JsonNode sample : counted) {
-            count += sample.path(1).asLong();
-        }
-        long rank = (long) Math.ceil(count * part);
-        for (JsonNode sample : counted) {
-            rank -= sample.path(1).asLong();
-            if (rank <= 0) {
-                return sample.path(0).asDouble();
+    /** Not a number if there are no samples. */
+    private static double atRank(SortedMap<Double, Long> counts, long rank) {
+        long passed = 0;
+        for (Map.Entry<Double, Long> bucket : counts.entrySet()) {
+            passed += bucket.getValue();
+            if (passed >= rank) {
+                return bucket.getKey();
             }
         }
         return Double.NaN;

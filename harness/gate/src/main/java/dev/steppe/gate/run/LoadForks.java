@@ -14,6 +14,7 @@ import dev.steppe.gate.compare.GateConfig;
 import dev.steppe.gate.compare.GateText;
 import dev.steppe.gate.compare.Measure;
 import dev.steppe.gate.compare.MetricName;
+import dev.steppe.gate.compare.Percentile;
 import dev.steppe.gate.compare.Reading;
 import dev.steppe.gate.fork.CountingAgent;
 import dev.steppe.gate.fork.OperationProfiler;
@@ -31,12 +32,22 @@ import java.util.TreeMap;
  * Runs {@code steppe load} of two builds, each run in a process of its own. The forces of files are counted where the
  * JDK makes them, since the report of a build counts only the forces that the build knows of.
  *
- * <p>{@code fsyncs} covers the channels and mapped buffers of all servers, start-up included. {@code p50} and
- * {@code p99} are those of the stage {@code total}.
+ * <p>{@code fsyncs} covers the channels and mapped buffers of all servers, start-up included. The percentiles and the
+ * mean are those of the stage {@code total}, over the whole run.
  */
 public final class LoadForks implements ForkRunner {
     private static final String JVM_OPTIONS = "JAVA_TOOL_OPTIONS";
     private static final int MISSED_OBJECTIVE_EXIT_CODE = 3;
+    /** By part of a metric: its field in a stage of the report. */
+    private static final Map<String, String> STAGE_FIELDS = Map.of(
+            Percentile.P50.part(),
+            "p50Us",
+            Percentile.P99.part(),
+            "p99Us",
+            Percentile.P999.part(),
+            "p999Us",
+            MetricName.MEAN,
+            "meanUs");
 
     private final Path java;
     private final Map<ForkSide, Path> programs;
@@ -172,8 +183,9 @@ public final class LoadForks implements ForkRunner {
         Map<String, Reading> times = new TreeMap<>();
         for (JsonNode stage : document.path("stages")) {
             if (stage.path("name").asText().equals("total")) {
-                times.put(MetricName.MEDIAN, Reading.of(number(stage.path("p50Us")), "us/op"));
-                times.put(MetricName.TAIL, Reading.of(number(stage.path("p99Us")), "us/op"));
+                long sampleCount = stage.path("count").asLong();
+                STAGE_FIELDS.forEach((part, field) ->
+                        times.put(part, Reading.ofSamples(number(stage.path(field)), "us/op", sampleCount)));
             }
         }
         times.put("thrpt", Reading.of(number(document.path("placementsPerSecond")), "ops/s"));

@@ -78,7 +78,8 @@ final class ChangedBenchmarksTest {
     @Test
     void convertsUnitsAndModes() throws Exception {
         assertVerdict(Verdict.REGRESSION, "by 400.0 %", gate("a.B.c:avgt 20000 us/op", "a.B.c:avgt 100 ms/op"));
-        assertVerdict(Verdict.REGRESSION, "by 100.0 %", gate("a.B.c:avgt 1 ms/op", "a.B.c:thrpt 500 ops/s"));
+        assertVerdict(Verdict.REGRESSION, "by 50.0 %", gate("a.B.c:avgt 1 ms/op", "a.B.c:thrpt 500 ops/s"));
+        assertVerdict(Verdict.REGRESSION, "by 50.0 %", gate("a.B.c:avgt:mean 1 ms/op", "a.B.c:thrpt:mean 500 ops/s"));
         assertVerdict(Verdict.PASS, "", gate("a.B.c:thrpt 2 ops/ms", "a.B.c:avgt 500 us/op"));
         assertVerdict(Verdict.PASS, "", gate("a.B.c:thrpt 2000 ops/s", "a.B.c:thrpt 2 ops/ms"));
     }

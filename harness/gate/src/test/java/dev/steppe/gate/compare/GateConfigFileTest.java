@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class GateConfigFileTest {
     @TempDir
@@ -63,6 +65,33 @@ final class GateConfigFileTest {
     @Test
     void anEmptyObjectChangesNothing() throws Exception {
         assertEquals(GateConfig.DEFAULT, read("{}"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "-f=2"                | contains -f, which the gate sets itself
+            "-f2"                 | contains -f, which the gate sets itself
+            "--rff", "x"          | contains -rff, which the gate sets itself
+            "-lprof"              | contains -lprof, with which JMH runs no benchmark
+            "-v", "SILENT"        | takes a silent fork for one that hangs
+            "-prof", "stack:top=3"| prints a text that the gate cannot compare
+            "-e", "a[b"           | is no regular expression
+            "-t"                  | contains -t without a value
+            "-threads", "2"       | contains -threads, which is no option of JMH
+            "a.B.copy"            | select benchmarks with include
+            """)
+    void refusesArgumentsThatCannotWork(String arguments, String reason) {
+        String refusal = refusal("{\"arguments\": [" + arguments + "]}");
+        assertTrue(refusal.contains(reason), refusal);
+    }
+
+    @Test
+    void aMainClassMayTakeOtherArguments() throws Exception {
+        assertEquals(
+                List.of("--suite", "x"),
+                read("{\"mainClass\": \"a.Main\", \"arguments\": [\"--suite\", \"x\"]}")
+                        .jmh()
+                        .arguments());
     }
 
     @Test

@@ -106,6 +106,18 @@ final class GateRunTest {
     }
 
     @Test
+    void aBusySecondRoundRefutesWhatABusyFirstRoundShowed() {
+        MetricSeries series =
+                new MetricSeries(new MetricName("a", "avgt"), "ms/op", Measure.TIMES, MetricRules.DEFAULT);
+        for (int i = 0; i < 2; i++) {
+            series.add(1, new RatioInterval.Pair(Reading.of(1, "ms/op"), Reading.of(2, "ms/op"), true));
+            series.add(2, new RatioInterval.Pair(Reading.of(1, "ms/op"), Reading.of(1, "ms/op"), true));
+        }
+        assertTrue(series.isSuspect());
+        assertFalse(series.isUnconfirmed());
+    }
+
+    @Test
     void saysFirstWhatItCouldNotJudge() throws Exception {
         SimulatedForks forks = new SimulatedForks(1);
         forks.othersPct = 95;
@@ -288,7 +300,9 @@ final class GateRunTest {
         GateConfig config = Gates.with(rules, TIMES);
         GateReport report = run(config, forks, "a");
         assertEquals(Verdict.PASS, report.verdict(), report.toString());
-        assertEquals(2, report.metrics().size());
+        assertEquals(
+                List.of("avgt", "avgt:mean", "hits"),
+                report.metrics().stream().map(metric -> metric.name().part()).toList());
         assertEquals(
                 List.of("the configuration names zebra, which is no metric: correct or remove it"), report.reasons());
     }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogReader;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,9 @@ final class GateFilesTest {
                     metric("a.B.d", "thrpt", "ops/ms", true, new RatioInterval(0.98, 0.8, 1.2), Verdict.UNCLEAR)),
             new GateReport.Details(
                     List.of(new GateReport.Failure(new MetricName("a.B.e", "runs"), "it <hangs>")),
-                    List.of(new GateReport.Growth("a.B.c", "a.B$C.<init>", 10, 12.5)),
+                    List.of(
+                            new GateReport.Growth("a.B.c", "a.B$C.<init>", "", 10, 12.5),
+                            new GateReport.Growth("a.B.c", "java.util.Arrays.fill", "a.B.d", 1, 2)),
                     List.of("Times were not measured."),
                     List.of(),
                     "17"));
@@ -62,9 +65,11 @@ final class GateFilesTest {
                 10,
                 10 * ratio.ratio(),
                 ratio,
+                ratio,
                 0.05,
                 verdict,
-                6);
+                6,
+                0);
     }
 
     private static Fork.Measured timed(String results) throws Exception {
@@ -91,11 +96,12 @@ final class GateFilesTest {
                 |---|---|--:|--:|---|--:|---|
                 | a.B.c\\[x=&lt;\\|&amp;&gt;\\]:avgt | us/op | 10.00 | 12.00 | +20.0 % (+10.0 % to +30.0 %) | 5.0 % | **regression** |
                 | a.B.c\\[x=&lt;\\|&amp;&gt;\\]:bytes | B/op | 10.00 | 10.00 | none | 5.0 % |  |
-                | a.B.d:thrpt | ops/ms | 10.00 | 9.800 | -2.0 % (-20.0 % to +20.0 %) | 5.0 % | **unclear** |
+                | a.B.d:thrpt | ops/ms | 10.00 | 9.800 | -2.0 % (-20.0 % to +20.0 %) | 4.8 % | **unclear** |
 
                 | benchmark | method that grew | bytecodes for an operation |
                 |---|---|---|
                 | a.B.c | a.B\\$C.&lt;init&gt; | +2.500 (10.00 to 12.50) |
+                | a.B.c | java.util.Arrays.fill, called from a.B.d | +1.000 (1.000 to 2.000) |
 
                 Times were not measured.
                 """, file("summary.md"));
@@ -144,14 +150,14 @@ final class GateFilesTest {
     }
 
     @Test
-    void readsTwoPercentilesOfSamplesAndNotThoseThatJmhAdds() throws Exception {
+    void readsItsOwnPercentilesOfSamplesAndNotThoseThatJmhAdds() throws Exception {
         String fork = """
                 [{"benchmark": "a.B.c", "mode": "sample",
                   "primaryMetric": {"scoreUnit": "us/op", "rawDataHistogram": [[[[1.5, 3], [7.5, 1]]]]},
                   "secondaryMetrics": {"p0.00": %1$s, "p0.999": %1$s, "c·p0.50": %1$s, "p1.00": %1$s, "pages": %1$s}}]
                 """.formatted("{\"scoreUnit\": \"us/op\", \"rawData\": [[2]]}");
         assertEquals(
-                List.of("p50", "p99", "pages"),
+                List.of("mean", "p50", "p99", "p99.9", "pages"),
                 JmhResults.readings(new ObjectMapper().readTree(fork), MetricRules.DEFAULT).keySet().stream()
                         .map(MetricName::part)
                         .toList());
@@ -168,6 +174,37 @@ final class GateFilesTest {
                 JmhResults.readings(new ObjectMapper().readTree(fork), MetricRules.DEFAULT)
                         .get(new MetricName("a.B.c", MetricName.INSTRUCTIONS))
                         .value());
+    }
+
+    @Test
+    void onlyATypicalTimeIsBenchersLatency() throws Exception {
+        List<GateReport.Metric> metrics = Stream.of("avgt", "avgt:mean", "cpu")
+                .map(part -> metric("a", part, "ns/op", false, new RatioInterval(1, 1, 1), Verdict.PASS))
+                .toList();
+        String text = TrackerFiles.bencher(new GateReport(Verdict.PASS, List.of(), 1, true, metrics, REPORT.details()));
+        assertEquals(
+                List.of("latency", "avgt:mean", "cpu"),
+                new ObjectMapper()
+                        .readTree(text).path("a").properties().stream()
+                                .map(Map.Entry::getKey)
+                                .toList());
+    }
+
+    @Test
+    void keepsTheTailOfAMethodInAGroup() throws Exception {
+        String fork = """
+                [{"benchmark": "a.B.c", "mode": "sample", "forks": 1, "primaryMetric": {"rawDataHistogram": []},
+                  "secondaryMetrics": {"iteration.samples.write": {},
+                    "write": {"scorePercentiles": {"99.0": %d}, "rawData": [[5]]}}}]
+                """;
+        GateFiles files = new GateFiles(directory, "jmh.log");
+        files.timed(ForkSide.HEAD, timed(fork.formatted(100)));
+        files.timed(ForkSide.HEAD, timed(fork.formatted(110)));
+        assertEquals(
+                105,
+                json("head.jmh.json")
+                        .at("/0/secondaryMetrics/write/scorePercentiles/99.0")
+                        .asDouble());
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.steppe.gate.compare.Fork;
 import dev.steppe.gate.compare.ForkSide;
 import dev.steppe.gate.compare.GateConfig;
 import dev.steppe.gate.compare.Measure;
+import dev.steppe.gate.compare.MetricName;
 import dev.steppe.processes.StartsProcesses;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
@@ -45,7 +46,8 @@ final class LoadForksTest {
             System.out.printf("""
                     {"durability": "forced", "forces": %d, "placementsPerSecond": 40, "logBytesPerPlacement": 90,
                      "operation": {"count": 2, "logEntries": 2, "leaderCpuUs": 7},
-                     "stages": [{"name": "queue", "p50Us": 1, "p99Us": 2}, {"name": "total", "p50Us": 5, "p99Us": 9}]}
+                     "stages": [{"name": "queue", "p50Us": 1, "p99Us": 2},
+                       {"name": "total", "count": 2, "meanUs": 6, "p50Us": 5, "p99Us": 9, "p999Us": 11}]}
                     """, List.of(arguments).contains("boasting") ? 4 : 1);
         }
     }
@@ -110,6 +112,15 @@ final class LoadForksTest {
 
     @Test
     void readsTheLatencyFromEndToEnd() throws Exception {
-        assertEquals(Map.of("p50", 5.0, "p99", 9.0, "thrpt", 40.0, "cpu", 7.0), readings("single", Measure.TIMES));
+        assertEquals(
+                Map.of("p50", 5.0, "p99", 9.0, "p99.9", 11.0, "mean", 6.0, "thrpt", 40.0, "cpu", 7.0),
+                readings("single", Measure.TIMES));
+    }
+
+    @Test
+    void knowsTheSamplesOfAPercentile() throws Exception {
+        Fork.Measured fork = (Fork.Measured) forks.run(ForkSide.HEAD, "load single", Measure.TIMES);
+        assertEquals(
+                2, fork.readings().get(new MetricName("load single", "p99")).sampleCount());
     }
 }
