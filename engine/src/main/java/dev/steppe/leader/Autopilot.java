@@ -27,6 +27,10 @@ import java.util.function.Consumer;
  */
 final class Autopilot {
     private static final long PERIOD_MS = 10_000;
+
+    /** A check that is later than this follows a pause of the leader. */
+    private static final long PAUSE_MAX_MS = 60_000;
+
     private static final System.Logger LOG = System.getLogger("dev.steppe");
 
     private final GroupRequests group;
@@ -45,13 +49,15 @@ final class Autopilot {
 
     /** This server leads from {@code nowMs} on. */
     void lead(long nowMs) {
-        dead.reset();
+        dead.listenFrom(nowMs);
         nextCheckMs = nowMs + PERIOD_MS;
     }
 
     int doWork(StateView view, long nowMs) {
         if (nowMs < nextCheckMs) {
             return 0;
+        } else if (nowMs - nextCheckMs > PAUSE_MAX_MS) {
+            dead.listenFrom(nowMs);
         }
         nextCheckMs = nowMs + PERIOD_MS;
         List<MemberState> members = group.members(0).members();

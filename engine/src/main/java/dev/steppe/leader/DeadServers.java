@@ -14,6 +14,17 @@ final class DeadServers {
     /** Since when this leader waits for the first message of a server. Only for lookup, never iterated. */
     private final Map<Integer, Long> unheardSinceMs = new HashMap<>();
 
+    private long listeningSinceMs;
+
+    /**
+     * Only silence from {@code nowMs} on counts. A follower hears nothing of the other followers, and a paused leader
+     * nothing at all.
+     */
+    void listenFrom(long nowMs) {
+        reset();
+        listeningSinceMs = nowMs;
+    }
+
     /** Forgets how long servers have been silent. */
     void reset() {
         unheardSinceMs.clear();
@@ -32,7 +43,7 @@ final class DeadServers {
                 unheardSinceMs.remove(member.memberId());
             }
             boolean isSpare = !member.isVoter() || voterCount > votersMinCount;
-            if (silentMs >= GONE_MS && isSpare && gone == null) {
+            if (Math.min(silentMs, nowMs - listeningSinceMs) >= GONE_MS && isSpare && gone == null) {
                 gone = member;
             }
         }

@@ -197,6 +197,9 @@ final class LeaderTasks {
     int doWork(long newNowMs) {
         nowMs = newNowMs;
         proposals.repeat(nowMs);
+        if (heartbeats != null) { // Without them the clock may be a stepped one, and no client has to reconnect.
+            deployments.onCycle(nowMs);
+        }
         if (nowMs >= deployments.nextDeadlineMs()) {
             deployments.onTime(nowMs, deploymentProposer);
         }

@@ -29,8 +29,8 @@ final class DeadServersTest {
 
     @Test
     void removesOneServerAtATimeOnceItIsSilentForLong() {
-        assertEquals(0, removed(group(0, LONG_MS - 1), 0, 0));
-        assertEquals(2, removed(group(LONG_MS, LONG_MS, 0, 0), 0, 0));
+        assertEquals(0, removed(group(0, LONG_MS - 1), 0, LONG_MS));
+        assertEquals(2, removed(group(LONG_MS, LONG_MS, 0, 0), 0, LONG_MS));
     }
 
     @Test
@@ -44,7 +44,16 @@ final class DeadServersTest {
 
     @Test
     void keepsAsManyVotersAsOperatorsWant() {
-        assertEquals(0, removed(group(0, LONG_MS), 3, 0));
-        assertEquals(3, removed(group(0, LONG_MS), 2, 0));
+        assertEquals(0, removed(group(0, LONG_MS), 3, LONG_MS));
+        assertEquals(3, removed(group(0, LONG_MS), 2, LONG_MS));
+    }
+
+    /** As a follower, it last heard of the other follower in an election a day ago. */
+    @Test
+    void countsOnlyTheSilenceThatANewLeaderHasObserved() {
+        long dayMs = 86_400_000;
+        dead.listenFrom(dayMs);
+        assertEquals(0, removed(group(0, dayMs + 10_000), 0, dayMs + 10_000));
+        assertEquals(3, removed(group(0, dayMs + LONG_MS), 0, dayMs + LONG_MS));
     }
 }

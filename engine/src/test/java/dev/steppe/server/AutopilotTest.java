@@ -76,6 +76,8 @@ final class AutopilotTest {
             AutopilotConfig on =
                     new AutopilotConfig(true, off.silentMax(), 1, 0, off.stabilization(), off.unsupported());
             write(server, AutopilotConfig.TABLE.put("", on, 0));
+            pass(server, MINUTE_MS);
+            skippedNs.addAndGet(TimeUnit.HOURS.toNanos(1)); // A leader that was paused has observed no silence.
             pass(server, 9 * MINUTE_MS);
             assertEquals(3, memberCount(server));
             pass(server, 2 * MINUTE_MS);

@@ -47,6 +47,9 @@ public final class DeploymentWatcher {
     /** How long a new leader waits before deadlines count, so that clients can first report to it. */
     private static final long SETTLE_MS = 1_000;
 
+    /** A longer gap between two duty cycles is a pause. Deadlines then wait twice as long, for clients to reconnect. */
+    private static final long PAUSE_MS = 5_000;
+
     private static final long AT_ONCE = Long.MIN_VALUE;
 
     private static final class Watched {
@@ -82,6 +85,8 @@ public final class DeploymentWatcher {
     private final HealthChanges changes = new HealthChanges();
     private @Nullable StateView view;
     private long settledMs;
+    private long ranMs;
+    private long pausedUntilMs;
     private long judgedCount;
 
     /**
@@ -99,6 +104,8 @@ public final class DeploymentWatcher {
         stop();
         view = newView;
         settledMs = nowMs + SETTLE_MS;
+        ranMs = nowMs;
+        pausedUntilMs = 0;
         TreeMap<JobKey, Long> underWay = new TreeMap<>();
         newView.forEachOpenDeployment(deployment -> {
             watch(deployment, newView);
@@ -254,6 +261,16 @@ public final class DeploymentWatcher {
                 }
             }
         }
+    }
+
+    /** Called in each duty cycle: a leader that was paused has not yet read the reports of that time. */
+    public void onCycle(long nowMs) {
+        // Not twice in a row, or a leader that is always slow would never judge.
+        if (nowMs - ranMs > PAUSE_MS && ranMs >= pausedUntilMs) {
+            pausedUntilMs = nowMs + 2 * PAUSE_MS;
+            settledMs = pausedUntilMs;
+        }
+        ranMs = nowMs;
     }
 
     /** Judges the deployments that are due; called when the time of {@link #nextDeadlineMs()} has come. */

@@ -190,6 +190,18 @@ final class DeploymentWatcherTest {
         assertEquals(List.of(failure(1, StatusReason.PROGRESS_DEADLINE, "group web")), taken());
     }
 
+    @Test
+    void waitsForReportsBeforeItActsOnADeadlineThatPassedDuringAPause() {
+        watcher.start(store.view(), 0, proposals::add);
+        publish(running(1, group(600_000, 600_000, 0, 0)), 10);
+        watcher.onCycle(700_000);
+        watcher.onTime(700_000, proposals::add);
+        assertEquals(List.of(), failures());
+        watcher.onCycle(710_000);
+        watcher.onTime(710_000, proposals::add);
+        assertEquals(List.of(failure(1, StatusReason.PROGRESS_DEADLINE, "group web")), failures());
+    }
+
     /** A single command would exceed the size of a log entry. */
     @Test
     void createsEvaluationsInBatchesWhenVeryManyDeploymentsRun() {
