@@ -60,6 +60,7 @@ record AllocationProgress(
      * @param templates those with which the latest run began, or of whose change it has learnt since
      * @param restartsMs the restarts that still count, by {@link ClientParts#steadyMs}
      * @param intervalStartMs since when they count; 0 in records of earlier releases
+     * @param startedMonotonicMs the latest start by the monotonic clock of the recorded boot; 0 if it is not known
      */
     record TaskProgress(
             TaskState state,
@@ -69,7 +70,8 @@ record AllocationProgress(
             boolean isPaused,
             List<WrittenTemplate> templates,
             List<Long> restartsMs,
-            long intervalStartMs) {
+            long intervalStartMs,
+            long startedMonotonicMs) {
         private boolean holdsOnlyEvents() {
             return state.phase() != TaskState.Phase.DEAD
                     && runCount == 0

@@ -2,6 +2,7 @@ package dev.steppe.client;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectReader;
+import dev.steppe.client.machine.DamagedFileException;
 import dev.steppe.client.machine.RecordFiles;
 import dev.steppe.codec.BasicCodecs;
 import dev.steppe.codec.JobCodecs;
@@ -15,6 +16,7 @@ import dev.steppe.model.placement.Allocation.Slot;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -113,32 +115,55 @@ final class AllocationStore {
         files.delete(name);
     }
 
-    /** All allocations, ordered by id. */
+    /**
+     * All allocations, ordered by id.
+     *
+     * @throws IOException if a record cannot be read, but may be intact: its tasks would be killed without it
+     */
     List<Stored> load() throws IOException {
-        return files.folders().stream().map(this::load).toList();
+        List<Stored> records = new ArrayList<>();
+        for (String name : files.folders()) {
+            try {
+                records.add(AllocationDirectories.idOf(name).isPresent() ? load(name) : new Stored(name, null, null));
+            } catch (IOException | MalformedBytes | RuntimeException e) {
+                throw new IOException(
+                        "the record state/" + name + " cannot be read (" + e + "), so no task was touched. Make it"
+                                + " readable, start the release that wrote it, or delete it to have its tasks killed",
+                        e);
+            }
+        }
+        return records;
     }
 
-    private Stored load(String name) {
-        AssignedAllocation assignment = null;
+    /** Null if the file is missing or damaged. */
+    private byte @Nullable [] read(String name, String file) throws IOException {
         try {
-            byte[] bytes = files.read(name, ASSIGNMENT).orElseThrow(() -> new IOException("it is missing"));
+            return files.read(name, file).orElse(null);
+        } catch (DamagedFileException e) {
+            LOG.log(Level.WARNING, "a part of the record of allocation {0} is lost: {1}", name, e.getMessage());
+            return null;
+        }
+    }
+
+    private Stored load(String name) throws IOException, MalformedBytes {
+        AssignedAllocation assignment = null;
+        byte[] bytes = read(name, ASSIGNMENT);
+        if (bytes != null) {
             UnsafeBuffer buffer = new UnsafeBuffer(bytes);
             WireReader reader = new WireReader(buffer).begin(buffer, 0, bytes.length);
             assignment = CODEC.take(reader);
             reader.end();
-        } catch (IOException | MalformedBytes | RuntimeException e) {
-            LOG.log(Level.WARNING, "the assignment of allocation {0} cannot be read: {1}", name, e);
         }
         AllocationProgress progress = progress(name);
         boolean isCanary = progress != null && progress.isCanary();
         return new Stored(name, assignment != null && isCanary ? assignment.asCanary() : assignment, progress);
     }
 
-    private @Nullable AllocationProgress progress(String name) {
+    private @Nullable AllocationProgress progress(String name) throws IOException {
         TreeMap<Long, AllocationProgress> found = new TreeMap<>();
         for (String slot : SLOTS) {
+            byte[] content = read(name, slot);
             try {
-                byte[] content = files.read(name, slot).orElse(null);
                 if (content != null) {
                     byte[] json = Arrays.copyOfRange(content, Long.BYTES, content.length);
                     found.put(ByteBuffer.wrap(content).getLong(), PROGRESS.readValue(json));

@@ -127,6 +127,7 @@ final class AllocationTable {
             LOG.log(Level.WARNING, "{0} is not the record of an allocation, and is ignored", name);
             return;
         }
+        LOG.log(Level.WARNING, "allocation {0} fails, since its assignment is missing or damaged", parts.publicId(id));
         damaged.add(id);
         listener.changed(new AllocationUpdate(
                 id,

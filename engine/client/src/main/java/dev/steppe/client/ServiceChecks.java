@@ -58,6 +58,9 @@ final class ServiceChecks {
         /** Whether it has neither a probe under way nor a timer. */
         private boolean isIdle = true;
 
+        /** Whether the latest probe could not be run. */
+        private boolean isInDoubt;
+
         private CheckResult result;
         private Health health = Health.PENDING;
         private EventLoop.@Nullable Timer timer;
@@ -131,10 +134,10 @@ final class ServiceChecks {
     /** For people, about the first check that must pass and does not; empty if there is none. */
     String problem() {
         return checks.stream()
-                .map(watched -> watched.result)
-                .filter(result -> !result.passes() && !result.isIgnored())
+                .filter(watched -> (watched.isInDoubt || !watched.result.passes()) && !watched.result.isIgnored())
                 .findFirst()
-                .map(result -> "the check \"" + result.check() + "\" does not pass")
+                .map(watched -> "the check \"" + watched.result.check() + "\" "
+                        + (watched.isInDoubt ? "could not be run" : "does not pass"))
                 .orElse("");
     }
 
@@ -156,7 +159,7 @@ final class ServiceChecks {
             target = isEarly ? null : targets.of(watched.service, watched.ordinal);
         } catch (DriverFault fault) {
             watched.isIdle = false;
-            parts.loop().execute(() -> answered(watched, HealthProbe.Result.failed(TaskRunner.message(fault))));
+            parts.loop().execute(() -> answered(watched, HealthProbe.Result.notRun(TaskRunner.message(fault))));
             return;
         }
         watched.isIdle = target == null;
@@ -176,29 +179,45 @@ final class ServiceChecks {
         if (!isActive) {
             return;
         }
-        boolean isWell = result.passes() || (result.isWarning() && watched.check.effect() != Effect.REQUIRE_HEALTHY);
-        watched.streak = isWell == watched.lastPassed ? watched.streak + 1 : 1;
-        watched.lastPassed = isWell;
         boolean passed = watched.result.passes();
-        int needed = isWell ? watched.check.passesNeeded() : watched.check.failuresNeeded();
-        boolean passes = watched.streak >= needed ? isWell : passed;
         boolean isFirst = watched.result.timeMs() == 0;
         Health before = watched.health;
-        if (watched.streak >= needed) {
-            watched.health = result.passes() ? Health.PASSING : result.isWarning() ? Health.WARNING : Health.CRITICAL;
-        }
+        boolean wasInDoubt = watched.isInDoubt;
+        watched.isInDoubt = !result.hasRun();
+        boolean passes = (watched.isInDoubt && hasVerdict(watched)) ? passed : judge(watched, result);
         watched.result = new CheckResult(
                 watched.serviceName,
                 watched.name,
                 passes,
-                result.output(),
+                watched.isInDoubt ? "the check could not be run: " + result.output() : result.output(),
                 parts.epochMs(),
                 watched.result.isIgnored());
         watched.timer = parts.loop().after(watched.check.intervalMs(), () -> probe(watched));
-        if (passes != passed || isFirst || watched.health != before) {
+        if (passes != passed || isFirst || watched.health != before || watched.isInDoubt != wasInDoubt) {
             changed.run();
         }
-        countFailure(watched, result);
+        if (result.hasRun()) {
+            countFailure(watched, result);
+        }
+    }
+
+    /** Whether the check has a result from the current run of its task. */
+    private boolean hasVerdict(Watched watched) {
+        long timeMs = watched.result.timeMs();
+        return timeMs != 0
+                && timeMs >= tasks.scope(watched.task).history().state().startedAtMs();
+    }
+
+    /** Updates the health of the check, and returns whether it passes now. */
+    private static boolean judge(Watched watched, HealthProbe.Result result) {
+        boolean isWell = result.passes() || (result.isWarning() && watched.check.effect() != Effect.REQUIRE_HEALTHY);
+        watched.streak = isWell == watched.lastPassed ? watched.streak + 1 : 1;
+        watched.lastPassed = isWell;
+        if (watched.streak < (isWell ? watched.check.passesNeeded() : watched.check.failuresNeeded())) {
+            return watched.result.passes();
+        }
+        watched.health = result.passes() ? Health.PASSING : result.isWarning() ? Health.WARNING : Health.CRITICAL;
+        return isWell;
     }
 
     /** Restarts the task when the check has failed too often in a row. */

@@ -1,16 +1,25 @@
 package dev.steppe.client;
 
+import dev.steppe.client.driver.DriverFault;
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.health.HealthProbe;
 import dev.steppe.jobspec.GroupSettings.Change;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Lets a running task know that its files or variables have changed, as its job wants. Owned by the client's thread.
  */
 final class TaskNotifier {
+    private static final long RETRY_MS = 10_000;
+
     private final ClientParts parts;
     private final TaskRunner task;
+
+    /** The scripts that wait for another attempt. Look-up only. */
+    private final Set<Change> repeated = new HashSet<>();
 
     TaskNotifier(ClientParts parts, TaskRunner task) {
         this.parts = parts;
@@ -39,7 +48,7 @@ final class TaskNotifier {
             if (change.mode().equals("signal")) {
                 signal(change.signal(), running, reason);
             } else if (change.mode().equals("script")) {
-                runScript(change, running, reason);
+                runScript(change, running, reason, true);
             }
         }
     }
@@ -58,19 +67,38 @@ final class TaskNotifier {
                 });
     }
 
-    private void runScript(Change change, RunningTask running, String reason) {
+    /** A script that the driver could not run has not failed, and is tried again while the same run goes on. */
+    private void runScript(Change change, RunningTask running, String reason, boolean isFirst) {
         parts.offload(
                 () -> HealthProbe.script(task.setup().replaced(change.command()), change.timeoutMs(), running),
                 (response, fault) -> {
                     boolean passes = response != null && response.passes();
                     String output = response == null ? TaskRunner.message(fault) : response.output();
-                    String message = reason + ": the script " + change.command().get(0)
-                            + (passes ? " has run" : " failed: " + output);
-                    if (!passes && change.isVital()) {
-                        task.fail(message);
+                    String script = reason + ": the script " + change.command().get(0);
+                    boolean isRepeated = response == null
+                            ? fault instanceof DriverFault driver && !driver.isLasting()
+                            : !response.hasRun();
+                    if (isRepeated) {
+                        if (isFirst) {
+                            task.record("Template", script + " could not be run, and is tried again: " + output);
+                        }
+                        repeatScript(change, running, reason);
+                    } else if (!passes && change.isVital()) {
+                        task.fail(script + " failed: " + output);
                     } else {
-                        task.record("Template", message);
+                        task.record("Template", script + (passes ? " has run" : " failed: " + output));
                     }
                 });
+    }
+
+    private void repeatScript(Change change, RunningTask running, String reason) {
+        if (repeated.add(change)) {
+            parts.loop().after(RETRY_MS, () -> {
+                repeated.remove(change);
+                if (task.isRunning() && task.running().equals(Optional.of(running))) {
+                    runScript(change, running, reason, false);
+                }
+            });
+        }
     }
 }

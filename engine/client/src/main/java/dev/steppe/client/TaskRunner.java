@@ -89,17 +89,26 @@ final class TaskRunner {
         this.changed = changed;
         TaskProgress start = earlier != null
                 ? earlier
-                : new TaskProgress(TaskHistory.received(parts.epochMs()), 0, "", false, false, List.of(), List.of(), 0);
+                : new TaskProgress(
+                        TaskHistory.received(parts.epochMs()), 0, "", false, false, List.of(), List.of(), 0, 0);
         history = new TaskHistory(parts, start.state());
         restarts = new RestartPolicy(start.restartsMs(), start.intervalStartMs(), parts.steadyMs());
         runs = new TaskRuns(parts, allocation.id(), task, start);
         stopper = new TaskStopper(parts, this, runs);
-        startedMs = Math.min(start.state().startedAtMs(), parts.steadyMs());
+        startedMs = startedMs(start, parts, gate);
         isPrepared = start.isPrepared();
         prerequisites = new TaskPrerequisites(parts, this, start.templates());
         wasPaused = start.isPaused();
         step = history.phase() == Phase.DEAD ? Step.DEAD : Step.WAITING;
         intent = history.isRestartDue() ? Intent.RESTART : Intent.RUN;
+    }
+
+    /** The wall clock may have been set ahead since the start, which must not use up the time that a task has. */
+    private static long startedMs(TaskProgress start, ClientParts parts, StartGate gate) {
+        long byWallClockMs = Math.min(start.state().startedAtMs(), parts.steadyMs());
+        long monotonicMs = start.startedMonotonicMs();
+        boolean isSameClock = monotonicMs != 0 && monotonicMs <= parts.loop().nowMs() && !gate.isRebooted();
+        return isSameClock ? Math.max(byWallClockMs, monotonicMs + parts.epochOffsetMs()) : byWallClockMs;
     }
 
     /** What a later client must know. */
@@ -112,7 +121,8 @@ final class TaskRunner {
                 step == Step.PAUSED || wasPaused,
                 prerequisites.templates().known(),
                 restarts.restartsMs(),
-                restarts.intervalStartMs());
+                restarts.intervalStartMs(),
+                history.hasStarted() ? startedMs - parts.epochOffsetMs() : 0);
     }
 
     String name() {

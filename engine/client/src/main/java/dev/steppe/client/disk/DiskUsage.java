@@ -25,16 +25,22 @@ public record DiskUsage(long freeBytes, double bytesPercent, double inodesPercen
     private static final int SMALL_MAX_FILES = 100;
     private static final long STAT_MAX_S = 10;
 
-    /** Blocks for a few milliseconds. Percentages are those of {@code df}. */
+    /** Blocks for a few milliseconds. Percentages are those of {@code df}. A failure shows an empty disk. */
     public static DiskUsage of(Path directory) throws InterruptedException {
         long freeBytes = freeBytes(directory);
-        long usedBytes = directory.toFile().getTotalSpace() - directory.toFile().getFreeSpace();
+        long unusedBytes = directory.toFile().getFreeSpace();
+        long totalBytes = directory.toFile().getTotalSpace();
+        if (freeBytes == Long.MAX_VALUE || totalBytes == 0) {
+            return EMPTY;
+        }
+        long usedBytes = totalBytes - unusedBytes;
         return new DiskUsage(freeBytes, percent(usedBytes, usedBytes + freeBytes), inodesPercent(directory));
     }
 
-    /** One system call. */
+    /** {@code Long.MAX_VALUE} if the disk cannot be measured, which Java reports as no space at all. */
     public static long freeBytes(Path directory) {
-        return directory.toFile().getUsableSpace();
+        long freeBytes = directory.toFile().getUsableSpace();
+        return freeBytes == 0 && directory.toFile().getTotalSpace() == 0 ? Long.MAX_VALUE : freeBytes;
     }
 
     private static double percent(long used, long total) {

@@ -164,12 +164,12 @@ final class ContainerWatch implements AutoCloseable {
         try {
             JsonNode state = engine.call(Request.get("/containers/" + id + "/json"), RESPONSE_MAX_MS)
                     .path("State");
-            if (state.path("Running").asBoolean() && !isClosed) {
+            if (!state.path("Running").asBoolean(true)) {
+                exit.complete(TaskExit.of(
+                        state.path("ExitCode").asInt(), state.path("OOMKilled").asBoolean()));
+            } else if (!isClosed) {
                 CompletableFuture.delayedExecutor(AGAIN_S, TimeUnit.SECONDS).execute(() -> request(id, target, exit));
-                return;
             }
-            exit.complete(TaskExit.of(
-                    state.path("ExitCode").asInt(), state.path("OOMKilled").asBoolean()));
         } catch (Refused e) {
             if (e.status() == HttpURLConnection.HTTP_NOT_FOUND) {
                 exit.complete(TaskExit.unseen("somebody removed its container"));

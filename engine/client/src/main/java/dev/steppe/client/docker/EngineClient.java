@@ -153,9 +153,16 @@ final class EngineClient {
         }
     }
 
-    /** The response as JSON; missing if it is empty. */
+    /** The response as JSON; missing if it is empty. A query without a result fails, since it has found nothing out. */
     JsonNode call(Request request, long timeoutMs) throws IOException {
-        return parsed(download(request, timeoutMs));
+        byte[] body = download(request, timeoutMs);
+        JsonNode response = parsed(body);
+        if (response.isMissingNode()
+                && request.method().equals("GET")
+                && !new String(body, StandardCharsets.UTF_8).strip().equals("null")) { // Go's empty list
+            throw new IOException("the engine's response to " + request.path() + " is no JSON");
+        }
+        return response;
     }
 
     /** The same, but missing if the engine does not have what the request names. */

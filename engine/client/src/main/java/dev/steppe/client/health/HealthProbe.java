@@ -12,6 +12,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -33,9 +35,19 @@ public final class HealthProbe {
      * @param isWarning whether the service says that it works, but not well: a script by the exit code 1, an HTTP
      *     server by the status 429
      * @param output a few words, or what a script wrote
+     * @param hasRun false if the client could not ask the service, and so has found nothing out about it
      */
-    public record Result(boolean passes, boolean isWarning, String output) {
-        public static Result failed(String output) {
+    public record Result(boolean passes, boolean isWarning, String output, boolean hasRun) {
+        Result(boolean passes, boolean isWarning, String output) {
+            this(passes, isWarning, output, true);
+        }
+
+        /** The fault is the client's, its driver's or the job's. */
+        public static Result notRun(String reason) {
+            return new Result(false, false, reason, false);
+        }
+
+        static Result failed(String output) {
             return new Result(false, false, output);
         }
     }
@@ -54,18 +66,31 @@ public final class HealthProbe {
                         : script(check.command(), check.timeoutMs(), task);
             }
             if (target.port() <= 0) {
-                return Result.failed("the check has no port; name one by PortLabel");
+                return Result.notRun("it has no port; name one by PortLabel");
             }
             return switch (check.kind()) {
                 case "http" -> http(target);
                 case "grpc" -> grpc(target);
                 default -> tcp(target);
             };
-        } catch (IOException | DriverFault | IllegalArgumentException e) {
-            return Result.failed(String.valueOf(e.getMessage()));
+        } catch (UnknownHostException | DriverFault e) {
+            return Result.notRun(String.valueOf(e.getMessage()));
+        } catch (IOException | IllegalArgumentException e) {
+            String reason = String.valueOf(e.getMessage());
+            return canOpenSocket() ? Result.failed(reason) : Result.notRun(reason);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Result.failed("the client ends");
+            return Result.notRun("the client ends");
+        }
+    }
+
+    /** A lack of descriptors or buffers has no exception of its own, and its message is in the machine's language. */
+    private static boolean canOpenSocket() {
+        try {
+            SocketChannel.open().close();
+            return true;
+        } catch (IOException exhausted) {
+            return false;
         }
     }
 
@@ -127,7 +152,7 @@ public final class HealthProbe {
             throw e;
         } catch (ExecutionException | IOException e) {
             session.kill();
-            return Result.failed(Optional.ofNullable(e.getMessage()).orElse(e.toString()));
+            return Result.notRun(Optional.ofNullable(e.getMessage()).orElse(e.toString()));
         }
     }
 

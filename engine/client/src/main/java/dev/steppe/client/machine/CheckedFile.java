@@ -60,19 +60,19 @@ public final class CheckedFile {
                 .flip();
     }
 
-    /** The content; throws if the file is not there, or not as it was written. */
+    /** The content; throws {@link DamagedFileException} if it is not as it was written. */
     public static byte[] read(Path file) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
         boolean hasHeader = bytes.remaining() >= HEADER_BYTES && bytes.getInt() == MAGIC;
         int lengthBytes = hasHeader ? bytes.getInt() : -1;
         int checksum = hasHeader ? bytes.getInt() : 0;
         if (lengthBytes != bytes.remaining() || lengthBytes > MAX_BYTES) {
-            throw new IOException(file + " is incomplete");
+            throw new DamagedFileException(file + " is incomplete");
         }
         byte[] content = new byte[lengthBytes];
         bytes.get(content);
         if (checksum(content) != checksum) {
-            throw new IOException(file + " is damaged");
+            throw new DamagedFileException(file + " is damaged");
         }
         return content;
     }

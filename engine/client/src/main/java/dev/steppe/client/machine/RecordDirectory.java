@@ -32,15 +32,18 @@ public final class RecordDirectory implements RecordFiles {
     @Override
     public List<String> folders() throws IOException {
         return children(directory).stream()
-                .filter(Files::isDirectory)
+                .filter(child -> !Files.isRegularFile(child)) // A folder that cannot be examined is still there.
                 .map(folder -> folder.getFileName().toString())
                 .toList();
     }
 
     @Override
     public Optional<byte[]> read(String folder, String file) throws IOException {
-        Path path = directory.resolve(folder).resolve(file);
-        return Files.exists(path) ? Optional.of(CheckedFile.read(path)) : Optional.empty();
+        try {
+            return Optional.of(CheckedFile.read(directory.resolve(folder).resolve(file)));
+        } catch (NoSuchFileException none) {
+            return Optional.empty();
+        }
     }
 
     @Override

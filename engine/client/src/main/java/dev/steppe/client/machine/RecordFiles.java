@@ -9,7 +9,9 @@ public interface RecordFiles {
     /** The names of all folders, sorted. */
     List<String> folders() throws IOException;
 
-    /** The content; empty if there is no such file. Throws if the file is not as it was written. */
+    /**
+     * The content; empty if there is no such file. Throws {@link DamagedFileException} if it is not as it was written.
+     */
     Optional<byte[]> read(String folder, String file) throws IOException;
 
     /**

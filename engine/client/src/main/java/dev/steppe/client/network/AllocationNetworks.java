@@ -1,5 +1,6 @@
 package dev.steppe.client.network;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.steppe.client.driver.TaskLaunch;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -63,20 +64,23 @@ public final class AllocationNetworks {
      * Finds the networks of an earlier client. Those that are incomplete, lost by a reboot or not wanted become stale.
      *
      * @return whether any is stale
+     * @throws IOException also if a wanted one cannot be examined: tasks may be running in it
      */
     public boolean restore(Set<String> wanted) throws IOException {
-        if (!Files.isDirectory(directory)) {
+        if (Files.notExists(directory) || Files.isRegularFile(directory)) {
             return false;
         }
         try (Stream<Path> entries = Files.list(directory)) {
-            entries.map(entry -> entry.getFileName().toString()).forEach(this::restore);
+            for (Path entry : entries.toList()) {
+                restore(entry.getFileName().toString(), wanted);
+            }
         }
         networks.keySet().stream().filter(name -> !wanted.contains(name)).forEach(stale::add);
         networks.keySet().retainAll(wanted);
         return !stale.isEmpty();
     }
 
-    private void restore(String name) {
+    private void restore(String name, Set<String> wanted) throws IOException {
         if (name.endsWith(OF_DRIVER)) {
             networks.put(name.substring(0, name.length() - OF_DRIVER.length()), Network.OF_DRIVER);
             return;
@@ -88,6 +92,12 @@ public final class AllocationNetworks {
                 return;
             }
         } catch (IOException e) {
+            if (wanted.contains(name) && !(e instanceof JsonProcessingException)) {
+                throw new IOException(
+                        "the network in " + directory.resolve(name) + " cannot be examined (" + e
+                                + "), so no task was touched. Make it readable",
+                        e);
+            }
             LOG.log(Level.WARNING, "the record in {0} cannot be read: {1}", directory.resolve(name), e);
         }
         stale.add(name);

@@ -178,9 +178,9 @@ final class Attachment {
 
     private Optional<State> load() throws IOException {
         Path file = directory.resolve("state.json");
-        return Files.exists(file)
-                ? Optional.of(Jackson.MAPPER.readValue(Files.readAllBytes(file), State.class))
-                : Optional.empty();
+        return Files.notExists(file)
+                ? Optional.empty()
+                : Optional.of(Jackson.MAPPER.readValue(Files.readAllBytes(file), State.class));
     }
 
     /** Synchronous, since the leases of a plugin may outlast a power cut. */

@@ -58,7 +58,7 @@ record NetworkNamespace(Path file) {
 
     /** Whether the file is a namespace, and not only its mount point. */
     boolean exists() throws IOException {
-        return Files.exists(file)
+        return !Files.notExists(file)
                 && Files.getAttribute(file, "unix:dev").equals(Files.getAttribute(OF_THREAD, "unix:dev"));
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -49,9 +50,10 @@ final class OpenCommands {
     private static void kill(Path file) {
         try {
             ProcessIdentity command = ProcessIdentity.parse(Files.readString(file));
-            ProcessHandle.of(command.pid())
-                    .filter(process -> command.isAlive())
-                    .ifPresent(process -> ProcessTree.kill(process, ProcessTree.markOf(process)));
+            Optional<ProcessHandle> process = ProcessHandle.of(command.pid());
+            if (process.isPresent() && command.isAlive()) {
+                ProcessTree.kill(process.get(), ProcessTree.markOf(process.get()));
+            }
         } catch (IOException | IllegalArgumentException e) {
             LOG.log(Level.DEBUG, file + " names no process", e);
         }

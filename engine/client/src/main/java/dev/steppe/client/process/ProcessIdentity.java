@@ -4,6 +4,8 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
 
@@ -43,26 +45,43 @@ record ProcessIdentity(String bootId, long pid, long startTicks) {
         return read(BOOT_ID);
     }
 
-    /** Whether the process still runs; one that has ended but was not reaped does not. */
-    boolean isAlive() {
+    /**
+     * Whether the process still runs; one that has ended but was not reaped does not.
+     *
+     * @throws IOException if that cannot be found out, as when the caller has no descriptor left
+     */
+    boolean isAlive() throws IOException {
+        return isAliveAt(Path.of("/proc", Long.toString(pid)));
+    }
+
+    /** The same by the kernel's directory of the process. */
+    boolean isAliveAt(Path directory) throws IOException {
+        if (!bootId.equals(currentBoot())) {
+            return false;
+        }
         try {
-            String stat = stat(pid);
-            return !stat.startsWith(") Z ", stat.lastIndexOf(')')) && equals(parse(currentBoot() + " " + stat));
-        } catch (IOException | IllegalArgumentException gone) {
+            String stat = read(directory.resolve("stat").toString());
+            return !stat.startsWith(") Z ", stat.lastIndexOf(')')) && equals(parse(bootId + " " + stat));
+        } catch (IOException | IllegalArgumentException e) {
+            if (Files.exists(directory)) { // Unlike a read, this needs no descriptor.
+                throw new IOException("the state of the process " + pid + " cannot be read: " + e.getMessage(), e);
+            }
             return false;
         }
     }
 
     /** The youngest child of the youngest child and so on, {@code depth} times; empty if there is none. */
-    Optional<ProcessIdentity> descendant(int depth) {
+    Optional<ProcessIdentity> descendant(int depth) throws IOException {
         if (depth == 0) {
             return Optional.of(this);
+        } else if (!isAlive()) {
+            return Optional.empty();
         }
-        return ProcessHandle.of(pid).filter(unused -> isAlive()).stream()
+        Optional<ProcessIdentity> youngest = ProcessHandle.of(pid).stream()
                 .flatMap(ProcessHandle::children)
                 .flatMap(child -> find(child.pid()).stream())
-                .max(Comparator.comparingLong(ProcessIdentity::startTicks).thenComparingLong(ProcessIdentity::pid))
-                .flatMap(child -> child.descendant(depth - 1));
+                .max(Comparator.comparingLong(ProcessIdentity::startTicks).thenComparingLong(ProcessIdentity::pid));
+        return youngest.isEmpty() ? youngest : youngest.get().descendant(depth - 1);
     }
 
     private static Optional<ProcessIdentity> find(long pid) {

@@ -61,8 +61,8 @@ final class ProcessTask implements RunningTask {
         }
         try {
             Optional<ProcessIdentity> process =
-                    isForGroup ? run.files().process() : run.files().mainProcess();
-            if (process.isPresent() && process.get().isAlive()) {
+                    isForGroup ? run.files().liveProcess() : run.files().mainProcess();
+            if (process.isPresent()) {
                 SignalSender.send(
                         name, List.of((isForGroup ? "-" : "") + process.get().pid()));
             }

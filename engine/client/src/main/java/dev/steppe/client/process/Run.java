@@ -73,7 +73,7 @@ final class Run {
     }
 
     private void auditOrphan(Claim claim) throws IOException {
-        if (files.process().filter(ProcessIdentity::isAlive).isPresent()) {
+        if (files.liveProcess().isPresent()) {
             if (claim.settings() != null) {
                 SupervisorLink.get(files.directory()).adopt(files);
             }
@@ -93,7 +93,7 @@ final class Run {
     private void giveUp(String reason) throws IOException {
         StrayRuns.kill(files.directory(), files.runId()::equals, groups);
         try {
-            Optional<ProcessIdentity> process = files.process().filter(ProcessIdentity::isAlive);
+            Optional<ProcessIdentity> process = files.liveProcess();
             if (process.isPresent()) {
                 SignalSender.send("KILL", List.of("-" + process.get().pid()));
             }

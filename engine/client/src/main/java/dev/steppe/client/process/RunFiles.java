@@ -81,8 +81,9 @@ record RunFiles(Path directory, String runId) {
         return directory.resolve(runId);
     }
 
+    /** False only if the claim is known to be absent, since a run without one is killed. */
     boolean isClaimed() {
-        return Files.exists(file(CLAIM));
+        return !Files.notExists(file(CLAIM));
     }
 
     Path environment() {
@@ -115,7 +116,7 @@ record RunFiles(Path directory, String runId) {
 
     /** Empty if the run is claimed already, perhaps by the supervisor of a client that was killed a moment ago. */
     Optional<Claim> tryClaim(ProcessIdentity supervisor, RunSettings settings) throws IOException {
-        if (isClaimed()) {
+        if (Files.exists(file(CLAIM))) {
             return Optional.empty();
         }
         Files.writeString(file(EXIT + NEW), BLANK_EXIT, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -156,7 +157,17 @@ record RunFiles(Path directory, String runId) {
     /** The process that receives the task's signals; empty if it does not run. */
     Optional<ProcessIdentity> mainProcess() throws IOException {
         int depth = claim().map(Claim::settings).map(RunSettings::mainDepth).orElse(0);
-        return process().flatMap(started -> started.descendant(depth)).filter(ProcessIdentity::isAlive);
+        Optional<ProcessIdentity> started = process();
+        return started.isEmpty() ? started : ifAlive(started.get().descendant(depth));
+    }
+
+    /** The process that was started; empty if it does not run. */
+    Optional<ProcessIdentity> liveProcess() throws IOException {
+        return ifAlive(process());
+    }
+
+    private static Optional<ProcessIdentity> ifAlive(Optional<ProcessIdentity> process) throws IOException {
+        return process.isPresent() && process.get().isAlive() ? process : Optional.empty();
     }
 
     void recordProcess(ProcessIdentity process) throws IOException {
@@ -170,7 +181,7 @@ record RunFiles(Path directory, String runId) {
     }
 
     boolean isExitReserved() {
-        return Files.exists(file(EXIT + NEW));
+        return !Files.notExists(file(EXIT + NEW));
     }
 
     /** Overwrites the reservation in place. */

@@ -169,11 +169,11 @@ final class SupervisedRun {
     boolean audit() {
         if (exitCode.isPresent()) {
             return recordExit(exitCode.getAsInt());
-        } else if (childPid == NONE && process != null && !process.isAlive()) {
-            return exited(TaskExit.UNKNOWN);
         }
         try {
-            if (isClaimed() && files.process().equals(Optional.ofNullable(process))) {
+            if (childPid == NONE && process != null && !process.isAlive()) {
+                return exited(TaskExit.UNKNOWN);
+            } else if (isClaimed() && files.process().equals(Optional.ofNullable(process))) {
                 return false;
             }
         } catch (IOException e) {

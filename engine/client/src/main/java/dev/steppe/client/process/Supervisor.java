@@ -108,7 +108,7 @@ final class Supervisor {
     private void adopt(RunFiles files) throws IOException {
         Claim claim = files.claim().orElse(null);
         RunSettings settings = claim == null ? null : claim.settings();
-        Optional<ProcessIdentity> orphan = files.process().filter(ProcessIdentity::isAlive);
+        Optional<ProcessIdentity> orphan = files.liveProcess();
         if (claim == null || settings == null || claim.supervisor().isAlive() || orphan.isEmpty()) {
             return;
         }

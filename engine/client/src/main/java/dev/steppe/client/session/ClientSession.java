@@ -20,6 +20,7 @@ import dev.steppe.gateway.GatewayMessage.Assignment;
 import dev.steppe.gateway.GatewayMessage.AssignmentChanges;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.refusal.RefusalCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -399,13 +400,13 @@ public final class ClientSession implements Agent, ClientListener {
         isComparisonWanted = false;
         String nodeId = client.node().id();
         servers.request(requestId -> new GatewayMessage.ReadAllocationStates(requestId, nodeId), response -> {
-            canCompare = !(response instanceof GatewayMessage.Refused);
+            canCompare = !isOfOlderBuild(response);
             if (response instanceof GatewayMessage.AllocationStates known && !known.isRegionNew()) {
                 known.states().forEach(state -> compare(client, state));
                 known.states().forEach(state -> orphans.remove(state.id()));
                 stopOrphans(client);
                 known.stoppedIds().forEach(id -> reportEnd(client, id));
-            } else if (response instanceof GatewayMessage.Refused) { // By servers of an older build.
+            } else if (!canCompare) {
                 stopOrphans(client);
             } else {
                 isComparisonWanted |= !runs.isEmpty() || response instanceof GatewayMessage.Unknown;
@@ -413,6 +414,13 @@ public final class ClientSession implements Agent, ClientListener {
             comparison.end(nowMs() + RETRY_MS);
         });
         return 1;
+    }
+
+    /** Any other refusal says nothing about the orphans. The oldest builds send no code. */
+    private static boolean isOfOlderBuild(Answer response) {
+        return response instanceof GatewayMessage.Refused refused
+                && Set.of(RefusalCode.PEER_TOO_OLD, RefusalCode.LEADER_TOO_OLD, RefusalCode.UNSPECIFIED)
+                        .contains(refused.refusal().code());
     }
 
     private void stopOrphans(ClientRuntime client) {

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -44,9 +45,13 @@ public final class FakeEngine implements AutoCloseable {
     /** What it responds when a container is inspected, by path. */
     final Map<String, Object> details = new ConcurrentHashMap<>();
 
+    /** Which of these inspections, counted from 1, get a response without a body. */
+    volatile Set<Integer> emptyInspections = Set.of();
+
     volatile int newestMinor = 41;
     volatile int oldestMinor = 24;
 
+    private final AtomicInteger inspectionCount = new AtomicInteger();
     private final Path socket;
     private final ServerSocketChannel server;
 
@@ -141,7 +146,9 @@ public final class FakeEngine implements AutoCloseable {
         } else if (path.startsWith("/containers/json")) {
             return response(200, containers);
         } else if (details.containsKey(path)) {
-            return response(200, details.get(path));
+            return emptyInspections.contains(inspectionCount.incrementAndGet())
+                    ? "HTTP/1.1 200 X\r\n\r\n"
+                    : response(200, details.get(path));
         } else if (path.startsWith("/images/create?fromImage=")) {
             return pull(path.substring(path.indexOf('=') + 1), header(head, "X-Registry-Auth"));
         } else if (path.startsWith("/images/")) {

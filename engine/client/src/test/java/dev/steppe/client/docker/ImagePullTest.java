@@ -95,6 +95,22 @@ final class ImagePullTest {
     }
 
     @Test
+    void anEmptyResponseSaysNeitherThatAContainerIsGoneNorThatItHasSucceeded() throws Exception {
+        Map<String, String> labels = ContainerWatch.labels(Launches.of(directory, "main", "", Map.of()));
+        engine.details.put(
+                "/containers/short/json",
+                Map.of(
+                        "Id", "short",
+                        "Config", Map.of("Labels", labels),
+                        "State", Map.of("Status", "exited", "Running", false, "ExitCode", 3)));
+        engine.emptyInspections = Set.of(1, 3);
+        assertThrows(DriverFault.class, () -> driver.attach("short"));
+        CompletableFuture<TaskExit> exit =
+                driver.attach("short").orElseThrow().exit().toCompletableFuture();
+        assertEquals(3, exit.get(1, TimeUnit.MINUTES).exitCode());
+    }
+
+    @Test
     void optionsAndTagDecideWhenAnImageIsPulled() throws Exception {
         assertEquals(1, fetch(Map.of("image", "localhost/a:1")));
         assertEquals(List.of("Downloading image localhost/a:1"), events);

@@ -169,6 +169,15 @@ final class SupervisorTest {
     }
 
     @Test
+    void aProcessWhoseStateCannotBeReadIsNotTakenForEnded() throws IOException {
+        ProcessIdentity self = ProcessIdentity.of(ProcessHandle.current().pid());
+        Path directory = scratch.resolve("process");
+        assertFalse(self.isAliveAt(directory));
+        Files.createDirectories(directory.resolve("stat"));
+        assertThrows(IOException.class, () -> self.isAliveAt(directory));
+    }
+
+    @Test
     void aDamagedRecordEndsTheRun() throws Exception {
         try (TaskDriver driver = opened(new RawExecDriver())) {
             for (String kind : List.of("claim", "pid", "exit")) {

@@ -17,6 +17,8 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,12 +45,23 @@ final class ClientSessionTest implements ServerRequests {
 
     @Test
     void keepsAnUnreportedAllocationThatAFullResponseWithholds() throws Exception {
-        assertEquals(List.of(), endedAfterWithholding(WITHHELD, OTHER));
+        assertEquals(List.of(), endedAfterWithholding(states(WITHHELD, OTHER)));
     }
 
     @Test
     void stopsAnUnreportedAllocationThatIsNoLongerLive() throws Exception {
-        assertEquals(List.of(WITHHELD), endedAfterWithholding(OTHER));
+        assertEquals(List.of(WITHHELD), endedAfterWithholding(states(OTHER)));
+    }
+
+    @Test
+    void keepsItIfServersThatCouldCompareRefuseTo() throws Exception {
+        Refusal forbidden = Refusal.of(RefusalCode.ALLOCATION_OF_OTHER_CLIENT, WITHHELD);
+        assertEquals(List.of(), endedAfterWithholding(new GatewayMessage.Refused(0, forbidden)));
+    }
+
+    @Test
+    void stopsItIfTheServersAreTooOldToCompare() throws Exception {
+        assertEquals(List.of(WITHHELD), endedAfterWithholding(new GatewayMessage.Refused(0, "an older build")));
     }
 
     @Test
@@ -87,15 +100,15 @@ final class ClientSessionTest implements ServerRequests {
         return ((Command.ReportAllocations) propose.command()).reports().get(0).health();
     }
 
-    /** Assigns two allocations, omits the first from the next full response, and then names those that are live. */
-    private List<AllocationId> endedAfterWithholding(AllocationId... live) throws Exception {
+    /** Assigns two allocations, omits the first from the next full response, and then responds to the comparison. */
+    private List<AllocationId> endedAfterWithholding(Answer comparison) throws Exception {
         Node node = Node.of("n1", "dc1", new Resources(0, 0, 0));
         try (ClientRuntime client = ClientRuntime.open(ClientConfig.in(directory), node, session)) {
             session.start(client);
             respond(GatewayMessage.Propose.class, new GatewayMessage.Accepted(0, 1, 0));
             respond(GatewayMessage.Watch.class, assigned(5, WITHHELD, OTHER));
             respond(GatewayMessage.Watch.class, assigned(6, OTHER));
-            respond(GatewayMessage.ReadAllocationStates.class, states(live));
+            respond(GatewayMessage.ReadAllocationStates.class, comparison);
             client.allocations().toCompletableFuture().get(); // The runtime has handled all earlier calls.
             session.doWork();
         }

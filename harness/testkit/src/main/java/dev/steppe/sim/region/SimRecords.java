@@ -1,5 +1,6 @@
 package dev.steppe.sim.region;
 
+import dev.steppe.client.machine.DamagedFileException;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -29,7 +30,7 @@ final class SimRecords {
     Optional<byte[]> read(String folder, String name) throws IOException {
         Stored file = folders.getOrDefault(folder, Collections.emptySortedMap()).get(name);
         if (file != null && file.content == null) {
-            throw new IOException(folder + "/" + name + " is damaged");
+            throw new DamagedFileException(folder + "/" + name + " is damaged");
         }
         return Optional.ofNullable(file).map(found -> found.content);
     }
