@@ -4,6 +4,7 @@ import dev.steppe.feasible.PlacementConstraints;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -216,15 +217,25 @@ final class Evictions {
                 withdrawn.add(withdraw(allocation));
             }
         }
-        Resources amount = members.stream().map(Allocation::resources).reduce(Resources.NONE, Resources::plus);
-        int countMax = node.node().equipment().allocationsMax();
         for (Allocation allocation : own) {
-            boolean hasRoom = search.hasCapacity(node.ordinal(), amount)
-                    && (countMax == 0 || proposal.liveCountOn(node.ordinal()) + members.size() <= countMax);
-            if (!hasRoom && rowsById.containsKey(allocation.id())) {
+            if (rowsById.containsKey(allocation.id()) && !hasRoomFor(members, node)) {
                 withdrawn.add(withdraw(allocation));
             }
         }
+    }
+
+    /** Whether the node has all that is counted for {@code members}: resources, named amounts and slots. */
+    private boolean hasRoomFor(List<Allocation> members, NodeRow node) {
+        Resources resources = Resources.NONE;
+        NamedAmounts named = NamedAmounts.NONE;
+        for (Allocation member : members) {
+            resources = resources.plus(member.resources());
+            named = named.plus(member.held().amounts());
+        }
+        int countMax = node.node().equipment().allocationsMax();
+        return search.hasCapacity(node.ordinal(), resources)
+                && (named.isEmpty() || proposal.freeAmounts(node.ordinal()).covers(named))
+                && (countMax == 0 || proposal.liveCountOn(node.ordinal()) + members.size() <= countMax);
     }
 
     private Withdrawn withdraw(Allocation provisional) {

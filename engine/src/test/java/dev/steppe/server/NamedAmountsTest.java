@@ -51,6 +51,19 @@ final class NamedAmountsTest {
         return task().withAmount("mbit", amount);
     }
 
+    private void enablePreemption() {
+        manual.must(engine.configure(new SchedulerConfig(
+                SchedulerConfig.Algorithm.BINPACK,
+                new SchedulerConfig.Preemption(true, true, true, true),
+                false,
+                false,
+                false)));
+    }
+
+    private List<Integer> liveCounts(String... jobs) {
+        return Stream.of(jobs).map(job -> manual.live(job).size()).toList();
+    }
+
     @Test
     void placesWhatFitsAndExplainsTheRest() {
         manual.register(node("a").withAmount("mbit", 1_000), node("none"));
@@ -100,12 +113,7 @@ final class NamedAmountsTest {
     @Test
     void preemptsOnlyWhatHoldsTheAmountAndStartsAfterIt() {
         manual.register(node("a").withAmount("mbit", 1_000));
-        manual.must(engine.configure(new SchedulerConfig(
-                SchedulerConfig.Algorithm.BINPACK,
-                new SchedulerConfig.Preemption(true, true, true, true),
-                false,
-                false,
-                false)));
+        enablePreemption();
         manual.submit(
                 batch("none", 1, task()).withPriority(10),
                 batch("small", 1, mbit(200)).withPriority(20),
@@ -124,6 +132,37 @@ final class NamedAmountsTest {
         assertEquals(
                 List.of(victim),
                 engine.view().startsAfter(manual.live("filler").get(0).id()));
+    }
+
+    @Test
+    void evictsAVictimForEachPlacementThatNeedsItsAmount() {
+        manual.register(node("a").withAmount("mbit", 1_000));
+        enablePreemption();
+        manual.submit(batch("low", 2, mbit(500)).withPriority(10));
+        manual.submit(batch("urgent", 2, mbit(500)));
+        assertEquals(List.of(0, 2), liveCounts("low", "urgent"));
+    }
+
+    @Test
+    void evictsAllVictimsWhoseAmountsOnePlacementNeedsUnderAQuota() {
+        manual.register(node("a").withAmount("mbit", 1_000));
+        enablePreemption();
+        manual.must(engine.putQuota("q", QuotaLimit.NONE.withAmount("mbit", 10_000)));
+        manual.must(engine.assignQuota("default", "q"));
+        manual.submit(batch("low", 2, mbit(450)).withPriority(10));
+        manual.submit(batch("urgent", 1, mbit(600)));
+        assertEquals(List.of(0, 1), liveCounts("low", "urgent"));
+    }
+
+    @Test
+    void sparesOnlyTheVictimWhoseAmountALaterVictimMakesUpFor() {
+        manual.register(node("a").withAmount("mbit", 800));
+        enablePreemption();
+        manual.submit(
+                batch("small", 1, mbit(200)).withPriority(10),
+                batch("large", 1, mbit(600)).withPriority(20));
+        manual.submit(batch("urgent", 3, mbit(200)));
+        assertEquals(List.of(1, 0, 3), liveCounts("small", "large", "urgent"));
     }
 
     @Test
