@@ -224,6 +224,11 @@ final class MemberHistory {
         return forcedIndex >= index && (index == 0 || crcs[(int) index] == crc);
     }
 
+    /** As {@link #hasForced}; index and term identify an entry and all entries before it (R3). */
+    boolean hasForcedOfTerm(long index, long term) {
+        return forcedIndex >= index && (index == 0 || terms[(int) index] == term);
+    }
+
     /** Whether the member may have acknowledged the entry from a directory that no longer exists. */
     boolean mayHaveSaid(long index) {
         return index <= lostIndex;
@@ -255,10 +260,6 @@ final class MemberHistory {
 
     boolean isQuarantined() {
         return isQuarantined;
-    }
-
-    int crcAt(long index) {
-        return crcs[(int) index];
     }
 
     long lastIndex() {

@@ -2,6 +2,7 @@ package dev.steppe.check;
 
 import dev.steppe.fault.Coverage;
 import dev.steppe.fault.CoverageMark;
+import dev.steppe.raft.core.LogTerms;
 import dev.steppe.raft.core.RaftCore;
 import dev.steppe.raft.core.RaftCore.Role;
 import dev.steppe.raft.node.NodeInspection;
@@ -281,8 +282,7 @@ public final class RaftChecker {
                     peer.memberId,
                     match);
             if (matches != null) { // Otherwise there is a later leader, of which this one does not know yet.
-                matches[i] =
-                        checkedMatch(leader, peer, matches[i], new Match(core.incarnationOf(peer.memberId), match));
+                matches[i] = checkedMatch(core, peer, matches[i], new Match(core.incarnationOf(peer.memberId), match));
             }
         }
     }
@@ -306,7 +306,7 @@ public final class RaftChecker {
         coverage.met(CoverageMark.REMOVED_CAMPAIGNED, isOutside && campaigns ? 1 : 0);
     }
 
-    private static Match checkedMatch(MemberHistory leader, MemberHistory peer, Match before, Match now) {
+    private Match checkedMatch(RaftCore leader, MemberHistory peer, Match before, Match now) {
         boolean isNewLife = now.incarnation() != before.incarnation();
         InvariantViolated.unless(
                 isNewLife || now.index() >= before.index(),
@@ -320,7 +320,7 @@ public final class RaftChecker {
         }
         InvariantViolated.unless(
                 peer.isTainted()
-                        || peer.hasForced(now.index(), leader.crcAt(now.index()))
+                        || peer.hasForcedOfTerm(now.index(), termAt(leader, now.index()))
                         || peer.mayHaveSaid(now.index()),
                 "R10",
                 "a match beyond what is forced: member, match, forced",
@@ -328,6 +328,15 @@ public final class RaftChecker {
                 now.index(),
                 peer.forcedIndex());
         return now;
+    }
+
+    /**
+     * The term of the entry that the leader has at {@code index}. Only the core knows it: a member can be elected
+     * before its log has stored or truncated what it accepted as a follower.
+     */
+    private long termAt(RaftCore leader, long index) {
+        LogTerms terms = leader.logTerms();
+        return index < terms.baseIndex() ? commits.committedTerm(index) : terms.termAt(index);
     }
 
     private MemberHistory member(int memberId) {

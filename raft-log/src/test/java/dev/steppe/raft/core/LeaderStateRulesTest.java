@@ -56,6 +56,15 @@ class LeaderStateRulesTest {
     }
 
     @Test
+    void countsAFollowerOnlyAfterItsForce() {
+        OneCore server = new OneCore(3, 4, 1, 4).leadsAndHasCommitted().proposes(1);
+        server.forces(4).receives(server.agreed(2, 3, 4));
+        assertEquals(3, server.core.commitIndex());
+        server.receives(server.agreed(2, 4, 4));
+        assertEquals(4, server.core.commitIndex());
+    }
+
+    @Test
     void commitsWithoutItselfOnceAMajorityHasForced() {
         OneCore server = new OneCore(3, 4, 1, 4).leadsAndHasCommitted().proposes(1);
         server.receives(server.agreed(2, 4, 4)).receives(server.agreed(3, 4, 4));
