@@ -15,6 +15,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 transport        | DETERMINISTIC |
                 raft.quorum      | DETERMINISTIC |
                 raft.node        | IO            |
+                raft.storage.file | IO           |
                 raft.storage.memory | IO         |
                 transport.tls    | IO            |
                 transport.tcp    | IO            |
@@ -49,7 +50,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 verify           | DETERMINISTIC | model.* capacity feasible keyvalue reconcile state state.proposal
                 fsm              | DETERMINISTIC | model.* capacity codec command keyvalue feasible raft.api.machine reconcile state state.table verify
                 applier          | DETERMINISTIC | model.* command state
-                archive          | IO            | codec fsm model.job model.keyvalue model.placement model.retention raft.api.machine runtime
+                archive          | IO            | codec fsm model.job model.keyvalue model.placement model.retention raft.api.machine raft.storage.file runtime
                 gateway          | DETERMINISTIC | model.* codec command transport
                 access           | AGENT         | model.* command fsm gateway keyvalue state
                 rank.score       | DETERMINISTIC | model.* capacity state state.table
@@ -60,7 +61,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 queue            | DETERMINISTIC | model.* capacity feasible keyvalue planner rank.preempt rank.score state state.table
                 rebalance        | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank state
                 offline          | DETERMINISTIC | model.* capacity command feasible fsm keyvalue planner rank rank.score state
-                api              | IO            | model.* feasible offline rank raft.api rebalance transport.tls
+                api              | IO            | model.* feasible offline rank raft.api rebalance runtime transport.tls
                 region.spi       | API           | model.job model.rollout
                 region           | DETERMINISTIC | model.* codec command deadline fsm keyvalue region.spi state
                 replication      | DETERMINISTIC | model.* command keyvalue region state

@@ -5,15 +5,12 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.fsm.CollectedAllocation;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.raft.storage.file.PosixFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Access modes: the positions are volatile, written by the owner and read by lookups and snapshots.
  */
 final class ArchiveWriter {
-    private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     private final Path folder;
     private final long clusterId;
@@ -65,7 +60,7 @@ final class ArchiveWriter {
     }
 
     private HistoryStore openFiles() throws IOException {
-        Files.createDirectories(folder, OWNER_ONLY);
+        Files.createDirectories(folder, PosixFiles.ownerOnlyFolder(folder));
         CleanShutdownFile file = CleanShutdownFile.readAndDelete(folder);
         if (file == null
                 || file.clusterId() != clusterId

@@ -1,5 +1,6 @@
 package dev.steppe.archive;
 
+import dev.steppe.raft.storage.file.PosixFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -46,7 +47,7 @@ record CleanShutdownFile(
         boolean isWhole = Files.isRegularFile(path) && Files.size(path) == LONGS * Long.BYTES;
         ByteBuffer bytes = ByteBuffer.wrap(isWhole ? Files.readAllBytes(path) : new byte[0]);
         Files.delete(path);
-        force(folder);
+        PosixFiles.forceFolder(folder);
         if (bytes.capacity() != LONGS * Long.BYTES || bytes.getLong() != FORMAT) {
             return null;
         }
@@ -77,7 +78,7 @@ record CleanShutdownFile(
             file.force(true);
         }
         Files.move(unfinished, folder.resolve(NAME));
-        force(folder);
+        PosixFiles.forceFolder(folder);
     }
 
     private ByteBuffer fill(ByteBuffer bytes) {
@@ -95,11 +96,5 @@ record CleanShutdownFile(
         CRC32C crc = new CRC32C();
         crc.update(fill(ByteBuffer.allocate((LONGS - 1) * Long.BYTES)).flip());
         return crc.getValue();
-    }
-
-    private static void force(Path folder) throws IOException {
-        try (FileChannel directory = FileChannel.open(folder, StandardOpenOption.READ)) {
-            directory.force(true);
-        }
     }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
+import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
 /** One sequential file, written and read by position through its channel. Owned by one thread. */
@@ -183,7 +184,7 @@ final class ChannelFile implements SequentialFile {
         return UninterruptibleChannel.open(
                 unfinished,
                 Set.of(creation, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
-                FileDirectory.OWNER_ONLY_FILE);
+                PosixFiles.ownerOnlyFile(unfinished));
     }
 
     /** Removes the partial append after the disk ran full, so that it can be repeated. */
@@ -199,6 +200,6 @@ final class ChannelFile implements SequentialFile {
 
     /** Best effort: remaining files are removed when the directory is locked the next time. */
     private void removeUnfinished() {
-        unfinished.toFile().delete();
+        CloseHelper.quietClose(() -> Files.deleteIfExists(unfinished));
     }
 }

@@ -70,7 +70,7 @@ final class DirectoryLock implements AutoCloseable {
             if (channel == null) {
                 channel = isShared
                         ? FileChannel.open(file, READING)
-                        : FileChannel.open(file, WRITING, FileDirectory.OWNER_ONLY_FILE);
+                        : FileChannel.open(file, WRITING, PosixFiles.ownerOnlyFile(file));
             }
             return lock(file, channel, isShared);
         }

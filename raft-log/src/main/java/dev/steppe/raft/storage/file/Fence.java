@@ -53,7 +53,7 @@ final class Fence implements AutoCloseable {
      */
     static Fence raise(Path root) throws IOException {
         Path file = root.resolve(NAME);
-        try (FileChannel channel = FileChannel.open(file, OPEN, FileDirectory.OWNER_ONLY_FILE)) {
+        try (FileChannel channel = FileChannel.open(file, OPEN, PosixFiles.ownerOnlyFile(file))) {
             // Every byte is written before the file is mapped: a hole would need disk space at its first access.
             writeAll(channel, ByteBuffer.allocate((int) Math.max(0, FILE_BYTES - channel.size())), channel.size());
             ByteBuffer page =

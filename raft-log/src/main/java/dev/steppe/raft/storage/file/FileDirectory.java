@@ -9,14 +9,12 @@ import dev.steppe.raft.storage.StorageFile;
 import dev.steppe.raft.storage.WriteStrategy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -44,10 +42,6 @@ public final class FileDirectory implements StorageDirectory {
     static final String ARRIVING = ".arriving";
 
     private static final int FILL_BYTES = 1 << 20;
-    private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY_DIRECTORY =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
-    static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY_FILE =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
     private final Path root;
     private final DirectoryLock lock;
@@ -74,6 +68,11 @@ public final class FileDirectory implements StorageDirectory {
             return UninterruptibleChannel.uninterrupted(() -> holdRoot(root));
         } catch (IOException fault) {
             throw new OperatingFault("cannot hold " + root + "; check the path and its permissions", fault);
+        } catch (UnsupportedOperationException | IllegalArgumentException lacking) { // Providers throw either.
+            throw new OperatingFault(
+                    "the file system of " + root
+                            + " cannot lock, map or force files; choose a directory on a local disk",
+                    lacking);
         }
     }
 
@@ -130,9 +129,9 @@ public final class FileDirectory implements StorageDirectory {
         }
         removeUnfinished();
         // A process killed between renaming and syncing has left a name that a power loss would undo.
-        syncDirectory(root);
+        PosixFiles.forceFolder(root);
         for (String folder : FOLDERS) {
-            syncDirectory(root.resolve(folder));
+            PosixFiles.forceFolder(root.resolve(folder));
         }
     }
 
@@ -177,7 +176,7 @@ public final class FileDirectory implements StorageDirectory {
             fill(unfinished, lengthBytes, head);
             fence.checkFile();
             Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
-            syncDirectory(parentOf(target));
+            PosixFiles.forceFolder(parentOf(target));
             return PrepareVerdict.PREPARED;
         } catch (IOException fault) {
             return refuseOrThrow(unfinished, lengthBytes, fault);
@@ -267,8 +266,15 @@ public final class FileDirectory implements StorageDirectory {
 
     @Override
     public long freeBytes() {
-        // Not by the file store, which Java does not find in some containers.
-        return root.toFile().getUsableSpace();
+        if (root.getFileSystem().equals(FileSystems.getDefault())) {
+            // Not by the file store, which Java does not find in some containers.
+            return root.toFile().getUsableSpace();
+        }
+        try {
+            return Files.getFileStore(root).getUsableSpace();
+        } catch (IOException unknown) {
+            return StorageDirectory.super.freeBytes();
+        }
     }
 
     @Override
@@ -302,10 +308,10 @@ public final class FileDirectory implements StorageDirectory {
 
     private static void makeDirectory(Path path) throws IOException {
         if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            Files.createDirectory(path, OWNER_ONLY_DIRECTORY);
+            Files.createDirectory(path, PosixFiles.ownerOnlyFolder(path));
             Path parent = path.getParent();
             if (parent != null) {
-                syncDirectory(parent);
+                PosixFiles.forceFolder(parent);
             }
         }
     }
@@ -347,7 +353,7 @@ public final class FileDirectory implements StorageDirectory {
         try (UninterruptibleChannel channel = UninterruptibleChannel.open(
                 path,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
-                OWNER_ONLY_FILE)) {
+                PosixFiles.ownerOnlyFile(path))) {
             ByteBuffer source = head.duplicate();
             long offset = source.remaining();
             channel.write(source, 0);
@@ -365,7 +371,7 @@ public final class FileDirectory implements StorageDirectory {
     /** Returns when the folder that contains {@code path} is on the disk. */
     static void syncParent(Path path) throws OperatingFault {
         try {
-            syncDirectory(parentOf(path));
+            PosixFiles.forceFolder(parentOf(path));
         } catch (IOException fault) {
             throw new OperatingFault("cannot sync the folder of " + path + "; check the disk, then restart", fault);
         }
@@ -373,10 +379,6 @@ public final class FileDirectory implements StorageDirectory {
 
     private static Path parentOf(Path path) {
         return Objects.requireNonNull(path.getParent());
-    }
-
-    private static void syncDirectory(Path folder) throws IOException {
-        UninterruptibleChannel.forceFolder(folder);
     }
 
     /** Returns NO_SPACE, with the unfinished file removed, if that caused {@code fault}; else throws the fault. */

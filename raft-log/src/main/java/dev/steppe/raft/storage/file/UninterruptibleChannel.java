@@ -54,6 +54,9 @@ final class UninterruptibleChannel implements AutoCloseable {
         } catch (IOException fault) {
             plain.close();
             throw fault;
+        } catch (UnsupportedOperationException lacking) {
+            plain.close();
+            throw new IOException("its file system has no asynchronous channels", lacking);
         }
     }
 
