@@ -1,9 +1,9 @@
 package dev.steppe.api;
 
 import dev.steppe.base.Required;
+import dev.steppe.runtime.Delays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Sends one request again while it is answered {@link EngineAnswer.Busy}. No thread waits. */
@@ -41,8 +41,6 @@ final class BusyRetries {
     private CompletableFuture<EngineAnswer> later(int number, long delayMs) {
         long waitMs = ThreadLocalRandom.current().nextLong(delayMs / 2, delayMs + 1);
         return CompletableFuture.completedFuture(number)
-                .thenComposeAsync(
-                        next -> attempt(next, Math.min(delayMaxMs, delayMs * 2)),
-                        CompletableFuture.delayedExecutor(waitMs, TimeUnit.MILLISECONDS));
+                .thenComposeAsync(next -> attempt(next, Math.min(delayMaxMs, delayMs * 2)), Delays.after(waitMs));
     }
 }

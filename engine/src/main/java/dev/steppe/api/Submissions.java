@@ -27,7 +27,10 @@ final class Submissions {
             CompletableFuture<Void> part = CompletableFuture.allOf(
                     answers.subList(first, answers.size()).toArray(CompletableFuture<?>[]::new));
             if (!part.isDone() || part.isCompletedExceptionally()) {
-                return part.thenCompose(unused -> answers());
+                // Derived from a future of the engine, so that a callback cannot wait for it either.
+                return answers.get(answers.size() - 1)
+                        .thenCompose(unused -> part)
+                        .thenCompose(unused -> answers());
             }
         }
         return CompletableFuture.completedFuture(

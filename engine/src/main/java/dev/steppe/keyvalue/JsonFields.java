@@ -31,6 +31,8 @@ final class JsonFields {
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            // Buffers in the embedder's threads would retain the class loader of a closed engine.
+            .disable(JsonFactory.Feature.USE_THREAD_LOCAL_FOR_BUFFER_RECYCLING)
             .build();
 
     private static final Value NULL = new Value(JsonToken.VALUE_NULL, "null");

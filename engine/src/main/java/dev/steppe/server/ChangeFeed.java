@@ -38,8 +38,10 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
     private volatile @Nullable StateView latest;
     private volatile @Nullable Thread thread;
     private volatile boolean isClosed;
+    /** The thread inside {@link #drive}. Each thread compares it only with itself. */
+    private @Nullable Thread driver;
 
-    /** {@code isInvoked}: the engine has no threads, and {@link #dispatch} is called by the one that drives it. */
+    /** {@code isInvoked}: the engine has no threads, and {@link #drive} is called by the one that drives it. */
     ChangeFeed(String name, boolean isInvoked) {
         this.name = name;
         this.isInvoked = isInvoked;
@@ -80,11 +82,20 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
             feedings = longer;
             if (thread == null && !isInvoked) {
                 Thread made = new NamedThreads(name + "-watch", HaltSwitch.log()).newThread(this::run);
-                made.start();
                 thread = made;
+                startOrForget(made);
             }
         }
         LockSupport.unpark(thread);
+    }
+
+    private void startOrForget(Thread made) {
+        try {
+            made.start();
+        } catch (OutOfMemoryError noThread) {
+            thread = null;
+            throw noThread;
+        }
     }
 
     private synchronized void remove(Feeding feeding) {
@@ -100,6 +111,27 @@ final class ChangeFeed implements ServerWorld.ViewListener, AutoCloseable {
                 LockSupport.parkNanos(this, REJECTED_WAIT_NS);
             }
         }
+    }
+
+    /** {@link #dispatch} on the thread that drives an invoked engine. */
+    void drive() {
+        Thread outer = driver;
+        driver = Thread.currentThread();
+        try {
+            dispatch();
+        } finally {
+            driver = outer;
+        }
+    }
+
+    /** Whether the calling thread runs a listener instead of driving the engine. */
+    boolean isDrivenByCurrentThread() {
+        return driver == Thread.currentThread();
+    }
+
+    /** Whether the calling thread is the thread of the feed. */
+    boolean isOwnThread() {
+        return thread == Thread.currentThread();
     }
 
     /** Hands each subscription with news to its executor; false if one of them rejected it. */

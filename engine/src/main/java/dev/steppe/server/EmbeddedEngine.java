@@ -51,6 +51,7 @@ import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.volume.Volume;
 import dev.steppe.raft.api.Member;
 import dev.steppe.state.StateView;
+import dev.steppe.transport.tcp.NettyTraces;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -439,7 +440,8 @@ final class EmbeddedEngine extends EmbeddedWork {
     @Override
     public Subscription watch(long sinceIndex, Consumer<? super StateChange> listener, Executor executor) {
         sender.requireNoToken();
-        return changes.subscribe(sinceIndex, listener, executor, leader.untilCurrent());
+        Executor listening = callbacks.forListener(Required.value("executor", executor));
+        return changes.subscribe(sinceIndex, listener, listening, leader.untilCurrent());
     }
 
     @Override
@@ -469,7 +471,7 @@ final class EmbeddedEngine extends EmbeddedWork {
     public int doWork() {
         sender.requireNoToken();
         int workCount = server.doWork();
-        changes.dispatch();
+        changes.drive();
         return workCount;
     }
 
@@ -478,12 +480,19 @@ final class EmbeddedEngine extends EmbeddedWork {
         if (sender.hasToken()) {
             return;
         }
+        if (callbacks.isOwnThread() && server.isRunning()) {
+            throw new IllegalStateException("a callback of this engine cannot close it: use a thread of your own");
+        }
+        Runnable cleaner = loops == null ? () -> {} : NettyTraces.cleanerOfThread();
+        callbacks.beginClosing();
         server.close();
         changes.close();
         requests.endAll(LeaderClient.CLOSED);
         if (loops != null) {
             loops.close();
         }
+        cleaner.run();
+        RecordCaches.clear();
     }
 
     private CompletableFuture<EngineAnswer> propose(Command command) {

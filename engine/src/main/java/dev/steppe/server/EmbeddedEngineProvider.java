@@ -15,6 +15,7 @@ import dev.steppe.runtime.SteadyClock;
 import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.server.ServerConfig.RegionLane;
 import dev.steppe.server.ServerConfig.ServerLane;
+import dev.steppe.transport.tcp.NettyTraces;
 import dev.steppe.transport.tcp.NettyVersion;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -57,12 +58,15 @@ public final class EmbeddedEngineProvider implements EngineProvider {
         if (!refusal.isEmpty()) {
             throw new OperatingFault(refusal);
         }
+        Runnable cleaner = NettyTraces.cleanerOfThread();
         ClusterLoops loops = new ClusterLoops(config.region() + "-" + cluster.memberId(), cluster, world);
         try {
             return open(config, world, loops);
         } catch (OperatingFault | RuntimeException | Error fault) {
             loops.close();
             throw fault;
+        } finally {
+            cleaner.run();
         }
     }
 

@@ -59,13 +59,15 @@ abstract class EmbeddedWork implements Engine {
     final EngineSender sender;
     final EpochClock wallClock;
     final EngineConfig settings;
+    final Callbacks callbacks;
     private final JobEnds ends;
 
     EmbeddedWork(RegionServer server, OpenRequests requests, EpochClock wallClock, ChangeFeed changes) {
         this.server = server;
         this.wallClock = wallClock;
         settings = requests.config();
-        leader = new LeaderClient(server, requests);
+        callbacks = requests.callbacks();
+        leader = new LeaderClient(server, requests, new WaitGuard(server, callbacks, changes));
         sender = new EngineSender(server, leader, wallClock);
         ends = new JobEnds(server, requests, changes);
     }
@@ -75,6 +77,7 @@ abstract class EmbeddedWork implements Engine {
         server = other.server;
         wallClock = other.wallClock;
         settings = other.settings;
+        callbacks = other.callbacks;
         leader = other.leader;
         sender = new EngineSender(other.sender, secret);
         ends = other.ends;
@@ -131,9 +134,10 @@ abstract class EmbeddedWork implements Engine {
     @Override
     public CompletableFuture<Progress> finished(JobKey job) {
         Required.value("job", job);
-        return leader.untilCurrent()
-                .thenCompose(view -> ends.of(
-                        job, sender.require(rights -> rights.allows(Capability.READ_JOB, job.namespace()), view)));
+        Function<StateView, CompletableFuture<Progress>> end = view ->
+                ends.of(job, sender.require(rights -> rights.allows(Capability.READ_JOB, job.namespace()), view));
+        CompletableFuture<StateView> current = leader.untilCurrent();
+        return current.isDone() ? current.thenCompose(end) : current.thenComposeAsync(end, callbacks);
     }
 
     @Override
@@ -299,9 +303,10 @@ abstract class EmbeddedWork implements Engine {
     }
 
     private Executor planners() {
-        return settings.cluster() == null
-                ? Runnable::run
-                : Objects.requireNonNullElseGet(settings.callbacks(), ForkJoinPool::commonPool);
+        if (settings.cluster() == null) {
+            return Runnable::run;
+        }
+        return settings.callbacks() == null ? ForkJoinPool.commonPool() : callbacks;
     }
 
     /** What planning has thrown is the reason of a refusal. */

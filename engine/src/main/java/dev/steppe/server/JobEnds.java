@@ -37,8 +37,8 @@ final class JobEnds {
     /** {@code current} has all that was committed before the call. */
     CompletableFuture<Progress> of(JobKey job, StateView current) {
         CompletableFuture<Progress> future = new CompletableFuture<>();
-        long requestId = requests.open(
-                reason -> requests.call(() -> future.completeExceptionally(new CancellationException(reason))));
+        long requestId = requests.open(reason ->
+                requests.callbacks().executeEnd(() -> future.completeExceptionally(new CancellationException(reason))));
         synchronized (this) {
             waiting.computeIfAbsent(job, unused -> new ArrayList<>())
                     .add(new Waiting(requestId, current.index(), future));
@@ -72,11 +72,13 @@ final class JobEnds {
         Progress progress = job == null ? null : ProgressReader.of(view, job);
         for (Waiting over : take(key, view.index())) {
             requests.close(over.requestId());
-            requests.call(
-                    progress == null
-                            ? () -> over.future()
-                                    .completeExceptionally(new NoSuchElementException("job " + key + " does not exist"))
-                            : () -> over.future().complete(progress));
+            requests.callbacks()
+                    .executeEnd(
+                            progress == null
+                                    ? () -> over.future()
+                                            .completeExceptionally(
+                                                    new NoSuchElementException("job " + key + " does not exist"))
+                                    : () -> over.future().complete(progress));
         }
     }
 

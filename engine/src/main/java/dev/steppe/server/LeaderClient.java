@@ -7,12 +7,13 @@ import dev.steppe.gateway.GatewayMessage.Ask;
 import dev.steppe.leader.LeaderMessage;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.raft.api.RaftStatus;
+import dev.steppe.runtime.Delays;
+import dev.steppe.runtime.GuardedFuture;
 import dev.steppe.state.StateView;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -28,33 +29,47 @@ final class LeaderClient {
     static final String CLOSED = "the engine was closed before the outcome was known";
 
     private static final String BUSY = "the engine is busy: try again later";
-    private static final Executor LATER = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+    private static final Executor LATER = Delays.after(50);
     private static final int POLLS_MAX_COUNT = 40;
 
     private final RegionServer server;
     private final OpenRequests requests;
+    private final GuardedFuture.Guard guard;
     private final boolean isAlone;
     /** Done once the view has everything that was committed before the opening; never if the engine is alone. */
     private final CompletableFuture<StateView> recovery;
     /** Whether the view has an entry of a time after the opening, which means the same. */
     private volatile boolean hasNewEntry;
 
-    LeaderClient(RegionServer server, OpenRequests requests) {
+    LeaderClient(RegionServer server, OpenRequests requests, GuardedFuture.Guard guard) {
         this.server = server;
         this.requests = requests;
+        this.guard = guard;
         isAlone = requests.config().cluster() == null;
         recovery = isAlone ? new CompletableFuture<>() : untilCurrent();
     }
 
+    /** A future that may be handed to the embedder. */
+    private <T> CompletableFuture<T> newFuture() {
+        return new GuardedFuture<>(guard);
+    }
+
+    /** The same, already complete; the stages that depend on it may not be. */
+    private <T> CompletableFuture<T> completed(T result) {
+        CompletableFuture<T> future = newFuture();
+        future.complete(result);
+        return future;
+    }
+
     CompletableFuture<EngineAnswer> send(LongFunction<Ask> message) {
-        CompletableFuture<EngineAnswer> future = new CompletableFuture<>();
+        CompletableFuture<EngineAnswer> future = newFuture();
         server.request(message, completing(future));
         return future;
     }
 
     /** The same for a request that the server has already taken. */
     CompletableFuture<EngineAnswer> await(CompletableFuture<Answer> response) {
-        CompletableFuture<EngineAnswer> future = new CompletableFuture<>();
+        CompletableFuture<EngineAnswer> future = newFuture();
         CompletableFuture<Void> unused = response.thenAccept(completing(future));
         return future;
     }
@@ -72,7 +87,7 @@ final class LeaderClient {
 
     /** What {@code result} finds in the response; cancelled with the reason if that is nothing, or the engine ends. */
     <T> CompletableFuture<T> read(LongFunction<Ask> message, Function<Answer, Optional<T>> result) {
-        CompletableFuture<T> future = new CompletableFuture<>();
+        CompletableFuture<T> future = newFuture();
         long requestId = requests.open(reason -> cancel(future, reason));
         server.request(message, response -> {
             requests.close(requestId);
@@ -84,7 +99,7 @@ final class LeaderClient {
 
     /** Completes a future on the embedder's executor if there is one. */
     private <T> void complete(CompletableFuture<T> future, Supplier<T> result) {
-        requests.call(() -> future.complete(result.get()));
+        CompletableFuture<T> unused = future.completeAsync(result, requests.callbacks());
     }
 
     private void cancel(CompletableFuture<?> future, String reason) {
@@ -109,21 +124,19 @@ final class LeaderClient {
      * just opened.
      */
     CompletableFuture<StateView> current() {
-        return isAlone && server.hasLed()
-                ? CompletableFuture.completedFuture(server.view())
-                : read(GatewayMessage.Read::new, this::viewAfter);
+        return isAlone && server.hasLed() ? completed(server.view()) : read(GatewayMessage.Read::new, this::viewAfter);
     }
 
     private Optional<StateView> viewAfter(Answer response) {
         return response instanceof GatewayMessage.Accepted ? Optional.of(server.view()) : Optional.empty();
     }
 
-    /** The same, however long there is no leader. */
+    /** The same, however long there is no leader. May complete on an agent, so it is not for the embedder. */
     CompletableFuture<StateView> untilCurrent() {
         if (isAlone && server.hasLed()) {
-            return CompletableFuture.completedFuture(server.view());
+            return completed(server.view());
         }
-        CompletableFuture<StateView> future = new CompletableFuture<>();
+        CompletableFuture<StateView> future = newFuture();
         awaitCurrent(future);
         return future;
     }
@@ -145,7 +158,7 @@ final class LeaderClient {
 
     /** The first view that passes the test, or the newest one after two seconds. Only for an engine of a cluster. */
     CompletableFuture<StateView> soon(Predicate<StateView> test) {
-        CompletableFuture<StateView> future = new CompletableFuture<>();
+        CompletableFuture<StateView> future = newFuture();
         poll(test, POLLS_MAX_COUNT, future);
         return future;
     }
@@ -161,7 +174,7 @@ final class LeaderClient {
 
     /** The result of the first view in which every present evaluation of the job is finished. */
     <T> CompletableFuture<T> settled(JobKey job, Function<StateView, T> result) {
-        CompletableFuture<T> future = new CompletableFuture<>();
+        CompletableFuture<T> future = newFuture();
         long requestId = requests.open(reason -> cancel(future, reason));
         LeaderMessage.AwaitSettled message = new LeaderMessage.AwaitSettled(job, view -> {
             if (server.isRunning()) {

@@ -6,8 +6,6 @@ import dev.steppe.runtime.CallbackFault;
 import dev.steppe.runtime.HaltSwitch;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -16,11 +14,13 @@ import java.util.function.Consumer;
  */
 final class OpenRequests implements RegionServer.FaultListener {
     private final EngineConfig config;
+    private final Callbacks callbacks;
     private final AtomicLong nextId = new AtomicLong(1);
     private final Map<Long, Consumer<String>> endings = new ConcurrentHashMap<>();
 
     OpenRequests(EngineConfig config) {
         this.config = config;
+        callbacks = new Callbacks(config);
     }
 
     /** The configuration of the engine. */
@@ -51,9 +51,10 @@ final class OpenRequests implements RegionServer.FaultListener {
         }
     }
 
-    /** Ends all open requests. */
+    /** Ends all open requests, and then the threads for callbacks. */
     void endAll(String reason) {
         endings.keySet().forEach(id -> end(id, reason));
+        callbacks.close();
     }
 
     @Override
@@ -71,18 +72,13 @@ final class OpenRequests implements RegionServer.FaultListener {
         });
     }
 
-    /** Runs a callback on the embedder's executor if there is one. */
-    void call(Runnable callback) {
-        Executor callbacks = config.callbacks();
-        if (callbacks == null) {
-            callback.run();
-            return;
-        }
-        try {
-            callbacks.execute(callback);
-        } catch (RejectedExecutionException e) {
-            callback.run(); // No future stays open because its executor was shut down first.
-        }
+    /** Runs a task that completes a future, or calls the embedder in another way. */
+    void call(Runnable completion) {
+        callbacks.execute(completion);
+    }
+
+    Callbacks callbacks() {
+        return callbacks;
     }
 
     static String afterFault(String message) {

@@ -34,8 +34,8 @@ import dev.steppe.rebalance.Rebalancer;
 import dev.steppe.region.RolloutRecord;
 import dev.steppe.replication.Authority;
 import dev.steppe.runtime.AgentHost;
-import dev.steppe.runtime.CallbackFault;
 import dev.steppe.runtime.FailStop;
+import dev.steppe.runtime.GuardedFuture;
 import dev.steppe.runtime.HaltSwitch;
 import dev.steppe.runtime.NamedThreads;
 import dev.steppe.runtime.SteadyClock;
@@ -45,13 +45,12 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -78,17 +77,18 @@ public final class RegionServer implements AutoCloseable {
     private final ServerParts parts;
     private final AgentHost host;
     private final FailStop failStop;
+    private final ServerWorld.@Nullable Network network;
     private final Runnable loopRemoval;
     private final FaultReport faultReport;
     private final ServerConfig.Work work;
     private final ServerTuning tuning;
     private final int plannerCount;
     private final int maxLevel;
-    private final Set<OpenRequest> openRequests = ConcurrentHashMap.newKeySet();
+    private final ServerRequests openRequests;
+    private final GuardedFuture.Guard waitGuard = this::beforeWait;
     private final AtomicLong nextRequestId = new AtomicLong(1);
     private final CountDownLatch end = new CountDownLatch(1);
     private boolean isReleased;
-    private boolean isAnswering;
 
     /** Called once with the fault that ended a server; {@code isReleased}: whether its directory is already free. */
     @FunctionalInterface
@@ -96,8 +96,8 @@ public final class RegionServer implements AutoCloseable {
         void onEnd(HaltSwitch.Halt fault, boolean isReleased);
     }
 
-    /** What the end of a server needs: its fail-stop, the removal from the event loops, the fault listener. */
-    private record Shutdown(FailStop failStop, Runnable loopRemoval, FaultListener faults) {}
+    /** What the end of a server needs: its fail-stop, the event loops that it leaves, the fault listener. */
+    private record Shutdown(FailStop failStop, ServerWorld.@Nullable Network network, FaultListener faults) {}
 
     private RegionServer(
             ServerConfig config,
@@ -114,7 +114,9 @@ public final class RegionServer implements AutoCloseable {
         this.parts = parts;
         this.host = host;
         failStop = shutdown.failStop();
-        loopRemoval = shutdown.loopRemoval();
+        network = shutdown.network();
+        loopRemoval = network == null ? () -> {} : network.stopsWith(failStop);
+        openRequests = new ServerRequests(failStop);
         faultReport = new FaultReport(shutdown.failStop(), shutdown.faults());
         work = config.work();
         this.tuning = tuning;
@@ -156,8 +158,7 @@ public final class RegionServer implements AutoCloseable {
             parts.closeFiles(failStop);
             throw noThread;
         }
-        Runnable loopRemoval = network == null ? () -> {} : network.stopsWith(failStop);
-        Shutdown shutdown = new Shutdown(failStop, loopRemoval, faults);
+        Shutdown shutdown = new Shutdown(failStop, network, faults);
         RegionServer server = new RegionServer(config, tuning, parts, host, shutdown, world.clock());
         failStop.whenStopped(server::onFault);
         return server;
@@ -378,12 +379,13 @@ public final class RegionServer implements AutoCloseable {
      * <p>The request is sent again while no server leads, at most for 10 s, and is then answered {@code Busy}. It is
      * never carried out twice: if the link or the leadership ends in between, the response is {@code Unknown}. After an
      * {@code Accepted}, {@link #view()} has the accepted entry. The future completes on an agent of this server, or on
-     * the thread that ends it: dependents must neither block nor close this server.
+     * the thread that ends it: dependents must neither block nor close this server. There, waiting for a future of this
+     * server throws {@code IllegalStateException}.
      *
      * @param request makes the request from its id
      */
     public CompletableFuture<Answer> request(LongFunction<Ask> request) {
-        CompletableFuture<Answer> answered = new CompletableFuture<>();
+        CompletableFuture<Answer> answered = newFuture();
         request(Required.value("ask", request), answered::complete);
         return answered;
     }
@@ -423,7 +425,7 @@ public final class RegionServer implements AutoCloseable {
     }
 
     private CompletableFuture<Answer> changeFederation(BiConsumer<RegionFederation, Consumer<Answer>> change) {
-        CompletableFuture<Answer> response = new CompletableFuture<>();
+        CompletableFuture<Answer> response = newFuture();
         ExternalLinks links = parts.forward();
         if (links == null) {
             response.complete(new GatewayMessage.Refused(0, Refusal.of(RefusalCode.REGION_NOT_FEDERATING, region)));
@@ -438,38 +440,30 @@ public final class RegionServer implements AutoCloseable {
     }
 
     private boolean post(
-            long requestId, Consumer<Answer> onResponse, Function<OpenRequest, LeaderMessage.External> message) {
-        OpenRequest open = new OpenRequest(requestId, onResponse);
-        openRequests.add(open);
+            long requestId, Consumer<Answer> onResponse, Function<Consumer<Answer>, LeaderMessage.External> message) {
+        Consumer<Answer> open = openRequests.open(requestId, onResponse);
         // If it is gone already, it was answered by the end of the server.
-        return post(message.apply(open)) || !openRequests.remove(open);
+        return post(message.apply(open)) || !openRequests.withdraw(open);
     }
 
-    /** An open request; only the first response reaches its caller. */
-    private final class OpenRequest implements Consumer<Answer> {
-        private final long requestId;
-        private final Consumer<Answer> onResponse;
+    private <T> CompletableFuture<T> newFuture() {
+        return new GuardedFuture<>(waitGuard);
+    }
 
-        private OpenRequest(long requestId, Consumer<Answer> onResponse) {
-            this.requestId = requestId;
-            this.onResponse = onResponse;
+    private @Nullable BooleanSupplier beforeWait() {
+        if (needsCurrentThread()) {
+            throw GuardedFuture.refusal("server");
         }
+        return null;
+    }
 
-        @Override
-        public void accept(Answer response) {
-            if (openRequests.remove(this)) {
-                String fault = fault();
-                try {
-                    onResponse.accept(fault == null ? response : new GatewayMessage.Unknown(requestId, fault));
-                } catch (Throwable e) {
-                    CallbackFault.threw(onResponse, e);
-                }
-            }
-        }
-
-        private void abandon() {
-            accept(new GatewayMessage.Unknown(requestId, "the server was closed before the outcome was known"));
-        }
+    /** Whether open requests may depend on the calling thread, so that it must not wait for them. */
+    boolean needsCurrentThread() {
+        return host.isInDutyCycle()
+                || openRequests.isResponding()
+                || (network != null
+                        && (network.raftLoops().isCarrying()
+                                || network.forwardLoops().isCarrying()));
     }
 
     /** Sends a message to the leader agent; false if its mailbox is full, or the server has ended. */
@@ -571,15 +565,7 @@ public final class RegionServer implements AutoCloseable {
     }
 
     private void respondToAll() {
-        synchronized (openRequests) {
-            if (isAnswering) {
-                return; // Called back from a response: the loop below goes on.
-            }
-            isAnswering = true;
-            closeAnyway(parts.leader()::end);
-            openRequests.forEach(OpenRequest::abandon);
-            isAnswering = false;
-        }
+        openRequests.respondToAll(() -> closeAnyway(parts.leader()::end));
     }
 
     /** The faulting thread cannot wait for its own end: a new thread ends the server, or else the invoking thread. */

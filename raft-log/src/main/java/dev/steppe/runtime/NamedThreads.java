@@ -28,6 +28,11 @@ public final class NamedThreads implements ThreadFactory {
         this.haltSwitch = haltSwitch;
     }
 
+    /** Whether the calling thread is one of Steppe. */
+    public static boolean isCurrent() {
+        return Thread.currentThread() instanceof UninterruptedThread;
+    }
+
     @Override
     public Thread newThread(Runnable task) {
         int number = madeCount.getAndIncrement();

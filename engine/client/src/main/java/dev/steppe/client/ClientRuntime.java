@@ -27,6 +27,7 @@ import dev.steppe.client.provider.Providers;
 import dev.steppe.jobspec.NomadVersion;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.AllocationId;
+import dev.steppe.runtime.GuardedFuture;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -41,6 +42,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -534,11 +536,18 @@ public final class ClientRuntime implements AutoCloseable {
     }
 
     private <T> CompletionStage<T> submit(Executor executor, Callable<T> action) {
-        CompletableFuture<T> result = calls.track(new CompletableFuture<T>());
+        CompletableFuture<T> result = calls.track(new GuardedFuture<T>(this::refuseWaitOnLoop));
         if (!result.isDone()) {
             executor.execute(() -> complete(result, action));
         }
         return result;
+    }
+
+    private @Nullable BooleanSupplier refuseWaitOnLoop() {
+        if (loop.isCurrentThread()) {
+            throw GuardedFuture.refusal("client");
+        }
+        return null;
     }
 
     private static <T> void complete(CompletableFuture<T> result, Callable<T> action) {

@@ -89,6 +89,7 @@ public final class TcpLoops implements Carrier, AutoCloseable {
         if (!refusal.isEmpty()) {
             throw new IllegalStateException(refusal);
         }
+        NettyTraces.prepare();
         return name;
     }
 

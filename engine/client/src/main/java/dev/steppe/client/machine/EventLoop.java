@@ -22,4 +22,9 @@ public interface EventLoop extends Executor {
 
     /** The monotonic clock. */
     long nowMs();
+
+    /** Whether the caller runs on a thread that this loop has started, and so must not wait for the loop. */
+    default boolean isCurrentThread() {
+        return false;
+    }
 }

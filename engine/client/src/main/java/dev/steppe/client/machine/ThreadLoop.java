@@ -86,6 +86,11 @@ public final class ThreadLoop implements EventLoop, AutoCloseable {
         return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
     }
 
+    @Override
+    public boolean isCurrentThread() {
+        return Thread.currentThread() == thread;
+    }
+
     private void run() {
         for (Runnable next = next(); next != null; next = next()) {
             try {

@@ -1,0 +1,34 @@
+package dev.steppe.runtime;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs tasks later, like {@link CompletableFuture#delayedExecutor}. The timer of that method is a thread that never
+ * ends, and it retains the class loader of whoever used it first. This timer ends when no task is left. Any thread.
+ */
+public final class Delays {
+    private static final long IDLE_MAX_MS = 100;
+    /** The timer only hands tasks over, so a task that blocks delays no other. */
+    private static final Executor WORKERS = new CompletableFuture<>().defaultExecutor();
+
+    private static final ScheduledThreadPoolExecutor TIMER = newTimer();
+
+    private Delays() {}
+
+    private static ScheduledThreadPoolExecutor newTimer() {
+        var timer = new ScheduledThreadPoolExecutor(1, new NamedThreads("delays", HaltSwitch.log()));
+        timer.setKeepAliveTime(IDLE_MAX_MS, TimeUnit.MILLISECONDS);
+        timer.allowCoreThreadTimeOut(true);
+        return timer;
+    }
+
+    /** Runs each task after {@code delayMs}, on the default executor of futures. */
+    public static Executor after(long delayMs) {
+        return task -> {
+            var unused = TIMER.schedule(() -> WORKERS.execute(task), delayMs, TimeUnit.MILLISECONDS);
+        };
+    }
+}

@@ -1,0 +1,44 @@
+package dev.steppe.transport.tcp;
+
+import dev.steppe.base.Internal;
+import io.netty.util.concurrent.FastThreadLocal;
+import io.netty.util.internal.PlatformDependent;
+
+/** Keeps Netty from leaving objects in the JVM that would retain its class loader. Any thread. */
+@Internal
+public final class NettyTraces {
+    private static final String JFR_PROPERTY = "io.netty.jfr.enabled";
+    /** Belongs to the platform: one object for all copies of this class. */
+    private static final Object ALL_COPIES = System.class;
+
+    private NettyTraces() {}
+
+    /**
+     * Netty's allocators give the flight recorder a listener that cannot be removed. So a Netty that can be unloaded
+     * starts without its own recorded events, unless the user has decided. No effect once Netty is in use.
+     */
+    static void prepare() {
+        if (FastThreadLocal.class.getClassLoader() == ClassLoader.getSystemClassLoader()) {
+            return;
+        }
+        synchronized (ALL_COPIES) {
+            if (System.getProperty(JFR_PROPERTY) == null) {
+                System.setProperty(JFR_PROPERTY, "false");
+                try {
+                    boolean unused = PlatformDependent.isWindows(); // Initializes the class, which reads the property.
+                } finally {
+                    System.clearProperty(JFR_PROPERTY);
+                }
+            }
+        }
+    }
+
+    /**
+     * A task for the calling thread that removes the thread-local values that Netty creates from now on. It does
+     * nothing for a thread that uses Netty already.
+     */
+    public static Runnable cleanerOfThread() {
+        prepare();
+        return FastThreadLocal.size() == 0 ? FastThreadLocal::removeAll : () -> {};
+    }
+}
