@@ -45,6 +45,19 @@ final class JobsPageTest {
     }
 
     @Test
+    void listsTheReasonOfAStoppedAllocation(Page page, Site site) throws Exception {
+        site.run(job("restless", "", ""));
+        String id = site.api()
+                .await("/v1/job/restless/allocations", rows -> !rows.isEmpty())
+                .at("/0/ID")
+                .asText();
+        site.write("/v1/allocation/" + id + "/stop", "");
+        page.open(site.url("/ui/jobs/restless@default/allocations"));
+        page.awaitText("main table", "its stop was requested");
+        page.checkLayout("job-allocations-stopped");
+    }
+
+    @Test
     void tellsWhyAJobIsNotPlacedAndStopsIt(Page page, Site site) throws Exception {
         String resources = "resources {\ncpu = 10000\nmemory = 70000\n}";
         String evaluation =
