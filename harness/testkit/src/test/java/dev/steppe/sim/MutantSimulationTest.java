@@ -1,7 +1,10 @@
 package dev.steppe.sim;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.check.InvariantViolated;
+import dev.steppe.raft.core.RaftCore.Role;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +21,8 @@ class MutantSimulationTest {
     @CsvSource({
         // A leader counts entries that it has not forced itself (R8).
         "M01d, R8, 60",
+        // A leader takes what a follower has stored for forced (R10).
+        "M01j, R10, 5",
         // A restart discards forced entries after a snapshot, which R8 excuses only for a log that has diverged.
         "M32c, R8, 5",
         // A candidate requests votes before its own vote is forced (R13).
@@ -42,5 +47,50 @@ class MutantSimulationTest {
     @Test
     void detectsVotesThatAreRequestedTooEarly() throws Exception {
         detectsBrokenRule("M01e", "R13", 5);
+    }
+
+    /** The follower has forced as many entries as it acknowledges, but they are those of the former leader. */
+    @Test
+    @Tag("campaign")
+    void detectsAMatchOfOtherEntries() throws Exception {
+        Object rule = "";
+        for (int seed = 1; seed <= 20 && !rule.equals("R10"); seed++) {
+            assertEquals("", violatedRule(Integer.toString(seed)));
+            rule = Mutants.violatedRule("X08a", MutantSimulationTest.class, Integer.toString(seed));
+        }
+        assertEquals("R10", rule);
+    }
+
+    /** Cuts a leader and one follower off until the others have a longer log. Runs in the program of a mutant too. */
+    static String violatedRule(String seed) {
+        RaftWorld world = QuorumDamageTest.worldUnderLoad(5, Long.parseLong(seed));
+        SimMember leader = world.members.stream()
+                .filter(member -> member.node().inspection().core().role() == Role.LEADER)
+                .findFirst()
+                .orElseThrow();
+        SimMember follower = world.member(leader.id % 5 + 1);
+        List<Integer> minority = List.of(leader.id - 1, follower.id - 1);
+        for (int inside : minority) {
+            for (int outside = 0; outside < 5; outside++) {
+                world.cut(inside, outside, !minority.contains(outside));
+                world.cut(outside, inside, !minority.contains(outside));
+            }
+        }
+        try {
+            world.run(world.nowNs() + SAFETY_NS / 2, () -> false);
+            // Without the entries that the cut holds back, the follower first gets a heartbeat of the new leader.
+            for (SimMember other : world.members) {
+                world.network.sever(RaftWorld.identity(follower.id), RaftWorld.identity(other.id));
+            }
+            world.healAll();
+            world.run(world.nowNs() + SAFETY_NS / 2, () -> false);
+            return "";
+        } catch (InvariantViolated violation) {
+            long forcedIndex = follower.node().inspection().log().forcedIndex();
+            boolean isLongEnough = world.members.stream()
+                    .map(member -> member.node().inspection().core())
+                    .allMatch(core -> core.role() != Role.LEADER || core.matchIndexOf(follower.id) <= forcedIndex);
+            return violation.invariant() + (isLongEnough ? "" : " of a shorter log");
+        }
     }
 }
