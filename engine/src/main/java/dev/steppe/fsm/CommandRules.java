@@ -5,9 +5,11 @@ import dev.steppe.command.Command.WriteKeyValues;
 import dev.steppe.feasible.SubmissionRules;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Multiregion;
+import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.model.job.SchedulingMeta;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRules;
@@ -15,6 +17,7 @@ import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.TaskStateKeys;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.StateReads;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -52,18 +55,50 @@ public final class CommandRules {
                 SubmissionRules.refusal(command.job(), current == null ? null : current.spec(), context.validJobs()));
     }
 
-    /** Refuses the meta of a submission, or a limit, that a region of this level would store without effect. */
-    public static @Nullable Refusal levelOf(Command command, int level) {
-        if (ApplyRule.AMOUNTS_HAVE_NAMES.holdsAt(level)) {
-            return null;
+    /**
+     * Why a region at {@code level} refuses the command, whoever sends it: its servers could not decode it, or would
+     * store a limit or the meta of a job without effect. A running job that has such meta may still shrink.
+     */
+    public static @Nullable Refusal levelOf(Command command, StateReads state, int level) {
+        Refusal refusal = CommandTable.of(command).checkLevel(command, level);
+        if (refusal != null || ApplyRule.AMOUNTS_HAVE_NAMES.holdsAt(level)) {
+            return refusal;
         }
-        Command inner = command instanceof Command.SubmitWithPriority submit
-                ? submit.submission().submission()
-                : command;
-        boolean isUsed = (inner instanceof Command.SubmitJob plain && SchedulingMeta.isUsedBy(plain.job()))
-                || (inner instanceof WriteKeyValues rows
-                        && rows.writes().stream().anyMatch(write -> RegionLimits.TABLE.keyOf(write.key()) != null));
+        Job child = childOf(command, state);
+        boolean isUsed = writesLimit(command) || (child != null && SchedulingMeta.isUsedBy(child));
+        for (RequestedJob job : RequestedJob.allOf(command, state)) {
+            JobVersion current = state.job(job.spec().key());
+            isUsed |= SchedulingMeta.isUsedBy(job.spec())
+                    && (current == null || current.stopped() || !RequestedJob.isWithin(job.spec(), current));
+        }
         return isUsed ? Refusal.of(RefusalCode.LEVEL_TOO_LOW, "use named amounts, limits or dependencies") : null;
+    }
+
+    private static boolean writesLimit(Command command) {
+        return command instanceof Command.WithKeyValues combined
+                ? writesLimit(combined.rows())
+                : command instanceof WriteKeyValues rows
+                        && rows.writes().stream().anyMatch(write -> RegionLimits.TABLE.keyOf(write.key()) != null);
+    }
+
+    /** The parent that the command launches or dispatches, with the meta of the child; null if there is none. */
+    private static @Nullable Job childOf(Command command, StateReads state) {
+        if (command instanceof Command.DispatchNamed named) {
+            return childOf(named.dispatch(), state);
+        } else if (command instanceof Command.DispatchWithPriority prioritized) {
+            return childOf(prioritized.dispatch(), state);
+        } else if (command instanceof Command.ForceLaunch forced) {
+            return childOf(forced.launch(), state);
+        } else if (command instanceof Command.DispatchJob dispatch) {
+            JobVersion parent = state.job(dispatch.parent());
+            return parent == null
+                    ? null
+                    : parent.spec().toBuilder()
+                            .meta(OrderedCopy.overlay(parent.spec().meta(), dispatch.meta()))
+                            .build();
+        }
+        JobVersion parent = command instanceof Command.LaunchPeriodic launch ? state.job(launch.parent()) : null;
+        return parent == null ? null : parent.spec();
     }
 
     static @Nullable Refusal adoption(Command.AdoptJobs command, ValidationContext context) {

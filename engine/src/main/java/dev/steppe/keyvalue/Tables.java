@@ -28,6 +28,7 @@ import java.util.List;
  *   <li>{@code batch-run/NAMESPACE/JOB/}: {@code BatchRun}. Owned by the job.
  *   <li>{@code job-gate/NAMESPACE/JOB/}: {@code JobGate}: its hold, and the jobs that it still awaits. Owned by the
  *       job.
+ *   <li>{@code skipped-launch/NAMESPACE/JOB/}: {@code SkippedLaunch}. Owned by the job.
  *   <li>{@code limit/NAME}: the amount of a limit of the region.
  *   <li>{@code move/ALLOCATION}: {@code StoredMove}. Owned by the allocation.
  *   <li>{@code report-message/ALLOCATION}: the message of a worker's report. Owned by the allocation.
@@ -140,6 +141,7 @@ public final class Tables {
             ScalingIndexes.TABLE,
             BatchRun.TABLE,
             JobGate.TABLE,
+            SkippedLaunch.TABLE,
             StoredMove.TABLE,
             RegionLimits.TABLE,
             REPORT_MESSAGES,

@@ -1,6 +1,5 @@
 package dev.steppe.leader;
 
-import dev.steppe.command.Command;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.leader.retention.Growth;
@@ -65,16 +64,20 @@ final class BudgetAdmission {
                             : new GatewayMessage.Refused(requestId, refuse(view)));
             return null;
         }
-        long reservedBytes = growth.bytes();
-        inFlightBytes += reservedBytes;
-        return Responses.after(() -> inFlightBytes -= reservedBytes, onResponse);
+        return Responses.after(reserve(growth), onResponse);
     }
 
     /** Why the state has no room for a command that cannot be delayed; null if it has. Reserves nothing. */
     @Nullable
-    Refusal refusal(Command command, StateView view) {
-        Growth growth = Growth.of(command, view);
-        return growth.bytes() > 0 && roomBytes(growth, view) < 0 ? refuse(view) : null;
+    Refusal refusal(Growth growth, StateView view) {
+        return growth.bytes() > 0 && inFlightBytes > roomBytes(growth, view) ? refuse(view) : null;
+    }
+
+    /** Counts an admitted command as in flight, until the result is run. */
+    Runnable reserve(Growth growth) {
+        long reservedBytes = growth.bytes();
+        inFlightBytes += reservedBytes;
+        return () -> inFlightBytes -= reservedBytes;
     }
 
     /** The room that would be left after {@code growth}; may be negative. */

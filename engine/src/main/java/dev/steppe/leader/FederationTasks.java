@@ -5,12 +5,13 @@ import dev.steppe.access.Principal;
 import dev.steppe.base.Invariant;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
-import dev.steppe.fsm.CommandTable;
+import dev.steppe.fsm.CommandRules;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.gateway.GatewayMessage.Accepted;
 import dev.steppe.gateway.GatewayMessage.Answer;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Unknown;
+import dev.steppe.leader.retention.Growth;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
@@ -253,7 +254,7 @@ public final class FederationTasks {
     private @Nullable Refusal refusal(Command command) {
         StateView view = published.get();
         Refusal refusal = authorizer.authorize(Principal.OTHER_REGION, command, view);
-        return refusal == null && isLeading ? CommandTable.of(command).checkLevel(command, view.level()) : refusal;
+        return refusal == null && isLeading ? CommandRules.levelOf(command, view, view.level()) : refusal;
     }
 
     void onIntent(RolloutIntent intent) {
@@ -372,7 +373,7 @@ public final class FederationTasks {
         } else if (effect instanceof Effect.ReadBarrier barrier) {
             read(barrier.token());
         } else if (effect instanceof Effect.Propose propose) {
-            propose(propose.command(), new OutcomeForwarder(propose.token()));
+            propose(propose.command(), propose.token());
         } else if (effect instanceof Effect.Registered registered) {
             storeRegistration(registered);
             respond(
@@ -404,17 +405,21 @@ public final class FederationTasks {
         leaderTasks = tasks;
     }
 
-    private void propose(Command command, OutcomeForwarder handler) {
+    private void propose(Command command, long token) {
+        Runnable release = () -> {};
         if (leaderTasks != null) {
             StateView view = published.get();
-            Refusal refusal = leaderTasks.admission().refusal(command, view);
+            Growth growth = Growth.of(command, view);
+            Refusal refusal = leaderTasks.admission().refusal(growth, view);
             if (refusal != null) {
-                proposals.refuse(new CommandOutcome.Refused(view.index(), refusal), handler);
+                proposals.refuse(
+                        new CommandOutcome.Refused(view.index(), refusal), new OutcomeForwarder(token, release));
                 return;
             }
+            release = leaderTasks.admission().reserve(growth);
             leaderTasks.beforeCommand(command);
         }
-        proposals.propose(command, handler);
+        proposals.propose(command, new OutcomeForwarder(token, release));
     }
 
     private void respond(long clientToken, Function<Submission, Answer> response) {
@@ -484,19 +489,23 @@ public final class FederationTasks {
     /** Passes the outcome of a proposal to the state. */
     private final class OutcomeForwarder implements Proposals.OutcomeHandler {
         private final long token;
+        private final Runnable release;
 
-        private OutcomeForwarder(long token) {
+        private OutcomeForwarder(long token, Runnable release) {
             this.token = token;
+            this.release = release;
         }
 
         @Override
         public void applied(CommandOutcome outcome) {
+            release.run();
             state.decided(token, outcome, published.get(), raft.entryTimeMs(), output);
             execute();
         }
 
         @Override
         public void lost(Proposals.Loss loss, String reason) {
+            release.run();
             state.lost(token);
         }
     }

@@ -1,12 +1,15 @@
 package dev.steppe.leader;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.fsm.CommandRules;
 import dev.steppe.leader.job.DependencyWatcher;
 import dev.steppe.leader.job.DeploymentWatcher;
 import dev.steppe.leader.job.PeriodicJobs;
 import dev.steppe.leader.node.HeartbeatMonitor;
 import dev.steppe.leader.node.NodeDrainer;
 import dev.steppe.leader.retention.GarbageCollector;
+import dev.steppe.leader.retention.Growth;
 import dev.steppe.leader.retention.StateBudget;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.refusal.Refusal;
@@ -36,7 +39,7 @@ final class LeaderTasks {
     private final BudgetAdmission admission;
     private final Consumer<Command> proposer = this::propose;
     private final Consumer<Command> deploymentProposer = this::proposeForDeployment;
-    private final Consumer<Command> launcher = this::launch;
+    private final PeriodicJobs.Proposer launcher = new Launcher();
 
     private @Nullable StateView view;
     private long nowMs;
@@ -221,18 +224,6 @@ final class LeaderTasks {
         return dispatcher.doWork(nowMs);
     }
 
-    private void launch(Command command) {
-        if (view != null && command instanceof Command.LaunchPeriodic launch) {
-            Refusal refusal = admission.refusal(launch, view);
-            if (refusal != null) {
-                PeriodicJobs.logRefusal(launch.parent(), refusal);
-                return;
-            }
-            PeriodicJobs.logIfRefused(view, launch.parent());
-        }
-        proposals.proposeRepeatedly(command);
-    }
-
     /** The watcher reacts to a change of health only once. It repeats its verdicts itself, while they hold. */
     private void proposeForDeployment(Command command) {
         if (command instanceof Command.CreateEvaluations || command instanceof Command.MarkAllocations) {
@@ -244,5 +235,19 @@ final class LeaderTasks {
 
     private void propose(Command command) {
         proposals.propose(command, Proposals.UNANSWERED);
+    }
+
+    /** A launch passes the same checks as one that an operator forces. */
+    private final class Launcher implements PeriodicJobs.Proposer {
+        @Override
+        public @Nullable Refusal refusal(Command.LaunchPeriodic launch, StateView current) {
+            Refusal refusal = CommandRules.levelOf(launch, current, current.level());
+            return refusal != null ? refusal : admission.refusal(Growth.of(launch, current), current);
+        }
+
+        @Override
+        public void propose(Command command, Consumer<@Nullable CommandOutcome> onEnd) {
+            proposals.proposeRepeatedly(command, onEnd);
+        }
     }
 }

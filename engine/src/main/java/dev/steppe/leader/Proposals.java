@@ -10,7 +10,9 @@ import dev.steppe.raft.api.RaftServer;
 import dev.steppe.runtime.Mailbox;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.agrona.ExpandableArrayBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Proposes the commands of one agent, and returns their outcomes to it. At most {@code openMax} proposals are in
@@ -103,8 +105,13 @@ final class Proposals {
      * proposals while its disk is full or it offers its leadership to another server, and may lead on afterwards.
      */
     void proposeRepeatedly(Command command) {
+        proposeRepeatedly(command, outcome -> {});
+    }
+
+    /** The same; {@code onEnd} gets the outcome, or null if there is none, unless the leadership ends first. */
+    void proposeRepeatedly(Command command, Consumer<@Nullable CommandOutcome> onEnd) {
         repetitionCount++;
-        propose(command, new Repetition(command));
+        propose(command, new Repetition(command, onEnd));
     }
 
     /** Whether a command of {@link #proposeRepeatedly} is neither applied nor given up. */
@@ -193,16 +200,18 @@ final class Proposals {
     /** Notes a command for {@link #repeat} if the log has certainly not taken it. */
     private final class Repetition implements OutcomeHandler {
         private final Command command;
+        private final Consumer<@Nullable CommandOutcome> onEnd;
         private final int leadership = endedLeadershipCount;
         private int count;
 
-        private Repetition(Command command) {
+        private Repetition(Command command, Consumer<@Nullable CommandOutcome> onEnd) {
             this.command = command;
+            this.onEnd = onEnd;
         }
 
         @Override
         public void applied(CommandOutcome outcome) {
-            end();
+            end(outcome);
         }
 
         @Override
@@ -210,12 +219,15 @@ final class Proposals {
             if (loss == Loss.NOT_LED && leadership == endedLeadershipCount && ++count <= REPETITIONS_MAX) {
                 declined.add(this);
             } else {
-                end();
+                end(null);
             }
         }
 
-        private void end() {
-            repetitionCount -= leadership == endedLeadershipCount ? 1 : 0;
+        private void end(@Nullable CommandOutcome outcome) {
+            if (leadership == endedLeadershipCount) {
+                repetitionCount--;
+                onEnd.accept(outcome);
+            }
         }
     }
 

@@ -5,7 +5,6 @@ import dev.steppe.access.Principal;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.CommandRules;
-import dev.steppe.fsm.CommandTable;
 import dev.steppe.fsm.SparingRegistration;
 import dev.steppe.fsm.TokenRules;
 import dev.steppe.gateway.GatewayMessage;
@@ -225,7 +224,7 @@ final class RequestHandler {
     private void submit(GatewayMessage.Submit submit, StateView view, int level, Consumer<Answer> onResponse) {
         Command.SubmitJob command = new Command.SubmitJob(submit.job(), submit.checkIndex(), submit.submitTimeMs());
         Refusal refusal = validator.refusal(command, view, pendingRegistrations);
-        refusal = refusal == null ? CommandRules.levelOf(command, level) : refusal;
+        refusal = refusal == null ? CommandRules.levelOf(command, view, level) : refusal;
         if (refusal != null) {
             onResponse.accept(new Refused(submit.requestId(), refusal));
             return;
@@ -249,7 +248,7 @@ final class RequestHandler {
             GatewayMessage.SubmitRollout submit, String tokenHash, StateView view, Consumer<Answer> onResponse) {
         Command command = new Command.SubmitJob(submit.job(), Command.ANY_INDEX, submit.submitTimeMs());
         Refusal refusal = validator.refusal(command, view, pendingRegistrations);
-        refusal = refusal == null ? CommandRules.levelOf(command, view.level()) : refusal;
+        refusal = refusal == null ? CommandRules.levelOf(command, view, view.level()) : refusal;
         if (refusal == null) {
             submissions.flush();
             FederationState.Submission submission = new FederationState.Submission(
@@ -282,8 +281,7 @@ final class RequestHandler {
                         .map(node -> SparingRegistration.of(sender.claim(node), view, level))
                         .toList())
                 : propose.command();
-        Refusal refusal = CommandTable.of(command).checkLevel(command, level);
-        refusal = refusal == null ? CommandRules.levelOf(command, level) : refusal;
+        Refusal refusal = CommandRules.levelOf(command, view, level);
         if (refusal == null) {
             // A report that came over a link has been decoded, and can be again.
             refusal = sender.kind() != Principal.Kind.SERVER && command instanceof Command.ReportAllocations

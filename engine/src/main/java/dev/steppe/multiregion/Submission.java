@@ -1,12 +1,14 @@
 package dev.steppe.multiregion;
 
 import dev.steppe.base.Invariant;
+import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Interpolation;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobProblem;
 import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.Multiregion.RegionSpec;
+import dev.steppe.model.job.SchedulingMeta;
 import dev.steppe.model.rollout.RolloutMembership;
 import dev.steppe.model.rollout.RolloutVerb;
 import dev.steppe.model.rollout.StatusReason;
@@ -177,12 +179,20 @@ final class Submission implements IntentOutbox.ResponseHandler {
             return "job " + submitted.job().key() + " has changed in region " + changed
                     + " since it was planned: plan it again";
         }
-        if (seen.equals(probe) && !multiregion.strategy().isBasic()) {
-            for (String region : multiregion.regionNames()) {
-                if (seen.level(region) == 0) {
-                    return "region " + region + " runs an older build, which knows only MaxParallel and OnFailure of"
-                            + " Multiregion.Strategy: update its servers, or remove the other members";
-                }
+        return seen.equals(probe) ? levelConflict() : "";
+    }
+
+    /** A region of an older release would accept these jobs, and ignore what it does not know. */
+    private String levelConflict() {
+        for (String region : multiregion.regionNames()) {
+            int level = probe.level(region);
+            if (level == 0 && !multiregion.strategy().isBasic()) {
+                return "region " + region + " runs an older build, which knows only MaxParallel and OnFailure of"
+                        + " Multiregion.Strategy: update its servers, or remove the other members";
+            }
+            if (!ApplyRule.AMOUNTS_HAVE_NAMES.holdsAt(level) && SchedulingMeta.isUsedBy(submitted.job())) {
+                return "region " + region + " is at apply level " + level + ", and would ignore the job's named amounts"
+                        + " and limits: upgrade all its servers and remove their max_level, or remove that meta";
             }
         }
         return "";

@@ -4,6 +4,7 @@ import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.raft.api.machine.EntryPosition;
+import dev.steppe.state.StateStore;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,12 +12,18 @@ import java.util.List;
 /** A region's log and state machine as an atomic register: an applied entry is committed. */
 final class RegionLog {
     private final List<StateView> published = new ArrayList<>();
-    private final EngineFsm fsm = new EngineFsm(published::add);
+    private EngineFsm fsm = new EngineFsm(published::add);
     private final EntryPosition at = new EntryPosition();
     private long index;
 
     RegionLog() {
         fsm.applied(0, 0);
+    }
+
+    /** Begins anew, as an empty region at this apply level. */
+    void holdAt(int level) {
+        fsm = EngineFsm.withoutShortcuts(StateStore.ofEmptyLog(), published::add);
+        apply(new Command.RaiseLevel(level), 1, 0);
     }
 
     StateView view() {

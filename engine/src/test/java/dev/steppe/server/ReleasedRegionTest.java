@@ -9,6 +9,7 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.runtime.ManualClock;
 import dev.steppe.runtime.ThreadLayout;
 import dev.steppe.state.StateView;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Opens directories written by releases. {@code region-0.zip} is of the first: a snapshot at entry 81, and a log up to
@@ -56,6 +58,45 @@ final class ReleasedRegionTest {
         assertEquals(level, whole.level());
         assertEquals(hash, whole.stateHash());
         assertEquals(allocationCount, whole.content().allocationCount());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void deletesNothingWhenUpgradedIntoAnExceededBudget(int level) throws Exception {
+        unpack("region-" + level + ".zip");
+        ManualClock clock = new ManualClock(0);
+        ServerWorld real = ServerWorld.real();
+        ServerWorld world = new ServerWorld(clock, clock, real.entropy(), real.haltSwitch(), null, real.views());
+        ServerConfig config = ServerFixture.config(directory, ThreadLayout.INVOKED, 1, 0);
+        try (RegionServer server = RegionServer.open(config, ServerTuning.NONE.withStateMaxBytes(1), world)) {
+            Runnable step = () -> {
+                clock.advanceNs(1_000_000);
+                server.doWork();
+            };
+            ServerFixture.driveUntil(step, server::hasLed);
+            List<Object> before = rowsOf(server.view());
+            long endMs = clock.time() + 20_000;
+            ServerFixture.driveUntil(step, () -> clock.time() > endMs);
+
+            before.removeAll(rowsOf(server.view()));
+            assertEquals(List.of(), before);
+            assertEquals(ApplyRule.NEWEST_LEVEL, server.view().level());
+        }
+    }
+
+    /** The jobs, and their rows that have ended. */
+    private static List<Object> rowsOf(StateView view) {
+        List<Object> rows = new ArrayList<>();
+        view.forEachJob(job -> {
+            rows.add(job.key());
+            view.allocationsOfJob(job.key()).stream()
+                    .filter(row -> row.status().client().isTerminal())
+                    .forEach(row -> rows.add(row.id()));
+            view.evaluationsOfJob(job.key()).stream()
+                    .filter(row -> row.status().isTerminal())
+                    .forEach(row -> rows.add(row.id()));
+        });
+        return rows;
     }
 
     /** Only its level tells this region from a new one, which reserves nodes by priority. */

@@ -19,6 +19,7 @@ import dev.steppe.keyvalue.NamespacedName;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Multiregion;
 import dev.steppe.model.job.OnFailure;
@@ -26,6 +27,7 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.policy.Reschedule;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Allocation;
@@ -196,6 +198,100 @@ final class StateBudgetTest {
     }
 
     @Test
+    void collectsNoJobEarlyThatCanBeStartedAgain() {
+        Lineage yearly = new Lineage(new Lineage.Periodic(true, List.of("0 0 1 1 *"), false, "UTC"), null, "", false);
+        Lineage.Parameterized rule = new Lineage.Parameterized(Lineage.PayloadRule.OPTIONAL, List.of(), List.of());
+        for (Job job : List.of(
+                service(1, "v1"),
+                service(1, "v1").named(JobKey.of("system"), "system").withType(JobType.SYSTEM),
+                batch("cron", 0).withLineage(yearly),
+                batch("parent", 0).withLineage(new Lineage(null, rule, "", false)),
+                batch("stopped", 0))) {
+            end(job, ClientStatus.RUNNING);
+            List<Allocation> rows = running(job.key());
+            accepted(engine.stop(job.key()));
+            running(job.key());
+            rows.forEach(row -> report(row, ClientStatus.COMPLETE));
+        }
+        end(batch("needed", 0), ClientStatus.COMPLETE);
+        TaskGroup once = group(1, "x").withReschedule(Reschedule.NEVER);
+        end(Job.batch("failed", once).afterSuccessOf("needed"), ClientStatus.FAILED);
+        end(batch("changed", 0), ClientStatus.COMPLETE);
+        end(batch("changed", 1), ClientStatus.COMPLETE);
+        end(Job.batch("empty", group(0, "x")), ClientStatus.COMPLETE);
+        List<JobKey> kept = new ArrayList<>();
+        server.view().forEachJob(job -> kept.add(job.key()));
+        end(batch("history", 0), ClientStatus.COMPLETE);
+        fill(SCRIPT_BYTES);
+        pass(20_000);
+
+        assertNull(server.view().job(JobKey.of("history")));
+        assertEquals(0, server.view().allocationCountOf(JobKey.of("web")));
+        assertEquals(1, server.view().allocationCountOf(JobKey.of("stopped")));
+        assertEquals(
+                List.of(),
+                kept.stream().filter(key -> server.view().job(key) == null).toList());
+    }
+
+    @Test
+    void neverCollectsABatchJobThatIsHeldOrAwaitsAnother() {
+        accepted(engine.submit(batch("first", 0)));
+        accepted(engine.submit(batch("held", 0).afterSuccessOf("first")));
+        accepted(engine.submit(batch("last", 0).afterSuccessOf("held")));
+        accepted(engine.hold(JobKey.of("held")));
+        report(JobKey.of("first"), ClientStatus.COMPLETE);
+        pass(1_000);
+        assertTrue(engine.collect());
+        pass(1_000);
+        assertNotNull(server.view().job(JobKey.of("last")));
+
+        accepted(engine.stop(JobKey.of("last"), true));
+        assertTrue(engine.collect());
+        pass(1_000);
+        assertNull(server.view().job(JobKey.of("first")));
+        assertNotNull(server.view().job(JobKey.of("held")));
+    }
+
+    @Test
+    void sparesTheHistoryOfAStateThatIsFoundFull() {
+        end(batch("old", SCRIPT_BYTES), ClientStatus.COMPLETE);
+        accepted(engine.submit(batch("later", 0)));
+        server.limitState(1);
+        pass(100);
+        report(JobKey.of("later"), ClientStatus.COMPLETE);
+        pass(20_000);
+
+        assertNull(server.view().job(JobKey.of("later")));
+        assertNotNull(server.view().job(JobKey.of("old")));
+        assertEquals(1, server.view().allocationCountOf(JobKey.of("old")));
+    }
+
+    @Test
+    void passesAKeptVersionOrALowerCountByEveryWay() {
+        JobKey web = JobKey.of("web");
+        accepted(engine.submit(service(3, "v1")));
+        accepted(engine.submit(service(3, "v2")));
+        accepted(engine.submit(rollout(3, "v1")));
+        accepted(engine.submit(rollout(3, "v2")));
+        server.limitState(1);
+
+        accepted(engine.submit(service(3, "v1")));
+        accepted(engine.submit(service(2, "v1")));
+        accepted(engine.stop(web));
+        accepted(engine.submit(service(2, "v1")));
+        accepted(engine.scale(web, "g", 3));
+        refused(engine.scale(web, "g", 4));
+        refused(engine.submit(service(4, "v1")));
+        refused(engine.submit(service(1, "v3")));
+
+        accepted(engine.submit(rollout(3, "v1")));
+        accepted(engine.submit(rollout(2, "v1")));
+        refused(engine.scale(JobKey.of("wide"), "g", 4));
+        refused(engine.submit(rollout(4, "v1")));
+        refused(engine.submit(rollout(1, "v3")));
+    }
+
+    @Test
     void freesHeapAndDiskAfterAPurgeAndKeepsOtherHistory() throws IOException {
         server.limitState(32 << 20);
         List<JobKey> jobs = fill(200_000);
@@ -254,6 +350,17 @@ final class StateBudgetTest {
         return Job.of("web", group(count, script));
     }
 
+    private static Job rollout(int count, String script) {
+        Multiregion.RegionSpec local = new Multiregion.RegionSpec("local", count, List.of(), new TreeMap<>());
+        return Job.of("wide", group(0, script).withUpdate(Update.DEFAULT))
+                .withMultiregion(new Multiregion(1, OnFailure.DEFAULT, List.of(local)));
+    }
+
+    private void end(Job job, ClientStatus status) {
+        accepted(engine.submit(job));
+        report(job.key(), status);
+    }
+
     /** Submits jobs until one is refused; returns the others. */
     private List<JobKey> fill(int scriptBytes) {
         List<JobKey> jobs = new ArrayList<>();
@@ -297,9 +404,11 @@ final class StateBudgetTest {
     }
 
     private void report(JobKey job, ClientStatus status) {
-        for (Allocation row : running(job)) {
-            accepted(engine.report(row.nodeId(), List.of(new AllocationReport(row.id(), status, Health.UNKNOWN))));
-        }
+        running(job).forEach(row -> report(row, status));
+    }
+
+    private void report(Allocation row, ClientStatus status) {
+        accepted(engine.report(row.nodeId(), List.of(new AllocationReport(row.id(), status, Health.UNKNOWN))));
     }
 
     private <T> T drive(CompletableFuture<T> future) {

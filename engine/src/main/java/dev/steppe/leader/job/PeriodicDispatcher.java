@@ -2,6 +2,7 @@ package dev.steppe.leader.job;
 
 import dev.steppe.command.Command;
 import dev.steppe.deadline.DeadlineQueue;
+import dev.steppe.keyvalue.SkippedLaunch;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Lineage;
@@ -54,6 +55,14 @@ final class PeriodicDispatcher {
         }
     }
 
+    /**
+     * A launch that is due.
+     *
+     * @param jobModifyIndex of the parent's version
+     * @param firstMissedMs the next launch time if that has passed too, as may others up to {@code wallMs}; else 0
+     */
+    record Due(Command.LaunchPeriodic command, long jobModifyIndex, long firstMissedMs, long wallMs) {}
+
     /** Jobs that cannot start a child, each with the reason in a message. The map is immutable. */
     SortedMap<JobKey, String> skipped() {
         return skipped;
@@ -65,8 +74,12 @@ final class PeriodicDispatcher {
         view.forEachJob(spec -> spec.lineage().periodic() != null, row -> follow(row, handledUntilMs(row, view)));
     }
 
-    /** The time of the job's submission or of its last launch, whichever the log has later. */
+    /** The time of the job's submission or of its last launch, also a skipped one, whichever the log has later. */
     private static long handledUntilMs(JobVersion row, StateView view) {
+        SkippedLaunch skip = SkippedLaunch.of(view, row);
+        if (skip != null && skip.cause() == SkippedLaunch.Cause.REFUSED && skip.isCurrent(view, row.key())) {
+            return skip.launchMs();
+        }
         long launchMs = view.lastLaunchMs(row.key());
         JobVersion child = view.job(new Command.LaunchPeriodic(row.key(), launchMs).child());
         boolean hasLaunchedSince =
@@ -109,7 +122,7 @@ final class PeriodicDispatcher {
     }
 
     /** Proposes a child for each job that is due at {@code wallMs}. */
-    void onTime(long wallMs, Consumer<Command> proposals) {
+    void onTime(long wallMs, Consumer<Due> proposals) {
         lastWallMs = wallMs;
         if (latestSinceMs > wallMs + Timeline.SKEW_MAX_MS) {
             setBack(wallMs);
@@ -123,7 +136,12 @@ final class PeriodicDispatcher {
             if (dueMs <= entry.reachedMs() && entry.reachedMs() <= wallMs) {
                 schedule(key, entry.since(entry.reachedMs())); // The clock was behind, so this time was not missed.
             } else {
-                proposals.accept(new Command.LaunchPeriodic(key, dueMs));
+                long nextMs = entry.since(dueMs).dueMs();
+                proposals.accept(new Due(
+                        new Command.LaunchPeriodic(key, dueMs),
+                        entry.indexes().jobModifyIndex(),
+                        nextMs <= wallMs ? nextMs : 0,
+                        wallMs));
                 schedule(key, entry.since(wallMs));
             }
         }

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Decides when the {@link GarbageCollector} removes ended rows before their retention is over, and up to which entry.
  * Near the budget, each pass takes the oldest third of the remaining history, until the state is small enough. After a
  * purge in a large state, a pass takes the rows that purged jobs have left. Owned by the collector. Time is log time.
+ *
+ * <p>A state that is found full has not grown under this budget: it comes from an upgrade, a smaller heap or a restore.
+ * Its rows keep their retention, so that the operator can choose between a larger heap and deleting them.
  */
 final class EarlyCollection {
     /** Rows stay so long in any case: a client that has submitted a job is about to read its evaluation. */
@@ -23,6 +26,10 @@ final class EarlyCollection {
     private long agedIndex;
     /** The entry that will be that old at {@link #agingUntilMs}. */
     private long agingIndex;
+
+    private long knownBudgetBytes;
+    private long knownShiftIndex;
+    private long foundFullIndex;
 
     private long agingUntilMs;
     private long cutoffIndex;
@@ -45,6 +52,8 @@ final class EarlyCollection {
 
     /** This server leads from {@code nowMs} on. */
     void start(StateView view, long nowMs) {
+        knownBudgetBytes = StateBudget.UNLIMITED;
+        foundFullIndex = 0;
         agedIndex = 0;
         agingIndex = view.index();
         agingUntilMs = nowMs + AGE_MIN_MS;
@@ -62,11 +71,23 @@ final class EarlyCollection {
 
     /** Called in every duty cycle. */
     void onTime(StateView view, long nowMs) {
+        long bytes = budgetBytes.getAsLong();
+        boolean isFound = bytes < knownBudgetBytes || view.shift().index() != knownShiftIndex;
+        if (isFound && view.sizeBytes() > StateUsage.admissionMarkOf(bytes)) {
+            foundFullIndex = view.index();
+        }
+        knownBudgetBytes = bytes;
+        knownShiftIndex = view.shift().index();
         if (nowMs >= agingUntilMs) {
             agedIndex = agingIndex;
             agingIndex = view.index();
             agingUntilMs = nowMs + AGE_MIN_MS;
         }
+    }
+
+    /** The entry at which the state was last found full; 0 = never. Rows that have not changed since are spared. */
+    long foundFullIndex() {
+        return foundFullIndex;
     }
 
     /** Begins the pass that is due; null if none is. */

@@ -24,6 +24,7 @@ import dev.steppe.state.StateContent;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,8 @@ public final class GarbageCollector {
     private Cutoffs cutoffs = NOTHING;
     /** Null unless the current pass is early. */
     private EarlyCollection.@Nullable Pass earlyPass;
+    /** Null unless the current pass is early and collects jobs. */
+    private @Nullable FinishedJobs finished;
     /** When the next pass by retention is due. */
     private long regularMs = Long.MAX_VALUE;
 
@@ -76,6 +79,8 @@ public final class GarbageCollector {
     /** The table being scanned. The remains of a job are scanned after it, and evaluations after their allocations. */
     private enum Stage {
         RESTING,
+        /** The jobs, before an early pass collects any. */
+        DEPENDENCIES,
         JOBS,
         ALLOCATIONS,
         EVALUATIONS,
@@ -175,6 +180,10 @@ public final class GarbageCollector {
             earlyPass = pass;
             long index = pass.cutoffIndex();
             cutoffs = new Cutoffs(index, index, pass.isOfPurgedJobs() ? 0 : index, index, 0);
+            if (!pass.isOfPurgedJobs()) {
+                finished = new FinishedJobs();
+                stage = Stage.DEPENDENCIES;
+            }
         }
     }
 
@@ -219,6 +228,7 @@ public final class GarbageCollector {
         Retention rule = isForced ? retention.forced() : retention;
         cutoffs = rule.cutoffs(current.past(), current.index(), current.logTimeMs(), nowMs);
         earlyPass = null;
+        finished = null;
         isPassForced = isForced;
         isForced = false;
         hasProposed = false;
@@ -258,7 +268,7 @@ public final class GarbageCollector {
 
     private static Stage after(Stage stage) {
         return switch (stage) {
-            case RESTING, KEY_VALUES -> Stage.JOBS;
+            case RESTING, DEPENDENCIES, KEY_VALUES -> Stage.JOBS;
             case JOBS -> Stage.ALLOCATIONS;
             case ALLOCATIONS -> Stage.EVALUATIONS;
             case EVALUATIONS -> Stage.DEPLOYMENTS;
@@ -309,7 +319,7 @@ public final class GarbageCollector {
     private int from(StateContent rows, int ordinal) {
         return switch (stage) {
             case RESTING, KEY_VALUES -> StateContent.NONE;
-            case JOBS -> rows.jobFrom(ordinal);
+            case DEPENDENCIES, JOBS -> rows.jobFrom(ordinal);
             case ALLOCATIONS -> rows.allocationFrom(ordinal);
             case EVALUATIONS -> rows.evaluationFrom(ordinal);
             case DEPLOYMENTS -> rows.deploymentFrom(ordinal);
@@ -320,15 +330,19 @@ public final class GarbageCollector {
     private void scan(StateView current, StateContent rows, int ordinal, GarbageCollectionRules rules) {
         switch (stage) {
             case RESTING, KEY_VALUES -> throw Invariant.broken("a row is scanned between two passes: ordinal", ordinal);
+            case DEPENDENCIES ->
+                Objects.requireNonNull(finished).noteDependencies(current, rows.jobVersionsAt(ordinal));
             case JOBS -> {
                 List<JobVersion> versions = rows.jobVersionsAt(ordinal);
-                if (!versions.isEmpty() && rules.isCollectable(versions.get(0))) {
+                if (!versions.isEmpty()
+                        && rules.isCollectable(versions.get(0))
+                        && (finished == null || finished.isHistory(current, versions, early.foundFullIndex()))) {
                     batch.jobs.add(rows.jobKeyAt(ordinal));
                 }
             }
             case ALLOCATIONS -> {
                 AllocationCursor stored = rows.allocationCursorAt(ordinal);
-                if (!rules.mayBeDue(stored) || isSpared(stored.job(), current)) {
+                if (!rules.mayBeDue(stored) || isSpared(stored.job(), stored.modifyIndex(), current)) {
                     return;
                 }
                 Allocation row = stored.record();
@@ -341,13 +355,13 @@ public final class GarbageCollector {
             }
             case EVALUATIONS -> {
                 Evaluation row = rows.evaluationAt(ordinal);
-                if (rules.isCollectable(row) && !isSpared(row.job(), current)) {
+                if (rules.isCollectable(row) && !isSpared(row.job(), row.modifyIndex(), current)) {
                     batch.evaluations.add(row.id());
                 }
             }
             case DEPLOYMENTS -> {
                 Deployment row = rows.deploymentAt(ordinal);
-                if (rules.isCollectable(row) && !isSpared(row.job(), current)) {
+                if (rules.isCollectable(row) && !isSpared(row.job(), row.modifyIndex(), current)) {
                     batch.deployments.add(row.id());
                 }
             }
@@ -360,8 +374,16 @@ public final class GarbageCollector {
         }
     }
 
-    private boolean isSpared(JobKey job, StateView current) {
-        return earlyPass != null && earlyPass.isOfPurgedJobs() && current.job(job) != null;
+    /** Whether an early pass leaves a row of the job. Those of a stopped batch job record which work is done. */
+    private boolean isSpared(JobKey key, long modifyIndex, StateView current) {
+        if (earlyPass == null) {
+            return false;
+        }
+        JobVersion job = current.job(key);
+        return earlyPass.isOfPurgedJobs()
+                ? job != null
+                : modifyIndex <= early.foundFullIndex()
+                        || (job != null && job.stopped() && job.spec().type().runsToCompletion());
     }
 
     /** Whether the row is a chunk of a snapshot whose upload has stood still for long. */

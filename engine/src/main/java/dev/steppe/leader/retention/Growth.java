@@ -2,19 +2,20 @@ package dev.steppe.leader.retention;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.fsm.RequestedJob;
 import dev.steppe.keyvalue.AclTables;
 import dev.steppe.keyvalue.FederatedRegion;
 import dev.steppe.keyvalue.KeyValueTable;
 import dev.steppe.keyvalue.Receipts;
 import dev.steppe.keyvalue.ReplicationStatus;
+import dev.steppe.keyvalue.RolloutGrant;
+import dev.steppe.keyvalue.SkippedLaunch;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.keyvalue.VariableLock;
 import dev.steppe.model.job.HeapSize;
 import dev.steppe.model.job.Job;
-import dev.steppe.model.job.JobRules;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
-import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.keyvalue.KeyValue;
 import dev.steppe.state.StateView;
 import dev.steppe.state.table.RowSize;
@@ -38,6 +39,8 @@ public record Growth(long bytes, boolean isNewWork) {
             Tables.TASK_STATES,
             Tables.SIGNING_KEYS,
             Receipts.TABLE,
+            RolloutGrant.TABLE,
+            SkippedLaunch.TABLE,
             VariableLock.TABLE,
             FederatedRegion.TABLE,
             ReplicationStatus.REVOCATIONS,
@@ -71,44 +74,27 @@ public record Growth(long bytes, boolean isNewWork) {
             return ofChild(view.job(dispatch.parent()), ownBytes);
         } else if (command instanceof Command.LaunchPeriodic launch) {
             return ofChild(view.job(launch.parent()), 0);
-        } else if (command instanceof Command.AdoptJobs adopt) {
-            return adopt.jobs().stream()
-                    .map(each -> of(each.job(), Opaque.NONE, view))
-                    .reduce(NONE, Growth::plus);
         } else if (command instanceof Command.ForceLaunch forced) {
             return of(forced.launch(), view);
         }
-        return ofVersion(command, view);
-    }
-
-    private static Growth ofVersion(Command command, StateView view) {
-        if (command instanceof Command.SubmitWithPriority submit) {
-            return of(
-                    submit.submission().submission().job(), submit.submission().source(), view);
-        } else if (command instanceof Command.SubmitPreserving submit) {
-            Job given = submit.submission().submission().job();
-            JobVersion current = view.job(given.key());
-            Job job = current == null ? given : submit.preservation().apply(current.spec(), given);
-            return of(job, submit.submission().source(), view);
-        } else if (command instanceof Command.StageWithSource stage) {
-            return of(stage.stage().spec(), stage.source(), view);
-        } else if (command instanceof Command.StageJob stage) {
-            return of(stage.spec(), Opaque.NONE, view);
-        } else if (command instanceof Command.ScaleWithEvent scale) {
-            return ofScaling(scale.scaling(), view);
-        } else if (command instanceof Command.ScaleGroup scaling) {
-            return ofScaling(scaling, view);
+        List<RequestedJob> jobs = RequestedJob.allOf(command, view);
+        Growth sum = NONE;
+        for (int i = 0; i < jobs.size(); i++) {
+            sum = sum.plus(of(jobs.get(i).spec(), jobs.get(i).source(), view));
         }
-        return NONE;
+        return sum;
     }
 
-    /** A submission is new work, unless it updates a job that is not stopped and requests no more allocations. */
+    /**
+     * A version that the state has passes, also with lower counts: that is a revert, a start or a step down. Any other
+     * is new work, unless it updates a job that is not stopped and requests no more allocations.
+     */
     public static Growth of(Job job, Opaque source, StateView view) {
         JobVersion current = view.job(job.key());
-        Job running = current == null || current.stopped() ? null : current.spec();
-        if (job.equals(running)) {
+        if (current != null && isKept(job, view)) {
             return NONE;
         }
+        Job running = current == null || current.stopped() ? null : current.spec();
         long addedCount = Math.max(0, countOf(job) - (running == null ? 0 : countOf(running)));
         return new Growth(
                 ROWS_BYTES + HeapSize.of(job) + HeapSize.of(source) + addedCount * RowSize.ALLOCATION_BYTES,
@@ -123,11 +109,8 @@ public record Growth(long bytes, boolean isNewWork) {
         return new Growth(ROWS_BYTES + HeapSize.withoutGroups(parent.spec()) + ownBytes + allocationsBytes, true);
     }
 
-    private static Growth ofScaling(Command.ScaleGroup scaling, StateView view) {
-        JobVersion job = view.job(scaling.job());
-        TaskGroup group = job == null ? null : job.spec().group(scaling.group()).orElse(null);
-        long addedCount = group == null ? 0 : (long) Math.min(scaling.count(), JobRules.COUNT_MAX) - group.count();
-        return addedCount > 0 ? new Growth(ROWS_BYTES + addedCount * RowSize.ALLOCATION_BYTES, true) : NONE;
+    private static boolean isKept(Job job, StateView view) {
+        return view.jobVersions(job.key()).stream().anyMatch(version -> RequestedJob.isWithin(job, version));
     }
 
     /** A new variable is new work, unless it is being locked: running tasks elect their leader so. */

@@ -304,7 +304,7 @@ public enum RefusalCode {
             3,
             Category.WRONG_STATE,
             "the state of this region takes {size} MiB of its budget of {budget} MiB, which leaves no room for this"
-                    + " request: stop or purge jobs, delete variables, or give the servers a larger heap (-Xmx),"
+                    + " request: purge jobs, delete variables, or give the servers a larger heap (-Xmx),"
                     + " beginning with server {member}"),
 
     // Named amounts, dependencies and moves

@@ -46,10 +46,10 @@ final class PeriodicDispatcherTest {
         PeriodicDispatcher next = new PeriodicDispatcher();
         next.start(world.view());
         List<Command> proposed = new ArrayList<>();
-        next.onTime(MINUTE_MS + 1, proposed::add);
+        next.onTime(MINUTE_MS + 1, due -> proposed.add(due.command()));
         assertEquals(List.of(), proposed, "its child is there");
-        next.onTime(10 * MINUTE_MS, proposed::add);
-        next.onTime(10 * MINUTE_MS + 1, proposed::add);
+        next.onTime(10 * MINUTE_MS, due -> proposed.add(due.command()));
+        next.onTime(10 * MINUTE_MS + 1, due -> proposed.add(due.command()));
         assertEquals(List.of(new Command.LaunchPeriodic(KEY, 2 * MINUTE_MS)), proposed, "one for all that was missed");
     }
 
@@ -72,9 +72,9 @@ final class PeriodicDispatcherTest {
         PeriodicDispatcher next = new PeriodicDispatcher();
         next.start(world.view());
         List<Command> proposed = new ArrayList<>();
-        next.onTime(2 * MINUTE_MS + 1, proposed::add);
+        next.onTime(2 * MINUTE_MS + 1, due -> proposed.add(due.command()));
         assertEquals(List.of(), proposed, "its time was not missed");
-        next.onTime(3 * MINUTE_MS, proposed::add);
+        next.onTime(3 * MINUTE_MS, due -> proposed.add(due.command()));
         assertEquals(List.of(new Command.LaunchPeriodic(KEY, 3 * MINUTE_MS)), proposed);
     }
 
@@ -159,7 +159,7 @@ final class PeriodicDispatcherTest {
 
     private List<Long> launches(long wallMs) {
         List<Command> proposed = new ArrayList<>();
-        dispatcher.onTime(wallMs, proposed::add);
+        dispatcher.onTime(wallMs, due -> proposed.add(due.command()));
         List<Long> times = new ArrayList<>();
         for (Command command : proposed) {
             times.add(((Command.LaunchPeriodic) command).launchTimeMs());

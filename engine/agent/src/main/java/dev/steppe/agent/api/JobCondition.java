@@ -1,14 +1,15 @@
 package dev.steppe.agent.api;
 
+import dev.steppe.keyvalue.SkippedLaunch;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Lineage;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.rollout.DeploymentStatus;
-import dev.steppe.model.timetable.Timetable;
 import dev.steppe.state.StateView;
 import java.util.Collection;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +81,7 @@ public record JobCondition(
             return job == null || isStaged ? STAGED : job.stopped() ? STOPPED : SCALED_TO_ZERO;
         }
         if (job.spec().lineage().isParent()) {
-            return ofParent(job.spec().lineage(), launches);
+            return ofParent(view, job, launches);
         }
         return new AllocationCensus(view, job, failedDeployment(view, job, isStaged)).condition();
     }
@@ -100,21 +101,38 @@ public record JobCondition(
         return failed;
     }
 
-    /**
-     * Launches by a timetable repeat one piece of work, so the last result counts. Each dispatch is work of its own.
-     */
-    private static JobCondition ofParent(Lineage lineage, Collection<JobCondition> launches) {
+    /** A skipped launch is a fault until the next launch, unless the job has asked for it; its reason stays. */
+    private static JobCondition ofParent(StateView view, JobVersion job, Collection<JobCondition> launches) {
+        Lineage lineage = job.spec().lineage();
         Lineage.Periodic periodic = lineage.periodic();
-        if (periodic == null || (lineage.parameterized() != null && !lineage.dispatched())) {
-            return ofDispatches(launches);
-        }
-        if (!periodic.enabled()) {
+        boolean isDispatched = periodic == null || (lineage.parameterized() != null && !lineage.dispatched());
+        if (periodic != null && !periodic.enabled() && !isDispatched) {
             return of(Kind.STOPPED, "Its timetable is disabled.");
         }
-        String problem = Timetable.read(periodic.crons(), periodic.timeZone()).problem();
-        if (!problem.isEmpty()) {
-            return of(Kind.FAILED, "It is not launched: " + problem + ".");
+        JobCondition ofChildren = isDispatched ? ofDispatches(launches) : ofLaunches(launches);
+        SkippedLaunch skip = periodic == null ? null : SkippedLaunch.of(view, job);
+        if (skip == null) {
+            return ofChildren;
         }
+        Kind kind = !skip.isCurrent(view, job.key())
+                ? Kind.RUNNING
+                : switch (skip.cause()) {
+                    case OVERLAP -> Kind.RUNNING;
+                    case MISSED -> Kind.DEGRADED;
+                    case REFUSED, UNREADABLE -> Kind.FAILED;
+                };
+        long skipIndex = Objects.requireNonNull(SkippedLaunch.TABLE.stored(view, job.key()))
+                .modifyIndex();
+        return new JobCondition(
+                kind.compareTo(ofChildren.kind) < 0 ? kind : ofChildren.kind,
+                (skip.message() + " " + ofChildren.reason).strip(),
+                ofChildren.allocation,
+                null,
+                kind.isFaulty() ? skipIndex : ofChildren.faultIndex);
+    }
+
+    /** Launches by a timetable repeat one piece of work, so the last result counts. */
+    private static JobCondition ofLaunches(Collection<JobCondition> launches) {
         for (JobCondition launch : launches) {
             if (launch.kind.isFaulty()) {
                 String reason = launch.kind == Kind.FAILED ? "Its last launch has failed." : "A launch is degraded.";
@@ -126,6 +144,7 @@ public record JobCondition(
         return RUNNING;
     }
 
+    /** Each dispatch is work of its own. */
     private static JobCondition ofDispatches(Collection<JobCondition> launches) {
         JobCondition last = null;
         int faultyCount = 0;

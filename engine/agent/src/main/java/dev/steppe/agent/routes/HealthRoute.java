@@ -47,6 +47,7 @@ final class HealthRoute {
     /** Begins to watch the servers of this process on {@code executor}. */
     HealthRoute(Regions regions, HealthSources sources, ScheduledExecutorService executor) {
         this.sources = sources;
+        StateHealth.addTo(sources, regions);
         for (String name : regions.names()) {
             RegionAccess access = regions.named(name).access();
             if (access.isServer()) {

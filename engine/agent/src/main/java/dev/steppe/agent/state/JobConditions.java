@@ -5,6 +5,7 @@ import dev.steppe.agent.api.JobCondition.Kind;
 import dev.steppe.agent.api.JobWriter;
 import dev.steppe.agent.api.RegionRows;
 import dev.steppe.agent.api.ReportedTasks;
+import dev.steppe.keyvalue.SkippedLaunch;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.JobVersion;
@@ -75,6 +76,12 @@ public final class JobConditions {
         Journal journal = after.journal();
         changed.addAll(journal.jobs());
         changed.addAll(journal.displaced().removedJobs());
+        for (String key : journal.keys()) {
+            JobKey skipping = SkippedLaunch.TABLE.keyOf(key);
+            if (skipping != null) {
+                changed.add(skipping);
+            }
+        }
         ReportedTasks.changedAllocations(after).forEach(id -> note(id, after));
         journal.displaced().removedAllocations().forEach(id -> note(id, before));
         for (long id : journal.evaluations()) {

@@ -8,6 +8,7 @@ import static dev.steppe.agent.api.JobCondition.Kind.STOPPED;
 import static dev.steppe.agent.api.JobCondition.Kind.WAITING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.agent.api.EntryTimes;
 import dev.steppe.agent.api.JobCondition;
@@ -20,9 +21,15 @@ import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.jobfile.JobFileReader;
 import dev.steppe.jobfile.JobVariables;
 import dev.steppe.jobspec.PublicIds;
+import dev.steppe.keyvalue.Namespace;
+import dev.steppe.keyvalue.SkippedLaunch;
+import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow.Eligibility;
@@ -314,6 +321,85 @@ final class JobConditionsTest {
         submit("web", "service", 1, 30, update);
         report("web", ClientStatus.RUNNING);
         assertIs(RUNNING, "", "web");
+    }
+
+    /** The clock of the region is at 2027-01-15T08:00Z. */
+    private void submitPeriodic(boolean prohibitsOverlap, String timeZone) {
+        Lineage.Periodic times = new Lineage.Periodic(true, List.of("* * * * *"), prohibitsOverlap, timeZone);
+        Job job = Job.batch("cron", TaskGroup.of("g", 1, Task.of("t", "exec", 10, 16)));
+        write(new Command.SubmitJob(
+                job.withLineage(new Lineage(times, null, "", false)), Command.ANY_INDEX, 1_800_000_000_000L));
+        condition("cron"); // From now on, only what changes is judged.
+    }
+
+    private void assertSkipped(Kind kind, String time, String reason) {
+        JobCondition condition = condition("cron");
+        assertEquals(kind, condition.kind());
+        String start = "Its launch of 2027-01-15T" + time + ":00Z was skipped: " + reason;
+        assertTrue(condition.reason().startsWith(start), condition.reason());
+    }
+
+    @Test
+    void periodicJobFailsWhileTheBudgetRefusesItsLaunches() throws OperatingFault {
+        submitPeriodic(false, "UTC");
+        region.server().limitState(1);
+        region.advance(60_000);
+        assertSkipped(FAILED, "08:01", "the state of this region takes");
+
+        region.restart();
+        region.settle();
+        assertSkipped(FAILED, "08:01", "the state of this region takes");
+        region.advance(60_000);
+        assertEquals(1, region.view().childrenOf(JobKey.of("cron")).size());
+        assertSkipped(RUNNING, "08:01", "the state of this region takes");
+    }
+
+    @Test
+    void periodicJobNamesALaunchThatWouldOverlap() {
+        submitPeriodic(true, "UTC");
+        region.advance(60_000);
+        assertIs(RUNNING, "", "cron");
+        region.advance(60_000);
+        assertSkipped(RUNNING, "08:02", "an earlier launch was unfinished");
+    }
+
+    @Test
+    void periodicJobIsDegradedByMissedLaunchesUntilTheNext() {
+        submitPeriodic(false, "UTC");
+        region.advance(180_000);
+        assertSkipped(DEGRADED, "08:02", "the region had no working leader");
+        region.advance(60_000);
+        assertSkipped(RUNNING, "08:02", "the region had no working leader");
+    }
+
+    @Test
+    void periodicJobFailsIfApplyRefusesItsLaunch() {
+        submitPeriodic(false, "UTC");
+        write(new Command.DeclareNamespaces());
+        Namespace.AllowList noExec = new Namespace.AllowList(List.of(), List.of("exec"));
+        Namespace rules = new Namespace("", noExec, Namespace.UNRESTRICTED.networkModes(), new TreeMap<>());
+        write(new Command.WriteKeyValues(List.of(Namespace.TABLE.put("default", rules, Command.ANY_INDEX))));
+        region.advance(60_000);
+        assertSkipped(FAILED, "08:01", "");
+        assertTrue(condition("cron").reason().contains("exec"));
+    }
+
+    @Test
+    void periodicJobFailsOnlyWhileTheLeaderLacksItsTimeZone() throws OperatingFault {
+        submitPeriodic(false, "Mars/Phobos");
+        assertEquals(FAILED, condition("cron").kind());
+        assertTrue(condition("cron").reason().contains("no time zone Mars/Phobos"));
+        submitPeriodic(false, "UTC");
+        assertIs(RUNNING, "", "cron");
+
+        JobKey key = JobKey.of("cron");
+        long index = region.view().job(key).indexes().jobModifyIndex();
+        SkippedLaunch ofOtherLeader = new SkippedLaunch(SkippedLaunch.Cause.UNREADABLE, index, 0, 0, "no UTC");
+        write(new Command.WriteKeyValues(List.of(SkippedLaunch.TABLE.put(key, ofOtherLeader, Command.ANY_INDEX))));
+        assertIs(FAILED, "It is not launched: no UTC.", "cron");
+        region.restart();
+        region.settle();
+        assertIs(RUNNING, "", "cron");
     }
 
     @Test

@@ -17,6 +17,8 @@ enum EngineMark {
     ALLOCATION_RESCHEDULED,
     ALLOCATION_DRAINED,
     ALLOCATION_COLLECTED,
+    /** A finished job was collected before its retention was over, since the state was near its budget. */
+    JOB_COLLECTED_EARLY,
     /** A job found no node, and waited. */
     EVALUATION_BLOCKED,
     /** A job still waited for capacity at the end of the run. */

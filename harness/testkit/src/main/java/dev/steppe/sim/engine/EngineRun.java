@@ -63,6 +63,9 @@ final class EngineRun {
             });
             repeat("node event", rates.node(), nodes::act);
             repeat("server fault", rates.server(), world.faults()::strike);
+            if (BudgetOperator.actsIn(world.setup())) {
+                repeat("budget", BudgetOperator.RATE, new BudgetOperator(world)::act);
+            }
             world.run(faultsMs);
         });
     }

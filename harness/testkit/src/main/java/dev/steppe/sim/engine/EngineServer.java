@@ -156,6 +156,10 @@ final class EngineServer implements ServerProgram.ServerProcess {
         return node.entryTimeMs();
     }
 
+    void limitState(long budgetBytes) {
+        leader.limitState(budgetBytes);
+    }
+
     QueueStatus queue() {
         return QueueReport.of(view(), leader.queueView());
     }

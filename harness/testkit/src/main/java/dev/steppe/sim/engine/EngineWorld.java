@@ -61,6 +61,7 @@ final class EngineWorld {
     private final List<String> steps = new ArrayList<>();
     private long requestCount;
     private long eventsLeft = EVENTS_MAX;
+    private long budgetBytes = Long.MAX_VALUE;
     private boolean isResting;
     private int restartLevel = ApplyRule.NEWEST_LEVEL;
 
@@ -79,6 +80,7 @@ final class EngineWorld {
     private EngineServer open(RaftConfig config, StorageDirectory directory, NodeWorld machine) throws OperatingFault {
         int level = servers.containsKey(config.memberId()) ? restartLevel : setup.firstLevel();
         EngineServer server = new EngineServer(this, config, directory, machine, level);
+        server.limitState(budgetBytes);
         servers.put(config.memberId(), server);
         return server;
     }
@@ -86,6 +88,12 @@ final class EngineWorld {
     /** No restart upgrades a server, so the region stays at its first level. */
     void holdLevel() {
         restartLevel = setup.firstLevel();
+    }
+
+    /** Sets the budget of the state on all servers, also for their restarts. */
+    void limitState(long bytes) {
+        budgetBytes = bytes;
+        servers.values().forEach(server -> server.limitState(bytes));
     }
 
     /** Starts the servers, and runs until one of them leads. */
@@ -158,6 +166,7 @@ final class EngineWorld {
 
     void endFaults() {
         course.calm(true);
+        limitState(Long.MAX_VALUE);
         isResting = true;
     }
 

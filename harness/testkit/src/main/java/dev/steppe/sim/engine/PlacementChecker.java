@@ -72,6 +72,8 @@ import java.util.function.LongSupplier;
  *       ended as required, and at rest none is left undecided that could be decided.
  *   <li>PL26: Each planned move is valid after those before it. It begins only if its group can spare the allocation,
  *       and at rest the first waiting move is one whose group cannot.
+ *   <li>PL27: Whatever the budget, only a job whose single version has succeeded is collected before its retention is
+ *       over, unless an operator asks for it.
  * </ul>
  */
 final class PlacementChecker {

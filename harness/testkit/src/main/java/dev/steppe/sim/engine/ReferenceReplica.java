@@ -36,6 +36,7 @@ final class ReferenceReplica {
     private final EvictionChecker evictions;
     private final DeploymentChecker deployments;
     private final OvertakingChecker overtaking;
+    private final RetentionChecker retention;
     private final TreeMap<Long, AppliedEntry> history = new TreeMap<>();
     private StateView view = StateStore.ofEmptyLog().view();
     private BiConsumer<AppliedEntry, DirectBuffer> listener = (entry, bytes) -> {};
@@ -49,6 +50,8 @@ final class ReferenceReplica {
         evictions = new EvictionChecker(findings, history);
         deployments = new DeploymentChecker(findings);
         overtaking = new OvertakingChecker(findings);
+        retention = new RetentionChecker(
+                findings, world.setup().scheduling().retention().jobMs());
     }
 
     StateView view() {
@@ -89,6 +92,7 @@ final class ReferenceReplica {
         evictions.check(entry);
         deployments.check(entry);
         overtaking.check(entry);
+        retention.check(entry);
         world.leadership().check(entry);
     }
 

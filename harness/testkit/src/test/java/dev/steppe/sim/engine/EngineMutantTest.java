@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -100,6 +101,13 @@ class EngineMutantTest {
         assertEquals("", violatedRule(scene));
     }
 
+    @Test
+    @Tag("campaign")
+    void findsAJobThatIsCollectedEarly() throws Exception {
+        assertEquals("PL27", Mutants.violatedRule("EM60", EngineMutantTest.class, "budget"));
+        assertEquals("", violatedRule("budget"));
+    }
+
     /** Scenes, since every change of the generator gives a seed another history. */
     static String violatedRule(String scene) {
         EngineRun run = new EngineRun(calm(3), Course.of(new TreeMap<>()), null);
@@ -119,6 +127,16 @@ class EngineMutantTest {
         if (scene.equals("batch")) {
             run.jobs().submit(plain(JobType.BATCH, 1, 100));
             world.run(1_000);
+            return;
+        }
+        if (scene.equals("budget")) {
+            Job stopped = service(100);
+            run.jobs().submit(stopped);
+            world.run(3_000);
+            new BudgetOperator(world).limit(world.view().sizeBytes() * 13 / 10);
+            world.run(100);
+            world.propose(new Command.StopJob(stopped.key()));
+            world.run(15_000);
             return;
         }
         if (scene.equals("join")) {

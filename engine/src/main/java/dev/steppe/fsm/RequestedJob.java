@@ -1,0 +1,101 @@
+package dev.steppe.fsm;
+
+import dev.steppe.command.Command;
+import dev.steppe.model.job.Interpolation;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobRules;
+import dev.steppe.model.job.JobVersion;
+import dev.steppe.model.job.Multiregion;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.state.StateReads;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The specification that a command would give to a job. The budget and the apply level judge this instead of the
+ * command, so that they treat a like request alike, whichever way it arrives.
+ *
+ * @param source empty if the command has none
+ */
+public record RequestedJob(Job spec, Opaque source) {
+    /** The versions that {@code command} would store; none if it names a job, version or group that is missing. */
+    public static List<RequestedJob> allOf(Command command, StateReads state) {
+        if (command instanceof Command.SubmitJob submit) {
+            return only(submit.job(), Opaque.NONE);
+        } else if (command instanceof Command.SubmitWithSource submit) {
+            return only(submit.submission().job(), submit.source());
+        } else if (command instanceof Command.SubmitWithPriority submit) {
+            return allOf(submit.submission(), state);
+        } else if (command instanceof Command.SubmitPreserving submit) {
+            Job given = submit.submission().submission().job();
+            JobVersion current = state.job(given.key());
+            return only(
+                    current == null ? given : submit.preservation().apply(current.spec(), given),
+                    submit.submission().source());
+        } else if (command instanceof Command.StageJob stage) {
+            return only(stage.spec(), Opaque.NONE);
+        } else if (command instanceof Command.StageWithSource stage) {
+            return only(stage.stage().spec(), stage.source());
+        } else if (command instanceof Command.RevertJob revert) {
+            JobVersion target = state.jobVersion(revert.job(), revert.version());
+            return target == null ? List.of() : only(target.spec(), Opaque.NONE);
+        } else if (command instanceof Command.ScaleGroup scaling) {
+            return ofScaling(scaling, state.job(scaling.job()));
+        } else if (command instanceof Command.ScaleWithEvent scale) {
+            return allOf(scale.scaling(), state);
+        } else if (command instanceof Command.AdoptJobs adopt) {
+            return adopt.jobs().stream()
+                    .map(adopted -> new RequestedJob(adopted.job(), Opaque.NONE))
+                    .toList();
+        }
+        return command instanceof Command.WithKeyValues combined ? allOf(combined.command(), state) : List.of();
+    }
+
+    private static List<RequestedJob> only(Job spec, Opaque source) {
+        return List.of(new RequestedJob(spec, source));
+    }
+
+    private static List<RequestedJob> ofScaling(Command.ScaleGroup scaling, @Nullable JobVersion current) {
+        if (current == null || current.spec().group(scaling.group()).isEmpty()) {
+            return List.of();
+        }
+        int count = Math.max(0, Math.min(scaling.count(), JobRules.COUNT_MAX));
+        Job spec = current.spec()
+                .withGroups(current.spec().groups().stream()
+                        .map(group -> group.name().equals(scaling.group()) ? group.withCount(count) : group)
+                        .toList());
+        Multiregion regions = spec.multiregion();
+        // As if the count were submitted, so that it does not pass for an earlier scaling that is kept.
+        return only(
+                regions == null ? spec : spec.withMultiregion(regions.withUnscaledCounts(Collections.emptySortedMap())),
+                Opaque.NONE);
+    }
+
+    /** Whether {@code spec} is that of {@code stored}, with the same or lower counts. */
+    public static boolean isWithin(Job spec, JobVersion stored) {
+        Job known = stored.spec();
+        Job scaled = Interpolation.keepingScale(known, spec);
+        if (scaled.groups().size() != known.groups().size() || !Objects.equals(regionsOf(scaled), regionsOf(known))) {
+            return false;
+        }
+        for (int i = 0; i < known.groups().size(); i++) {
+            TaskGroup group = scaled.groups().get(i);
+            TaskGroup limit = known.groups().get(i);
+            if (group.count() > limit.count() || !group.withCount(limit.count()).equals(limit)) {
+                return false;
+            }
+        }
+        // What the block of regions means for this region is already part of its copy.
+        return scaled.withGroups(known.groups())
+                .withMultiregion(known.multiregion())
+                .equals(known);
+    }
+
+    private static @Nullable List<String> regionsOf(Job job) {
+        Multiregion multiregion = job.multiregion();
+        return multiregion == null ? null : multiregion.regionNames();
+    }
+}
