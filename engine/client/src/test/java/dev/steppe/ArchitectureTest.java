@@ -23,7 +23,7 @@ final class ArchitectureTest extends ArchitectureContract {
             client.network     | IO | client.driver client.files
             client.docker      | IO | client.driver client.files
             client.process     | IO | client.driver client.files
-            client.artifact    | IO | client.archive client.files download
+            client.artifact    | IO | client.archive client.files connect download
             client.qemu        | IO | client.driver client.files client.process
             client.vault       | IO | client.driver client.provider connect
             client.machine     | IO | client.driver client.fingerprint

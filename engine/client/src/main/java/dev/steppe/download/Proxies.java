@@ -1,5 +1,6 @@
 package dev.steppe.download;
 
+import dev.steppe.connect.WebAddresses;
 import io.netty.util.NetUtil;
 import io.vertx.core.net.ProxyOptions;
 import io.vertx.core.net.ProxyType;
@@ -83,15 +84,20 @@ record Proxies(Map<String, String> environment) {
             throw refusal;
         }
         boolean isSocks = address.getScheme().startsWith("socks5");
-        if (address.getHost() == null || !(isSocks || address.getScheme().equals("http"))) {
+        if (WebAddresses.host(address).isEmpty()
+                || !(isSocks || address.getScheme().equals("http"))) {
             throw refusal;
         }
         ProxyOptions options = new ProxyOptions()
                 .setType(isSocks ? ProxyType.SOCKS5 : ProxyType.HTTP)
-                .setHost(address.getHost())
-                .setPort(address.getPort() >= 0 ? address.getPort() : isSocks ? SOCKS_PORT : HTTP_PORT);
-        if (address.getUserInfo() != null) {
-            String[] credentials = address.getUserInfo().split(":", 2);
+                .setHost(WebAddresses.host(address))
+                .setPort(
+                        WebAddresses.port(address) >= 0
+                                ? WebAddresses.port(address)
+                                : isSocks ? SOCKS_PORT : HTTP_PORT);
+        String userInfo = WebAddresses.userInfo(address);
+        if (userInfo != null) {
+            String[] credentials = userInfo.split(":", 2);
             options.setUsername(credentials[0]).setPassword(credentials.length > 1 ? credentials[1] : "");
         }
         return options;

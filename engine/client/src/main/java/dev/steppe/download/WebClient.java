@@ -1,6 +1,7 @@
 package dev.steppe.download;
 
 import dev.steppe.connect.HttpClients;
+import dev.steppe.connect.WebAddresses;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.RequestOptions;
@@ -41,19 +42,20 @@ public final class WebClient implements AutoCloseable {
      */
     public ResponseStream get(URI address, Map<String, String> headers, boolean isTrusting) throws IOException {
         boolean isHttps = "https".equalsIgnoreCase(address.getScheme());
-        int port = address.getPort() >= 0 ? address.getPort() : isHttps ? HTTPS_PORT : HTTP_PORT;
+        int port = WebAddresses.port(address) >= 0 ? WebAddresses.port(address) : isHttps ? HTTPS_PORT : HTTP_PORT;
         URI ascii = URI.create(address.toASCIIString());
         String path = ascii.getRawPath().isEmpty() ? "/" : ascii.getRawPath();
         RequestOptions request = new RequestOptions()
-                .setHost(address.getHost())
+                .setHost(WebAddresses.host(address))
                 .setPort(port)
                 .setSsl(isHttps)
                 .setURI(ascii.getRawQuery() == null ? path : path + "?" + ascii.getRawQuery())
                 .putHeader("User-Agent", "steppe")
                 .putHeader("Accept", "*/*");
         headers.forEach(request::putHeader);
-        request.setProxyOptions(proxies.of(isHttps, address.getHost(), port));
-        return ResponseStream.send(HttpClients.request(client(isTrusting), address.getHost(), request), SILENCE_MAX_MS);
+        request.setProxyOptions(proxies.of(isHttps, WebAddresses.host(address), port));
+        return ResponseStream.send(
+                HttpClients.request(client(isTrusting), WebAddresses.host(address), request), SILENCE_MAX_MS);
     }
 
     private synchronized HttpClientAgent client(boolean isTrusting) throws IOException {

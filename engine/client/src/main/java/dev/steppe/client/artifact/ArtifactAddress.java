@@ -1,5 +1,6 @@
 package dev.steppe.client.artifact;
 
+import dev.steppe.connect.WebAddresses;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
@@ -29,8 +30,8 @@ record ArtifactAddress(URI uri, String authorization) {
                 ? source
                 : source.substring(0, authority) + source.substring(authority + userInfo.length() + 1);
         try {
-            URI uri = new URI(withoutOptions(anonymous, optionNames, options));
-            if (uri.getHost() == null) {
+            URI uri = WebAddresses.parse(withoutOptions(anonymous, optionNames, options));
+            if (WebAddresses.host(uri).isEmpty()) {
                 throw new URISyntaxException(source, "Expected a host");
             }
             return new ArtifactAddress(uri, authorization(userInfo));

@@ -3,6 +3,7 @@ package dev.steppe.client.artifact;
 import dev.steppe.client.archive.UnfitContentException;
 import dev.steppe.client.files.Owner;
 import dev.steppe.client.files.TaskFiles;
+import dev.steppe.connect.WebAddresses;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -82,7 +83,7 @@ final class GitClone extends ArtifactDownload {
         address = written.whole();
         subdirectory = written.subdirectory();
         ref = options.getOrDefault("ref", "");
-        String user = String.valueOf(address.uri().getUserInfo());
+        String user = String.valueOf(WebAddresses.userInfo(address.uri()));
         if (ref.startsWith("-") || ref.chars().anyMatch(Character::isISOControl)) {
             throw refusal("has a ref that is no branch, tag or commit");
         } else if (user.startsWith("-")

@@ -10,6 +10,7 @@ import dev.steppe.client.archive.BoundedInput;
 import dev.steppe.client.archive.UnfitContentException;
 import dev.steppe.client.files.Owner;
 import dev.steppe.client.files.TaskFiles;
+import dev.steppe.connect.WebAddresses;
 import dev.steppe.download.ResponseStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -194,12 +195,12 @@ final class HttpDownload extends ArtifactDownload {
         for (int i = 0; i <= REDIRECTS_MAX; i++) {
             Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
             for (ArtifactAddress owner : List.of(address, start)) {
-                if (at.getHost().equals(owner.uri().getHost())
+                if (WebAddresses.host(at).equals(WebAddresses.host(owner.uri()))
                         && !owner.authorization().isEmpty()) {
                     headers.put("Authorization", owner.authorization());
                 }
             }
-            if (at.getHost().equals(address.uri().getHost())) {
+            if (WebAddresses.host(at).equals(WebAddresses.host(address.uri()))) {
                 headers.putAll(request.headers());
             }
             ResponseStream response = fetcher.web.get(at, headers, request.isInsecure());
@@ -220,10 +221,10 @@ final class HttpDownload extends ArtifactDownload {
 
     private static URI redirected(URI from, String location) throws ArtifactFault {
         try {
-            URI to = from.resolve(new URI(location));
+            URI to = WebAddresses.resolve(from, location);
             boolean isWeb = "https".equalsIgnoreCase(to.getScheme())
                     || ("http".equalsIgnoreCase(to.getScheme()) && "http".equalsIgnoreCase(from.getScheme()));
-            if (isWeb && to.getHost() != null) {
+            if (isWeb && !WebAddresses.host(to).isEmpty()) {
                 return to;
             }
         } catch (URISyntaxException e) {

@@ -5,6 +5,7 @@ import dev.steppe.base.OperatingFault;
 import dev.steppe.connect.ClientTls;
 import dev.steppe.connect.HostAddresses;
 import dev.steppe.connect.HttpClients;
+import dev.steppe.connect.WebAddresses;
 import dev.steppe.jobspec.Jackson;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -142,7 +143,7 @@ final class ConsulApi implements AutoCloseable {
             }
         }
         try {
-            HostAddresses.of(config.address().getHost(), config.address().getPort())
+            HostAddresses.of(WebAddresses.host(config.address()), WebAddresses.port(config.address()))
                     .connect(config.timeoutMs())
                     .close();
         } catch (IOException e) {
@@ -157,7 +158,8 @@ final class ConsulApi implements AutoCloseable {
         try {
             Connections open = connections();
             HttpClient client = isBlocking ? open.blocking : open.quick;
-            return HttpClients.request(client, config.address().getHost(), options(method, target, silenceMaxMs))
+            return HttpClients.request(
+                            client, WebAddresses.host(config.address()), options(method, target, silenceMaxMs))
                     .compose(request ->
                             (body == null ? request.send() : request.send(content)).compose(ConsulApi::whole))
                     .recover(fault -> {
@@ -176,8 +178,8 @@ final class ConsulApi implements AutoCloseable {
     private RequestOptions options(HttpMethod method, String target, long silenceMaxMs) {
         RequestOptions options = new RequestOptions()
                 .setMethod(method)
-                .setHost(config.address().getHost())
-                .setPort(config.address().getPort())
+                .setHost(WebAddresses.host(config.address()))
+                .setPort(WebAddresses.port(config.address()))
                 .setURI("/v1/" + target)
                 .setConnectTimeout(config.timeoutMs())
                 .setIdleTimeout(silenceMaxMs);

@@ -5,6 +5,7 @@ import dev.steppe.base.Internal;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.provider.Provider;
 import dev.steppe.client.provider.ProviderConfig;
+import dev.steppe.connect.WebAddresses;
 import java.net.URI;
 import java.net.URISyntaxException;
 import org.jspecify.annotations.Nullable;
@@ -61,10 +62,10 @@ public record ConsulConfig(URI address, String token, String auth, Tls tls, long
         try {
             URI written = new URI(text.contains("://") ? text : "http://" + text);
             String scheme = isTls && "http".equals(written.getScheme()) ? "https" : written.getScheme();
-            int port = written.getPort() >= 0 ? written.getPort() : "https".equals(scheme) ? 443 : 80;
-            URI address = new URI(scheme + "://" + written.getHost() + ":" + port);
-            boolean isBare = written.getHost() != null
-                    && written.getUserInfo() == null
+            int port = WebAddresses.port(written) >= 0 ? WebAddresses.port(written) : "https".equals(scheme) ? 443 : 80;
+            URI address = new URI(scheme + "://" + WebAddresses.host(written) + ":" + port);
+            boolean isBare = !WebAddresses.host(written).isEmpty()
+                    && WebAddresses.userInfo(written) == null
                     && written.getQuery() == null
                     && written.getPath().length() <= 1;
             return isBare && isAddress(address) ? address : null;
@@ -75,9 +76,9 @@ public record ConsulConfig(URI address, String token, String auth, Tls tls, long
 
     private static boolean isAddress(URI address) {
         return ("http".equals(address.getScheme()) || "https".equals(address.getScheme()))
-                && address.getHost() != null
-                && address.getPort() > 0
-                && address.getPort() <= PORT_MAX;
+                && !WebAddresses.host(address).isEmpty()
+                && WebAddresses.port(address) > 0
+                && WebAddresses.port(address) <= PORT_MAX;
     }
 
     @Override

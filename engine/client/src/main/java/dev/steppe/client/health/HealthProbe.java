@@ -11,7 +11,6 @@ import dev.steppe.jobspec.GroupSettings.Request;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -20,11 +19,14 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Probes once whether a service works. Called by workers, which it blocks for the check's time-out at most. */
 public final class HealthProbe {
     private static final int OUTPUT_MAX_BYTES = 1_024;
+    private static final Pattern HTTP_OUTPUT = Pattern.compile("HTTP \\S+ https?://.*: (\\d{3})");
     private static final int TOO_MANY_REQUESTS = 429;
 
     private HealthProbe() {}
@@ -118,12 +120,17 @@ public final class HealthProbe {
 
     private static Result http(ResolvedCheck target) throws IOException, InterruptedException {
         Request request = target.check().request();
-        URI uri = URI.create(target.url());
-        int status = new HttpCheck(request, timeoutMs(target.check())).status(uri);
+        int status = new HttpCheck(request, timeoutMs(target.check())).status(target.url());
         return new Result(
                 status >= 200 && status < 300,
                 status == TOO_MANY_REQUESTS,
-                "HTTP " + request.method() + " " + uri + ": " + status);
+                "HTTP " + request.method() + " " + target.url() + ": " + status);
+    }
+
+    /** The status that the output of an HTTP check names; 0 for any other output. */
+    public static int httpStatusIn(String output) {
+        Matcher http = HTTP_OUTPUT.matcher(output);
+        return http.matches() ? Integer.parseInt(http.group(1)) : 0;
     }
 
     /** Runs a command beside a task. Passes if its exit code is 0. */

@@ -1,10 +1,12 @@
 package dev.steppe.client.health;
 
+import dev.steppe.connect.WebAddresses;
 import dev.steppe.jobspec.GroupSettings.Request;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,10 +51,21 @@ public final class HttpCheck {
     private record Response(int status, String location) {}
 
     /** The status of the last response. */
-    int status(URI first) throws IOException, InterruptedException {
+    int status(String address) throws IOException, InterruptedException {
+        try {
+            return status(WebAddresses.parse(address), WebAddresses.literalQuery(address));
+        } catch (URISyntaxException e) {
+            throw new IOException("the check's path or a redirection is no valid address: " + e.getReason(), e);
+        }
+    }
+
+    /** Queries are sent as they were written, as Nomad does; a {@link URI} cannot hold them. */
+    private int status(URI first, String firstQuery) throws IOException, InterruptedException, URISyntaxException {
         URI uri = first;
+        String query = firstQuery;
         for (int i = 0; i <= REDIRECTS_MAX; i++) {
-            Response response = exchange(uri, first.getHost().equals(uri.getHost()) ? request.serverName() : "");
+            boolean isFirstHost = WebAddresses.host(first).equals(WebAddresses.host(uri));
+            Response response = exchange(uri, query, isFirstHost ? request.serverName() : "");
             boolean isToGet = REDIRECTS_TO_GET.contains(response.status());
             if (response.location().isEmpty() || !(isToGet || REDIRECTS_WITH_BODY.contains(response.status()))) {
                 return response.status();
@@ -61,32 +74,31 @@ public final class HttpCheck {
                 method = "GET";
                 body = "";
             }
-            URI next = uri.resolve(response.location());
-            if (!uri.getHost().equalsIgnoreCase(next.getHost())) {
+            URI next = WebAddresses.resolve(uri, response.location());
+            if (!WebAddresses.host(uri).equalsIgnoreCase(WebAddresses.host(next))) {
                 List.of("Authorization", "Cookie", "Host").forEach(headers::remove);
             }
             uri = next;
+            query = WebAddresses.literalQuery(response.location());
         }
         throw new IOException(first + " is redirected more than " + REDIRECTS_MAX + " times");
     }
 
-    private Response exchange(URI uri, String serverName) throws IOException, InterruptedException {
+    private Response exchange(URI uri, String query, String serverName) throws IOException, InterruptedException {
         boolean isTls = "https".equalsIgnoreCase(uri.getScheme());
-        if (uri.getHost() == null || !(isTls || "http".equalsIgnoreCase(uri.getScheme()))) {
+        if (WebAddresses.host(uri).isEmpty() || !(isTls || "http".equalsIgnoreCase(uri.getScheme()))) {
             throw new IOException(uri + " is no address of HTTP or HTTPS");
         }
-        URI ascii = URI.create(uri.toASCIIString());
         int defaultPort = isTls ? 443 : 80;
-        int port = uri.getPort() < 0 ? defaultPort : uri.getPort();
-        String host = uri.getHost().replace("[", "").replace("]", "");
+        int port = WebAddresses.port(uri) < 0 ? defaultPort : WebAddresses.port(uri);
+        String host = WebAddresses.host(uri).replace("[", "").replace("]", "");
         RequestOptions options = new RequestOptions()
                 .setMethod(HttpMethod.valueOf(method))
                 .setSsl(isTls)
                 .setHost(serverName.isEmpty() ? host : serverName)
                 .setPort(port)
-                .setURI((ascii.getRawPath().isEmpty() ? "/" : ascii.getRawPath())
-                        + (ascii.getRawQuery() == null ? "" : "?" + ascii.getRawQuery()))
-                .putHeader("Host", uri.getHost() + (uri.getPort() < 0 ? "" : ":" + port));
+                .setURI(WebAddresses.normalPath(uri) + query)
+                .putHeader("Host", WebAddresses.host(uri) + (WebAddresses.port(uri) < 0 ? "" : ":" + port));
         headers.forEach((name, values) -> options.putHeader(name, String.join(", ", values)));
         boolean hasBody = !body.isEmpty() || !(method.equals("GET") || method.equals("HEAD"));
         return CheckConnections.await(

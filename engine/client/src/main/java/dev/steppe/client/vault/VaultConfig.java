@@ -5,6 +5,7 @@ import dev.steppe.base.Internal;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.client.provider.Provider;
 import dev.steppe.client.provider.ProviderConfig;
+import dev.steppe.connect.WebAddresses;
 import java.net.URI;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -54,9 +55,9 @@ public record VaultConfig(URI address, String authPath, String namespace, long p
     /** Whether Vault can have this address. */
     public static boolean isAddress(URI url) {
         return ("https".equals(url.getScheme()) || "http".equals(url.getScheme()))
-                && url.getHost() != null
-                && url.getPort() <= 0xFFFF
-                && url.getRawUserInfo() == null
+                && !WebAddresses.host(url).isEmpty()
+                && WebAddresses.port(url) <= 0xFFFF
+                && WebAddresses.userInfo(url) == null
                 && url.getRawQuery() == null;
     }
 

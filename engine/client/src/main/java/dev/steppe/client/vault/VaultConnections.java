@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.connect.ClientTls;
 import dev.steppe.connect.HttpClients;
+import dev.steppe.connect.WebAddresses;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientAgent;
@@ -15,6 +16,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -69,7 +71,7 @@ final class VaultConnections implements AutoCloseable {
         Buffer body = request.fields() == null
                 ? Buffer.buffer()
                 : Buffer.buffer(JSON.valueToTree(request.fields()).toString());
-        return HttpClients.request(via, url.getHost(), options(url, request))
+        return HttpClients.request(via, WebAddresses.host(url), options(url, request))
                 .compose(open -> (body.length() == 0 ? open.send() : open.send(body))
                         .compose(response -> response.body().compose(bytes -> {
                             URI active = redirectionCount == 0 ? null : redirection(url, response);
@@ -81,11 +83,11 @@ final class VaultConnections implements AutoCloseable {
 
     private RequestOptions options(URI url, VaultRequest request) {
         boolean isHttps = url.getScheme().equals("https");
-        int port = url.getPort() >= 0 ? url.getPort() : isHttps ? 443 : 80;
+        int port = WebAddresses.port(url) >= 0 ? WebAddresses.port(url) : isHttps ? 443 : 80;
         String serverName = config.tls().serverName();
         RequestOptions options = new RequestOptions()
                 .setMethod(request.fields() == null ? HttpMethod.GET : HttpMethod.POST)
-                .setHost(isHttps && !serverName.isEmpty() ? serverName : url.getHost())
+                .setHost(isHttps && !serverName.isEmpty() ? serverName : WebAddresses.host(url))
                 .setPort(port)
                 .setSsl(isHttps)
                 .setURI(url.getRawPath() + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery()))
@@ -104,8 +106,15 @@ final class VaultConnections implements AutoCloseable {
     /** Where a standby sends the request; null if nowhere, or if the token would leave TLS. */
     private static @Nullable URI redirection(URI from, HttpClientResponse response) {
         String location = response.getHeader("Location");
-        URI to = response.statusCode() == REDIRECTION && location != null ? from.resolve(location) : null;
-        return to != null && (to.getScheme().equals("https") || to.getScheme().equals(from.getScheme())) ? to : null;
+        if (response.statusCode() != REDIRECTION || location == null) {
+            return null;
+        }
+        try {
+            URI to = WebAddresses.resolve(from, location);
+            return to.getScheme().equals("https") || to.getScheme().equals(from.getScheme()) ? to : null;
+        } catch (URISyntaxException malformed) {
+            return null;
+        }
     }
 
     private VaultResponse response(VaultRequest request, int status, Buffer bytes) {

@@ -131,6 +131,13 @@ final class ArtifactDownloadTest {
     }
 
     @Test
+    void fetchesASourceThatIsNoUri() throws Exception {
+        files.put("/a{b}|c d", "content".getBytes(StandardCharsets.UTF_8));
+        fetch("a{b}|c d?e={f}|[g]", "local/", "any", Map.of());
+        assertEquals("content", Files.readString(task.resolve("local/a{b}|c d")));
+    }
+
+    @Test
     void aFileKeepsItsNameAndMayBeRun() throws Exception {
         files.put("/tool", "#!/bin/sh\n".getBytes(StandardCharsets.UTF_8));
         String sha256 =

@@ -8,12 +8,14 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.steppe.jobspec.GroupSettings.Request;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,7 +59,7 @@ final class HttpCheckTest {
 
     private int status(String path) throws Exception {
         return new HttpCheck(POST, 60_000)
-                .status(URI.create("http://127.0.0.1:" + server.getAddress().getPort() + path));
+                .status("http://127.0.0.1:" + server.getAddress().getPort() + path);
     }
 
     @Test
@@ -66,6 +68,62 @@ final class HttpCheckTest {
         assertEquals(
                 List.of("POST [shop.test]/307/302/503 body", "POST [shop.test]/302/503 body", "GET [shop.test]/503 "),
                 requests);
+    }
+
+    /**
+     * Nomad 1.11.3 was seen to send each of these request lines, but for the last three: it refuses or does not encode
+     * them.
+     */
+    @Test
+    void sendsWhatNomadSendsForAPathThatIsNoUri() throws Exception {
+        String[][] wanted = {
+            {"/a{x}|y", "/a%7Bx%7D%7Cy"},
+            {"/b?q={x}|y", "/b?q={x}|y"},
+            {"/c d", "/c%20d"},
+            {"/f?q=%zz", "/f?q=%zz"},
+            {"/g%2Fh%7b", "/g%2Fh%7b"},
+            {"/i\"<>\\^`[]", "/i%22%3C%3E%5C%5E%60%5B%5D"},
+            {"/j?\"<>\\^`[]", "/j?\"<>\\^`[]"},
+            {"/k\u00e9", "/k%C3%A9"},
+            {"/n#a#b", "/n"},
+            {"/p/../q/./r", "/q/r"},
+            {"/E//f", "/E//f"},
+            {"/v?", "/v?"},
+            {"/moved", "/to/%7Ba%7D%7Cb%20c?q={x}|%zz"},
+            {"/d?q=a b", "/d?q=a%20b"},
+            {"/l?\u00e9", "/l?%C3%A9"},
+            {"/e%zz", "/e%25zz"}
+        };
+        Request get = new Request("http", "GET", "", new TreeMap<>(), "", false);
+        try (ServerSocket socket = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            new Thread(() -> recordTargets(socket)).start();
+            for (String[] pair : wanted) {
+                assertEquals(
+                        200, new HttpCheck(get, 60_000).status("http://127.0.0.1:" + socket.getLocalPort() + pair[0]));
+                assertEquals(pair[1], requests.get(requests.size() - 1));
+            }
+        }
+    }
+
+    /** The server of the JDK would refuse these requests. */
+    private void recordTargets(ServerSocket socket) {
+        while (!socket.isClosed()) {
+            try (Socket client = socket.accept()) {
+                List<String> head = new BufferedReader(
+                                new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8))
+                        .lines()
+                        .takeWhile(line -> !line.isEmpty())
+                        .toList();
+                String target = head.get(0).split(" ", -1)[1];
+                requests.add(target);
+                String status = target.equals("/moved") ? "302 Found\r\nLocation: /to/{a}|b c?q={x}|%zz" : "200 OK";
+                client.getOutputStream()
+                        .write(("HTTP/1.1 " + status + "\r\nContent-Length: 0\r\n\r\n")
+                                .getBytes(StandardCharsets.UTF_8));
+            } catch (IOException closed) {
+                return;
+            }
+        }
     }
 
     @Test
@@ -89,7 +147,7 @@ final class HttpCheckTest {
         Properties original = (Properties) System.getProperties().clone();
         try {
             int port = secure.getAddress().getPort();
-            URI uri = URI.create("https://127.0.0.1:" + port);
+            String uri = "https://127.0.0.1:" + port;
             Request trusting = new Request("https", "POST", "", new TreeMap<>(), "body", true);
             assertEquals(204, new HttpCheck(trusting, 60_000).status(uri));
             assertThrows(SSLHandshakeException.class, () -> new HttpCheck(POST, 60_000).status(uri));
@@ -98,7 +156,7 @@ final class HttpCheckTest {
                     "javax.net.ssl.trustStore", directory.resolve("keys.p12").toString());
             System.setProperty("javax.net.ssl.trustStorePassword", SelfSignedKeys.PASSWORD);
             assertEquals(204, new HttpCheck(POST, 60_000).status(uri));
-            URI otherName = URI.create("https://localhost:" + port);
+            String otherName = "https://localhost:" + port;
             assertThrows(SSLHandshakeException.class, () -> new HttpCheck(POST, 60_000).status(otherName));
             Request named = new Request("https", "GET", "", new TreeMap<>(), "", false, "shop.test");
             assertEquals(204, new HttpCheck(named, 60_000).status(otherName));
@@ -111,7 +169,7 @@ final class HttpCheckTest {
     @Test
     void givesUpOnASilentServer() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            URI uri = URI.create("http://127.0.0.1:" + silent.getLocalPort());
+            String uri = "http://127.0.0.1:" + silent.getLocalPort();
             assertThrows(SocketTimeoutException.class, () -> new HttpCheck(POST, 50).status(uri));
         }
     }
