@@ -472,9 +472,12 @@ final class AllocationRunner {
                     .filter(other -> other.history().hasFailed())
                     .findFirst();
             if (failed.isPresent()) {
-                task.record(
-                        "Sibling Task Failed",
-                        "Task's sibling \"" + failed.get().name() + "\" failed");
+                task.history()
+                        .add(
+                                "Sibling Task Failed",
+                                "Task's sibling \"" + failed.get().name() + "\" failed",
+                                Map.of("failed_sibling", failed.get().name()));
+                task.changed();
             } else if (isLeaderDead()) {
                 task.record("Leader Task Dead", "Leader Task in Group dead");
             } else {

@@ -2,6 +2,8 @@ package dev.steppe.client;
 
 import dev.steppe.client.driver.RunningTask;
 import dev.steppe.client.machine.EventLoop;
+import dev.steppe.text.DurationText;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +79,12 @@ final class TaskStopper {
                     }
                 });
         schedule(timeoutMs, () -> kill(run));
-        task.record("Killing", "Sent interrupt. Waiting " + (timeoutMs + 999) / 1_000 + "s before force killing");
+        task.history()
+                .add(
+                        "Killing",
+                        "Sent interrupt. Waiting " + (timeoutMs + 999) / 1_000 + "s before force killing",
+                        Map.of("kill_timeout", DurationText.ofMillis(timeoutMs)));
+        task.changed();
     }
 
     /** The run has ended. */

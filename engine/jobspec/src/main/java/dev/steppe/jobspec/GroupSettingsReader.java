@@ -49,7 +49,7 @@ public final class GroupSettingsReader {
     private static final long CHECK_INTERVAL_MIN_MS = 1_000;
     private static final long SPLAY_MS = 5_000;
     private static final long SCRIPT_TIMEOUT_MS = 5_000;
-    private static final CheckRestart NO_RESTART = new CheckRestart(0, 1_000, false);
+    static final CheckRestart NO_RESTART = new CheckRestart(0, 1_000, false);
 
     /** Fields of a task that need something which clients do not have, and what that is. */
     private static final Map<String, String> UNSUPPORTED_OF_TASK = new TreeMap<>(Map.of(
@@ -237,7 +237,7 @@ public final class GroupSettingsReader {
         }
     }
 
-    private static Restart defaultRestart(JobType type) {
+    static Restart defaultRestart(JobType type) {
         boolean isBatch = type == JobType.BATCH || type == JobType.SYSBATCH;
         return isBatch ? new Restart(3, 24 * 3_600_000L, 15_000, false) : new Restart(2, 30 * 60_000L, 15_000, false);
     }
@@ -326,6 +326,12 @@ public final class GroupSettingsReader {
                         service.pathOf("Provider"),
                         "is " + JsonText.printable(provider)
                                 + ", so the service is not registered; write consul or nomad");
+            }
+            // Servers show the namespace of the job for their own catalog, and else the only one of Consul.
+            if (provider.equals(Service.CATALOG)
+                    || (service.object().field("Namespace") instanceof Json.Text namespace
+                            && namespace.value().equals("default"))) {
+                service.drop("Namespace");
             }
             services.add(service(service, provider));
         }

@@ -106,7 +106,8 @@ public final class JobBlocks {
      * @param defaultValue JSON that means the same as its absence; empty for zero, {@link #NO_DEFAULT} if nothing does
      */
     public record Part(String name, Kind kind, String jsonField, String inner, String whenAbsent, String defaultValue) {
-        static final String NO_DEFAULT = "none";
+        /** The {@code defaultValue} of a part whose absence differs from every value. */
+        public static final String NO_DEFAULT = "none";
 
         /** The kind of its blocks. */
         public BlockType innerType() {
@@ -117,8 +118,7 @@ public final class JobBlocks {
     /** A kind of block; {@code byField} has its parts by their fields, for look-ups only. */
     public record BlockType(String name, Map<String, Part> parts, Map<String, Part> byField) {
         /** The part behind a field in any letter case, with the field's right spelling; null if there is none. */
-        @Nullable
-        Part ofField(String field) {
+        public @Nullable Part ofField(String field) {
             Part exact = byField.get(field);
             if (exact != null) {
                 return exact;

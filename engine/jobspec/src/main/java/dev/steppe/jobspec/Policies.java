@@ -25,6 +25,9 @@ record Policies(JobType type, @Nullable Update update, Reschedule reschedule, Mi
         if (block != null) {
             update = update(block, Update.DEFAULT);
             onlyFor(job, "Update", type == JobType.SERVICE || type == JobType.SYSTEM, "service and system");
+            if (isPlaceholder(update) && block.object().isEmpty()) {
+                update = null; // A group that is added to a job from the API gets the defaults.
+            }
         }
         Reschedule always = switch (type) {
             case SERVICE -> Reschedule.OF_SERVICE;
@@ -50,7 +53,7 @@ record Policies(JobType type, @Nullable Update update, Reschedule reschedule, Mi
         return own != null ? own : update != null ? update : Update.DEFAULT;
     }
 
-    /** Nomad returns a job with an update block of zeros, beside the complete ones of its groups. */
+    /** Servers return a job with an update block of zeros, beside the complete ones of its groups. */
     private static boolean isPlaceholder(Update ofJob) {
         return ofJob.healthyDeadlineMs() == 0;
     }

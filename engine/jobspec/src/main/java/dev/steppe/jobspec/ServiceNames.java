@@ -90,7 +90,7 @@ public record ServiceNames(String job, String group, String task) {
     }
 
     /** Returns whether {@code owner} has such a list. */
-    private static boolean editBlocks(Map<String, Json> owner, String name, Consumer<Map<String, Json>> edit) {
+    static boolean editBlocks(Map<String, Json> owner, String name, Consumer<Map<String, Json>> edit) {
         String field = spelling(owner, name);
         if (!(owner.get(field) instanceof Json.Arr list)) {
             return false;

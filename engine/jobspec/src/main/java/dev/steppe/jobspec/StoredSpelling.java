@@ -7,56 +7,86 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * Gives a submitted job the bytes of its stored version wherever both mean the same. The engine compares kept fields by
  * their bytes, and the stored version may have been spelled by an earlier release, or only one of them may name a
- * default, or have the names of its services filled in. Neither must make a new version or restart a task.
+ * default, or have its {@link ServiceNames} and {@link ImpliedFields} filled in. None of this must make a new version
+ * or restart a task.
  */
 public final class StoredSpelling {
     private StoredSpelling() {}
 
+    /** Completes kept fields with those that are implied. */
+    private record Context(BlockType type, UnaryOperator<Map<String, Json>> filledIn) {
+        static final Context OF_JOB = new Context(JobBlocks.JOB, UnaryOperator.identity());
+
+        static Context of(ImpliedFields implied) {
+            return new Context(implied.type(), implied::filledIn);
+        }
+    }
+
     /** The kept fields of a job, group or task. */
     private record Kept(Opaque destructive, Opaque inPlace) {
-        Kept spelledAs(Kept stored, BlockType type) {
-            if (meansSame(stored, type)) {
+        Kept spelledAs(Kept stored, Context context) {
+            if (meansSame(stored, context)) {
                 return stored;
             }
+            Kept trimmed = withoutDefaults(stored, context);
             boolean restarts =
-                    !new Kept(destructive, Opaque.NONE).meansSame(new Kept(stored.destructive, Opaque.NONE), type);
-            return restarts ? this : new Kept(stored.destructive, inPlace);
+                    !new Kept(destructive, Opaque.NONE).meansSame(new Kept(stored.destructive, Opaque.NONE), context);
+            return restarts ? trimmed : new Kept(stored.destructive, trimmed.inPlace);
         }
 
         /** The same for a group or task, whose services may have the same names in other words. */
-        Kept spelledAs(Kept stored, BlockType type, ServiceNames names) {
-            return equals(stored) || named(names).meansSame(stored.named(names), type)
+        Kept spelledAs(Kept stored, Context context, ServiceNames names) {
+            return equals(stored) || named(names).meansSame(stored.named(names), context)
                     ? stored
-                    : spelledAs(stored, type);
+                    : spelledAs(stored, context);
+        }
+
+        /** Without the defaults that {@code stored} does not spell out either, so that a diff shows only the edits. */
+        private Kept withoutDefaults(Kept stored, Context context) {
+            try {
+                Map<String, Json> written = stored.fields();
+                SpelledDefaults defaults = new SpelledDefaults(
+                        context.type(), written, context.filledIn().apply(written));
+                Kept trimmed = new Kept(defaults.removedFrom(destructive), defaults.removedFrom(inPlace));
+                return trimmed.meansSame(this, context) ? trimmed : this; // An edit may have changed what is implied.
+            } catch (OperatingFault noJson) {
+                return this;
+            }
         }
 
         private Kept named(ServiceNames names) {
             return new Kept(destructive, names.filledIn(inPlace));
         }
 
-        private boolean meansSame(Kept other, BlockType type) {
+        private boolean meansSame(Kept other, Context context) {
             try {
-                return equals(other) || meaning(type).equals(other.meaning(type));
+                return equals(other) || meaning(context).equals(other.meaning(context));
             } catch (OperatingFault noJson) {
                 return false; // An embedder may store any bytes.
             }
         }
 
-        private String meaning(BlockType type) throws OperatingFault {
-            return JsonText.compact(
-                    CanonicalFields.MEANING.of(type, KeptFields.together(destructive, inPlace, Set.of())));
+        private String meaning(Context context) throws OperatingFault {
+            return JsonText.compact(CanonicalFields.MEANING.of(
+                    context.type(), context.filledIn().apply(fields())));
+        }
+
+        private Map<String, Json> fields() throws OperatingFault {
+            return KeptFields.together(destructive, inPlace, Set.of());
         }
     }
 
     /** A job that means the same as {@code job}, and equals {@code stored} in all that has not changed. */
     public static Job of(Job job, Job stored) {
         Kept kept =
-                new Kept(job.opaque(), Opaque.NONE).spelledAs(new Kept(stored.opaque(), Opaque.NONE), JobBlocks.JOB);
+                new Kept(job.opaque(), Opaque.NONE).spelledAs(new Kept(stored.opaque(), Opaque.NONE), Context.OF_JOB);
         return job.toBuilder()
                 .opaque(kept.destructive())
                 .groups(job.groups().stream()
@@ -100,22 +130,25 @@ public final class StoredSpelling {
         Kept kept = new Kept(group.opaque(), group.loose())
                 .spelledAs(
                         new Kept(stored.opaque(), stored.loose()),
-                        JobBlocks.GROUP,
+                        Context.of(ImpliedFields.ofGroups(job)),
                         ServiceNames.of(job, group.name(), ""));
+        Context ofTasks = Context.of(ImpliedFields.ofTasks(job, group));
         return group.toBuilder()
                 .opaque(kept.destructive())
                 .loose(kept.inPlace())
-                .tasks(group.tasks().stream().map(task -> of(job, task, stored)).toList())
+                .tasks(group.tasks().stream()
+                        .map(task -> of(job, task, stored, ofTasks))
+                        .toList())
                 .build();
     }
 
-    private static Task of(Job job, Task task, TaskGroup storedGroup) {
+    private static Task of(Job job, Task task, TaskGroup storedGroup, Context context) {
         for (Task stored : storedGroup.tasks()) {
             if (stored.name().equals(task.name())) {
                 Kept kept = new Kept(task.opaque(), task.loose())
                         .spelledAs(
                                 new Kept(stored.opaque(), stored.loose()),
-                                JobBlocks.TASK,
+                                context,
                                 ServiceNames.of(job, storedGroup.name(), task.name()));
                 return task.toBuilder()
                         .opaque(kept.destructive())

@@ -25,6 +25,9 @@ public record TaskIdentity(
     /** The name of the identity that is meant for the HTTP API. */
     public static final String DEFAULT_NAME = "default";
 
+    /** The audience that the default identity always has, and that the HTTP API demands. */
+    public static final String API_AUDIENCE = "nomadproject.io";
+
     /** A token states its times in whole seconds, and is renewed after half of its life. */
     public static final long TTL_MIN_MS = 2_000;
 

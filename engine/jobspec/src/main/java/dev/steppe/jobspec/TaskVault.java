@@ -28,6 +28,8 @@ public record TaskVault(
     /** The attribute by which a client states whether it uses Vault: {@code true} or {@code false}. */
     public static final String ATTRIBUTE = "vault.enabled";
 
+    static final String DEFAULT_SIGNAL = "SIGHUP";
+
     private static final String FIELD = "Vault";
 
     /** Nodes that are not Steppe's clients have no such attribute, and take the task as they take any other. */
@@ -73,7 +75,7 @@ public record TaskVault(
                 block.flag("Env", true),
                 !block.flag("DisableFile", false),
                 mode,
-                block.text("ChangeSignal", "SIGHUP"),
+                block.text("ChangeSignal", DEFAULT_SIGNAL),
                 block.flag("AllowTokenExpiration", false));
     }
 

@@ -43,7 +43,7 @@ final class TaskChoice {
 
     /** The task of {@code allocation} that is meant. */
     String of(ApiAllocation allocation) throws OperatingFault {
-        List<String> tasks = List.copyOf(allocation.taskResources().keySet());
+        List<String> tasks = List.copyOf(allocation.details().taskResources().keySet());
         if (task.isEmpty() && tasks.size() == 1) {
             return tasks.get(0);
         }

@@ -295,7 +295,7 @@ final class DevAgentTest {
     void turnsAJobFileIntoJson() throws Exception {
         JsonNode job = parsed("1 + 1", false).json();
         assertEquals(2, job.at("/TaskGroups/0/Count").asInt());
-        assertTrue(job.path("Priority").isMissingNode());
+        assertTrue(job.path("Priority").isNull());
         assertEquals(50, parsed("2", true).json().path("Priority").asInt());
         Reply refused = parsed("file(\"/etc/hostname\")", false);
         assertEquals(400, refused.status());

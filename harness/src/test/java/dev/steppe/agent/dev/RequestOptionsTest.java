@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.dev.ApiClient.Reply;
 import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
@@ -311,7 +312,9 @@ final class RequestOptionsTest {
         JsonNode written = client.write(path, json("{'Description': 'first'}"));
         assertEquals("first", written.path("Description").asText());
         assertTrue(written.path("TaggedTime").asLong() > 0);
-        assertEquals(written, client.read("/v1/job/tagged").path("VersionTag"));
+        assertEquals(
+                ((ObjectNode) written).retain("Name", "Description", "TaggedTime"),
+                client.read("/v1/job/tagged").path("VersionTag"));
         client.done("DELETE", path, "");
         assertTrue(client.read("/v1/job/tagged").path("VersionTag").isNull());
     }

@@ -29,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -36,12 +37,6 @@ import org.jspecify.annotations.Nullable;
 /** Writes allocations: whole, with their job, and as rows of a list. For one response, on one thread. */
 public final class AllocationWriter {
     private static final double MILLIONTHS = 1_000_000.0;
-
-    private static final ObjectNode MOUNT_DEFAULTS = JsonNodeFactory.instance
-            .objectNode()
-            .put("ReadOnly", false)
-            .put("PropagationMode", "private")
-            .put("SELinuxLabel", "");
 
     private final RegionRows rows;
     private final Map<JobKey, EvaluationLinks> links = new HashMap<>(); // look-up only, never iterated
@@ -190,8 +185,7 @@ public final class AllocationWriter {
         return row.origin().deploymentId() == 0
                         || (isHealthy == null && !row.origin().canary())
                 ? null
-                : new ApiAllocation.DeploymentHealth(
-                        isHealthy, /* timestamp= */ null, row.origin().canary(), row.modifyIndex());
+                : new ApiAllocation.DeploymentHealth(isHealthy, row.origin().canary(), row.modifyIndex());
     }
 
     private @Nullable Map<String, JsonNode> taskStates(Joined joined) {
@@ -278,24 +272,38 @@ public final class AllocationWriter {
     public ApiAllocation allocation(Joined joined) {
         Allocation row = joined.row();
         AllocatedResources allocated = AllocatedResources.of(row, joined.group());
-        Map<String, ApiAllocation.TaskResources> byTask = new LinkedHashMap<>();
-        tasksOf(joined).forEach(task -> byTask.put(task.name(), ApiAllocation.TaskResources.of(task)));
-        ApiAllocation.Score score =
-                new ApiAllocation.Score(rows.ids().nodeText(row.nodeId()), Map.of(), row.score() / MILLIONTHS);
         ApiAllocation.Summary summary = summary(joined, true);
         JobVersion version = version(row);
         return new ApiAllocation(
                 summary,
                 version == null ? forgotten(row, summary.taskStates()) : job(row, version),
-                new ApiAllocation.Resources(
-                        row.resources().cpuMhz(),
-                        row.resources().memoryMb(),
-                        row.resources().diskMb(),
-                        allocated.shared().networks()),
-                byTask,
                 allocated,
+                details(joined, allocated.shared()));
+    }
+
+    /** An allocation without its job. Reads no row of the view. */
+    public ApiAllocation.InEvent inEvent(Joined joined) {
+        ApiAllocation.Stub stub = stub(joined, true, true);
+        return new ApiAllocation.InEvent(
+                stub,
+                details(
+                        joined,
+                        Objects.requireNonNull(stub.allocatedResources()).shared()));
+    }
+
+    private ApiAllocation.Details details(Joined joined, AllocatedResources.Shared shared) {
+        Allocation row = joined.row();
+        Job job = joined.job();
+        Map<String, ApiAllocation.Resources> byTask = new LinkedHashMap<>();
+        tasksOf(joined).forEach(task -> byTask.put(task.name(), ApiAllocation.Resources.of(task)));
+        ApiAllocation.Score score =
+                new ApiAllocation.Score(rows.ids().nodeText(row.nodeId()), Map.of(), row.score() / MILLIONTHS);
+        return new ApiAllocation.Details(
+                ApiAllocation.Resources.of(row, byTask.values(), shared),
+                ApiAllocation.Resources.of(shared),
+                byTask,
                 ApiAllocation.Address.of(ReportedTasks.network(joined.tasks())),
-                new ApiAllocation.Metrics(List.of(score)),
+                new ApiAllocation.Metrics(job == null ? "" : job.nodePool(), List.of(score)),
                 row.modifyIndex());
     }
 
@@ -309,24 +317,7 @@ public final class AllocationWriter {
     private ObjectNode job(Allocation row, JobVersion version) {
         VersionKey key = new VersionKey(
                 row.slot().job(), row.origin().jobCreateIndex(), row.origin().jobVersion());
-        return jobs.computeIfAbsent(key, unused -> {
-            ObjectNode job = new JobWriter(rows).job(version);
-            job.path("TaskGroups").forEach(group -> group.path("Tasks").forEach(AllocationWriter::completeMounts));
-            return job;
-        });
-    }
-
-    /** Nomad's command reads these fields without checking whether they are there. */
-    private static void completeMounts(JsonNode task) {
-        for (JsonNode item : task.path("VolumeMounts")) {
-            if (item instanceof ObjectNode mount) {
-                MOUNT_DEFAULTS.properties().forEach(field -> {
-                    if (!mount.hasNonNull(field.getKey())) {
-                        mount.set(field.getKey(), field.getValue());
-                    }
-                });
-            }
-        }
+        return jobs.computeIfAbsent(key, unused -> new JobWriter(rows).job(version));
     }
 
     /** Stands in for a version that is no longer kept: clients expect a job with the allocation's group and tasks. */
@@ -342,6 +333,6 @@ public final class AllocationWriter {
         if (taskStates != null) {
             taskStates.keySet().forEach(name -> tasks.addObject().put("Name", name));
         }
-        return node;
+        return JobCompletion.PARSED.of(node);
     }
 }

@@ -37,7 +37,7 @@ public final class DeploymentWriter {
     public ApiDeployment deployment(Joined joined) {
         Deployment row = joined.row();
         JobVersion own = joined.version();
-        Long jobModifyIndex = own == null ? null : own.indexes().jobModifyIndex();
+        long jobModifyIndex = own == null ? 0 : own.indexes().jobModifyIndex();
         Map<String, ApiDeployment.Group> groups = new LinkedHashMap<>();
         for (Deployment.GroupState group : row.groups()) {
             groups.put(
@@ -50,7 +50,7 @@ public final class DeploymentWriter {
                 row.version().jobVersion(),
                 jobModifyIndex,
                 /* jobSpecModifyIndex= */ jobModifyIndex,
-                own == null ? null : own.spec().priority(),
+                own == null ? 0 : own.spec().priority(),
                 row.version().jobCreateIndex(),
                 row.membership() != null,
                 groups,

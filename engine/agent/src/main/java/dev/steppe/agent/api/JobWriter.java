@@ -8,6 +8,7 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiScalingPolicy;
 import dev.steppe.agent.object.JobScale;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.jobspec.ImpliedFields;
 import dev.steppe.jobspec.JobDocumentWriter;
 import dev.steppe.jobspec.ServiceNames;
 import dev.steppe.jobspec.Times;
@@ -78,8 +79,19 @@ public final class JobWriter {
 
     /** The specification alone, as it was submitted, with defaults and the names of its services. */
     static ObjectNode specification(Job job) {
+        return specification(job, false);
+    }
+
+    /** The same with the values of all fields that the submission only implies. */
+    public static ObjectNode impliedSpecification(Job job) {
+        return specification(job, true);
+    }
+
+    private static ObjectNode specification(Job job, boolean withImplied) {
         try {
-            return (ObjectNode) EXACT_NUMBERS.readTree(JobDocumentWriter.write(ServiceNames.filledIn(job)));
+            Job named = ServiceNames.filledIn(job);
+            return (ObjectNode) EXACT_NUMBERS.readTree(
+                    JobDocumentWriter.write(withImplied ? ImpliedFields.filledIn(named) : named));
         } catch (OperatingFault unreadable) {
             // Stored by an embedder whose uninterpreted fields are no JSON: shown without them.
             return specification(job.toBuilder()
@@ -140,7 +152,8 @@ public final class JobWriter {
 
     /** The same without reading any row of the view. */
     public ObjectNode job(Joined joined) {
-        ObjectNode job = specification(joined.row().spec());
+        ObjectNode job =
+                JobCompletion.STORED.of(impliedSpecification(joined.row().spec()));
         ScalingPolicyWriter.complete(job, joined.policies());
         return job.setAll((ObjectNode) ApiJson.tree(state(joined)));
     }

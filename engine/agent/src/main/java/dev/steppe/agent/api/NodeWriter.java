@@ -69,8 +69,15 @@ public final class NodeWriter {
         Map<String, ApiNode.Driver> drivers = new LinkedHashMap<>();
         node.equipment()
                 .drivers()
-                .forEach((name, isHealthy) ->
-                        drivers.put(name, new ApiNode.Driver(true, isHealthy, description(row, name, isHealthy))));
+                .forEach((name, isHealthy) -> drivers.put(
+                        name,
+                        new ApiNode.Driver(
+                                true, isHealthy, description(row, name, isHealthy), attributes(node, name))));
+        Map<String, Object> hostVolumes = new LinkedHashMap<>();
+        node.equipment()
+                .volumes()
+                .forEach((name, volume) ->
+                        hostVolumes.put(name, new ApiNode.HostVolume(name, volume.readOnly(), volume.volumeId())));
         return new ApiNode.Summary(
                 rows.ids().nodeText(node.id()),
                 node.name(),
@@ -84,9 +91,17 @@ public final class NodeWriter {
                 row.status().name().toLowerCase(Locale.ROOT),
                 MissingParts.of(node).message(),
                 drivers,
+                hostVolumes,
                 lastDrain(row.drains()),
                 row.createIndex(),
                 row.modifyIndex());
+    }
+
+    private static Map<String, String> attributes(Node node, String driver) {
+        String name = "driver." + driver;
+        Map<String, String> attributes = new LinkedHashMap<>(node.attributes().subMap(name + ".", name + "/"));
+        attributes.compute(name, (unused, none) -> node.attributes().get(name));
+        return attributes;
     }
 
     private static String description(NodeRow row, String driver, boolean isHealthy) {
@@ -126,11 +141,6 @@ public final class NodeWriter {
         NodeResources resources = NodeResources.of(node);
         String registered =
                 Instant.ofEpochMilli(rows.times().appliedMs(row.createIndex())).toString();
-        Map<String, Object> hostVolumes = new LinkedHashMap<>();
-        node.equipment()
-                .volumes()
-                .forEach((name, volume) ->
-                        hostVolumes.put(name, new ApiNode.HostVolume(name, volume.readOnly(), volume.volumeId())));
         return new ApiNode(
                 summary(row),
                 httpAddr,
@@ -143,8 +153,7 @@ public final class NodeWriter {
                 resources.reservedOn(node),
                 node.equipment().allocationsMax(),
                 /* statusUpdatedAt= */ rows.times().appliedMs(row.modifyIndex()) / 1_000,
-                List.of(new ApiNode.Event(registered, "Cluster", "Node registered", null)),
-                hostVolumes,
+                List.of(new ApiNode.Event(registered, "Cluster", "Node registered", null, row.createIndex())),
                 hostNetworks(resources),
                 /* csiControllerPlugins= */ Map.of(),
                 /* csiNodePlugins= */ Map.of());

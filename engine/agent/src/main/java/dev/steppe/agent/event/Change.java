@@ -131,7 +131,7 @@ interface Change {
 
         @Override
         public ApiEvent event(RegionRows rows, long index) {
-            return ApiEvent.of(new AllocationWriter(rows).stub(joined, true, true), isNew, index);
+            return ApiEvent.of(new AllocationWriter(rows).inEvent(joined), isNew, index);
         }
 
         @Override

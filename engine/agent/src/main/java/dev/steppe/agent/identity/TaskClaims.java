@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** Which identities the tasks of a region have, and what their tokens state. Immutable, any thread. */
 record TaskClaims(String region, IdentityConfig config) {
     /** The audience of the tokens that the HTTP API accepts. */
-    static final String API_AUDIENCE = "nomadproject.io";
+    static final String API_AUDIENCE = TaskIdentity.API_AUDIENCE;
 
     static final String NAMESPACE = "nomad_namespace";
     static final String JOB_ID = "nomad_job_id";

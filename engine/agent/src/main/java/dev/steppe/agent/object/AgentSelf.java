@@ -125,15 +125,14 @@ public record AgentSelf(
             @JsonProperty("server_id") String serverId,
             @JsonProperty("schedulers") List<Planner> planners) {}
 
-    /** A planner; it has a workload status only while it is paused. */
+    /** A planner; its workload status is empty unless it is paused. */
     public record Planner(
             @JsonProperty("id") String id,
             @JsonProperty("enabled_schedulers") List<String> jobTypes,
             @JsonProperty("started") String started,
             @JsonProperty("status") String status,
 
-            @JsonProperty("workload_status") @Omitted @Nullable
-            String workloadStatus) {}
+            @JsonProperty("workload_status") String workloadStatus) {}
 
     /** The number of planners, and the types of jobs that they plan. */
     @Schema("PlannerSettings")

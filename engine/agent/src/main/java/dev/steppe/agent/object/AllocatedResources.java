@@ -1,20 +1,33 @@
 package dev.steppe.agent.object;
 
+import com.fasterxml.jackson.databind.node.NullNode;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.NetworkAsk;
+import dev.steppe.model.job.need.TaskLife;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.Held;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What an allocation holds on its node, by task and for the group. */
 @Schema("AllocatedResources")
-public record AllocatedResources(Map<String, OfTask> tasks, Shared shared) {
+public record AllocatedResources(Map<String, OfTask> tasks, Map<String, Object> taskLifecycles, Shared shared) {
+    /** When a task runs that is no main task. Those have null in its place. */
+    public record Lifecycle(String hook, boolean sidecar) {
+        static Object of(TaskLife life) {
+            return life.phase() == TaskLife.Phase.MAIN
+                    ? NullNode.getInstance()
+                    : new Lifecycle(life.phase().name().toLowerCase(Locale.ROOT), life.sidecar());
+        }
+    }
+
     /** The share of one task. */
+    @ConstantFields("'Networks': null")
     public record OfTask(Cpu cpu, Memory memory, List<Device> devices) {
         static OfTask of(Task task, Held held) {
             return new OfTask(
@@ -80,7 +93,9 @@ public record AllocatedResources(Map<String, OfTask> tasks, Shared shared) {
     public static AllocatedResources of(Allocation row, @Nullable TaskGroup group) {
         Held held = row.held();
         Map<String, OfTask> tasks = new LinkedHashMap<>();
+        Map<String, Object> lifecycles = new LinkedHashMap<>();
         if (group != null) {
+            group.tasks().forEach(task -> lifecycles.put(task.name(), Lifecycle.of(task.life())));
             group.tasks().forEach(task -> tasks.put(task.name(), OfTask.of(task, held)));
         }
         List<Port> ports = held.ports().stream()
@@ -88,6 +103,7 @@ public record AllocatedResources(Map<String, OfTask> tasks, Shared shared) {
                 .toList();
         NetworkAsk wanted = group == null ? NetworkAsk.NONE : group.needs().network();
         List<Network> networks = wanted.isNone() ? null : List.of(Network.of(wanted, held.ports()));
-        return new AllocatedResources(tasks, new Shared(row.resources().diskMb(), ports, networks));
+        return new AllocatedResources(
+                tasks, lifecycles, new Shared(row.resources().diskMb(), ports, networks));
     }
 }

@@ -8,43 +8,39 @@ import dev.steppe.model.placement.Allocation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The resources that an allocation uses. Percentages are of one core, ticks are MHz, and times are Unix nanoseconds.
  */
 @Schema("AllocationStats")
-public record AllocationStats(
-        Map<String, Task> tasks,
-        Usage resourceUsage,
-        @Omitted @Nullable Long timestamp) {
+public record AllocationStats(Map<String, Task> tasks, Usage resourceUsage, long timestamp) {
     /** A running task. */
+    @ConstantFields("'Pids': {}")
     public record Task(Usage resourceUsage, long timestamp) {}
 
     /** The usage of one task or of all. */
     @Schema("ResourceUsage")
-    public record Usage(
-            Cpu cpuStats, @Schema(shape = Memory.class) Object memoryStats) {
+    @ConstantFields("'DeviceStats': []")
+    public record Usage(Cpu cpuStats, Memory memoryStats) {
         static Usage of(double cores, int coreMhz, long memoryBytes, long residentBytes) {
             return new Usage(
                     new Cpu(cores * 100, cores * coreMhz, List.of("Percent")),
                     residentBytes == TaskStats.UNKNOWN
-                            ? new Memory(memoryBytes, List.of("Usage"), null)
+                            ? new Memory(memoryBytes, List.of("Usage"), 0)
                             : new Memory(memoryBytes, List.of("RSS", "Usage"), residentBytes));
         }
     }
 
     /** Processor time; {@code measured} names the fields that were measured. */
-    public record Cpu(@Omitted @Nullable Double percent, double totalTicks, List<String> measured) {}
+    @ConstantFields("'SystemMode': 0.0, 'UserMode': 0.0, 'ThrottledPeriods': 0, 'ThrottledTime': 0")
+    public record Cpu(double percent, double totalTicks, List<String> measured) {}
 
     /** Memory in bytes; {@code measured} names the fields that were measured. */
+    @ConstantFields("'Cache': 0, 'Swap': 0, 'MappedFile': 0, 'MaxUsage': 0, 'KernelUsage': 0, 'KernelMaxUsage': 0")
     public record Memory(
             long usage,
             List<String> measured,
-            @JsonProperty("RSS") @Omitted @Nullable Long resident) {}
-
-    /** The fields of {@link Memory} in the order that a simulated allocation has. */
-    record SimulatedMemory(@JsonProperty("RSS") long resident, long usage, List<String> measured) {}
+            @JsonProperty("RSS") long resident) {}
 
     /** {@code tasks}: those that run, by name. */
     public static AllocationStats of(Map<String, Measurement<TaskStats>> tasks, int coreMhz) {
@@ -63,8 +59,8 @@ public record AllocationStats(
             boolean isKnown = residentSum != TaskStats.UNKNOWN && now.residentBytes() != TaskStats.UNKNOWN;
             residentSum = isKnown ? residentSum + now.residentBytes() : TaskStats.UNKNOWN;
         }
-        Long timestamp =
-                byName.values().stream().map(Task::timestamp).max(Long::compare).orElse(null);
+        long timestamp =
+                byName.values().stream().mapToLong(Task::timestamp).max().orElse(0);
         return new AllocationStats(byName, Usage.of(coresSum, coreMhz, memorySum, residentSum), timestamp);
     }
 
@@ -78,8 +74,7 @@ public record AllocationStats(
     public static AllocationStats simulated(Allocation row) {
         boolean isRunning = !row.isTerminal() && row.status().client() == Allocation.ClientStatus.RUNNING;
         long memoryBytes = isRunning ? (long) row.resources().memoryMb() << 20 : 0;
-        Cpu cpu = new Cpu(null, isRunning ? row.resources().cpuMhz() : 0, List.of());
-        return new AllocationStats(
-                Map.of(), new Usage(cpu, new SimulatedMemory(memoryBytes, memoryBytes, List.of())), null);
+        Cpu cpu = new Cpu(0, isRunning ? row.resources().cpuMhz() : 0, List.of());
+        return new AllocationStats(Map.of(), new Usage(cpu, new Memory(memoryBytes, List.of(), memoryBytes)), 0);
     }
 }

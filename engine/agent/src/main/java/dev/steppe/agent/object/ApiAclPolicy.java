@@ -58,6 +58,7 @@ public record ApiAclPolicy(
     }
 
     /** The blocks of a policy by kind; null where it has none. */
+    @ConstantFields("'ExtraKeysHCL': null")
     public record Rules(
             @Nullable List<Block> namespaces,
             @Nullable List<Block> nodePools,
@@ -75,8 +76,8 @@ public record ApiAclPolicy(
     public record Block(
             @Omitted @Nullable String name,
             String policy,
-            @Omitted @Nullable List<String> capabilities,
-            @Omitted @Nullable Variables variables) {}
+            @Nullable List<String> capabilities,
+            @Nullable Variables variables) {}
 
     /** The variables of a namespace. */
     public record Variables(List<Path> paths) {}

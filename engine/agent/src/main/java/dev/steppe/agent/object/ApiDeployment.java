@@ -9,16 +9,16 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A deployment. The omitted fields are absent if its version of the job is no longer kept. */
+/** A deployment. The indexes of its version of the job and the priority are 0 if that is no longer kept. */
 @Schema("Deployment")
 public record ApiDeployment(
         String id,
         String namespace,
         String jobId,
         long jobVersion,
-        @Omitted @Nullable Long jobModifyIndex,
-        @Omitted @Nullable Long jobSpecModifyIndex,
-        @Omitted @Nullable Integer evalPriority,
+        long jobModifyIndex,
+        long jobSpecModifyIndex,
+        int evalPriority,
         long jobCreateIndex,
         boolean isMultiregion,
         Map<String, Group> taskGroups,

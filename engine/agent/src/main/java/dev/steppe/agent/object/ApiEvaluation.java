@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An evaluation, with the reasons why it left allocations unplaced. */
 @Schema("Evaluation")
+@ConstantFields("'PlanAnnotations': null")
 public record ApiEvaluation(
         @JsonUnwrapped Stub stub,
         @Omitted @Nullable Long jobModifyIndex,
@@ -19,7 +20,7 @@ public record ApiEvaluation(
         @Nullable
         String quotaLimitReached,
 
-        @Omitted @Nullable Map<String, Integer> queuedAllocations,
+        @Nullable Map<String, Integer> queuedAllocations,
         @Omitted @Nullable Map<String, Boolean> classEligibility,
         boolean escapedComputedClass,
         @Omitted @Nullable List<Stub> relatedEvals) {
@@ -41,7 +42,7 @@ public record ApiEvaluation(
             String deploymentId,
             String status,
             String statusDescription,
-            @Omitted @Nullable String waitUntil,
+            @Nullable String waitUntil,
             String nextEval,
             String previousEval,
             String blockedEval,
@@ -52,7 +53,7 @@ public record ApiEvaluation(
 
     /** The number of evaluations that a request selects. */
     @Schema("EvaluationCount")
-    public record Count(long count) {}
+    public record Count(long count, @JsonUnwrapped ReadMeta meta) {}
 
     /** The response to a deletion. */
     @Schema("EvaluationsDeleted")

@@ -33,8 +33,8 @@ public record ApiEvent(
         return new ApiEvent("Evaluation", "EvaluationUpdated", row.id(), row.namespace(), keys, index, payload);
     }
 
-    public static ApiEvent of(ApiAllocation.Stub allocation, boolean isNew, long index) {
-        ApiAllocation.Summary row = allocation.summary();
+    public static ApiEvent of(ApiAllocation.InEvent allocation, boolean isNew, long index) {
+        ApiAllocation.Summary row = allocation.stub().summary();
         String type = isNew ? "PlanResult" : "AllocationUpdated";
         List<String> keys = keys(row.jobId(), row.deploymentId());
         Map<String, Object> payload = Map.of("Allocation", allocation);

@@ -31,17 +31,19 @@ public record ApiJob(
 
     /** The name of a version. */
     @Schema("VersionTag")
-    public record Tag(
-            String name,
-            @Omitted @Nullable String description,
-            @Omitted @Nullable Long taggedTime) {
+    public record Tag(String name, String description, long taggedTime) {
         /** {@code details} is null if only the name was stored. */
         public static Tag of(String name, @Nullable TagDetails details) {
             return details == null
-                    ? new Tag(name, "", null)
+                    ? new Tag(name, "", 0)
                     : new Tag(name, details.description(), details.timeMs() * Times.NANOS_PER_MILLI);
         }
     }
+
+    /** The response to naming a version; the tag is empty if a name was removed. */
+    @Schema("VersionTagged")
+    @ConstantFields("'KnownLeader': false, 'LastContact': 0, 'NextToken': ''")
+    public record Tagged(@JsonUnwrapped Tag tag, long index) {}
 
     /** A job with the few fields of its specification that commands read. */
     public record Outline(
@@ -107,7 +109,7 @@ public record ApiJob(
     public record Versions(
             @Schema("Job") List<JsonNode> versions,
             @Nullable List<JobDiff> diffs,
-            long index) {}
+            @JsonUnwrapped ReadMeta meta) {}
 
     /** The file that a version was made of. */
     @Schema("JobSubmission")
@@ -118,6 +120,7 @@ public record ApiJob(
             String variables,
             String jobId,
             String namespace,
+            long version,
             long jobModifyIndex) {
         public static Submission of(JobVersion row, JobSource source) {
             return new Submission(
@@ -127,6 +130,7 @@ public record ApiJob(
                     source.variables(),
                     row.key().id(),
                     row.key().namespace(),
+                    row.version(),
                     row.indexes().jobModifyIndex());
         }
     }
@@ -137,6 +141,9 @@ public record ApiJob(
 
     /** The response to a change; {@code evalId} is empty if it created no evaluation. */
     @Schema("JobWritten")
+    @ConstantFields("""
+            'KnownLeader': false, 'LastContact': 0, 'NextToken': '', 'VolumeEvalID': '', 'VolumeEvalIndex': 0
+            """)
     public record Changed(String evalId, long evalCreateIndex, long jobModifyIndex, String warnings, long index) {
         public Changed withWarnings(String newWarnings) {
             return new Changed(evalId, evalCreateIndex, jobModifyIndex, newWarnings, index);

@@ -2,11 +2,14 @@ package dev.steppe.agent.object;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -23,14 +26,16 @@ import org.jspecify.annotations.Nullable;
  * Converts between the records of the API and JSON. Thread-safe.
  *
  * <p>A field is named after its component: {@code jobId} is {@code JobID}, {@code memoryMb} is {@code MemoryMB}. Other
- * names need {@code @JsonProperty}. The fields of a {@code @JsonUnwrapped} component appear in its owner. Components
- * are strings, numbers, booleans, records, JSON trees, and lists and maps of these.
+ * names need {@code @JsonProperty}. The fields of a {@code @JsonUnwrapped} component appear in its owner, and
+ * {@link ConstantFields} follow. Components are strings, numbers, booleans, records, JSON trees, and lists and maps of
+ * these.
  */
 public final class ApiJson {
     /** The mapper of the API. Records are read with {@link #read}. */
     public static final ObjectMapper MAPPER = new ObjectMapper()
             .setVisibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
-            .setPropertyNamingStrategy(new FieldNames());
+            .setPropertyNamingStrategy(new FieldNames())
+            .registerModule(new SimpleModule().setSerializerModifier(new ConstantFieldsWriter()));
 
     private static final ClassValue<Constructor<?>> CONSTRUCTORS = new ClassValue<>() {
         @Override
@@ -64,12 +69,23 @@ public final class ApiJson {
         return value instanceof JsonNode tree ? tree : MAPPER.valueToTree(value);
     }
 
+    /** The object whose {@code fields} stand in the program's text, with single or double quotes. */
+    public static ObjectNode literal(String fields) {
+        try {
+            return (ObjectNode)
+                    MAPPER.reader().with(JsonReadFeature.ALLOW_SINGLE_QUOTES).readTree("{" + fields + "}");
+        } catch (IOException fault) {
+            throw new IllegalStateException("these are no fields of JSON: " + fields, fault);
+        }
+    }
+
     /** The names of the fields that a record has in JSON. */
     public static Set<String> fieldsOf(Class<?> record) {
         Set<String> fields = new HashSet<>();
         for (Component component : Component.allOf(record)) {
             fields.addAll(component.isUnwrapped() ? fieldsOf((Class<?>) component.type()) : Set.of(component.field()));
         }
+        ConstantFieldsWriter.of(record).fieldNames().forEachRemaining(fields::add);
         return fields;
     }
 
@@ -88,7 +104,7 @@ public final class ApiJson {
                 tree.set(component.field(), tree(value));
             }
         }
-        return tree;
+        return tree.setAll(ConstantFieldsWriter.of(record.getClass()));
     }
 
     /**

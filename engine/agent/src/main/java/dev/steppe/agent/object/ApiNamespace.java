@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A namespace, with the limits for its jobs. */
 @Schema("Namespace")
+@ConstantFields("""
+        'Hash': '', 'NodePoolConfiguration': null, 'ConsulConfiguration': null, 'VaultConfiguration': null
+        """)
 public record ApiNamespace(
         String name,
         String description,
@@ -27,12 +30,12 @@ public record ApiNamespace(
         Integer weight,
 
         @JsonUnwrapped Indexes indexes) {
-    /** The drivers and network modes that jobs may use; empty lists are left out. */
+    /** The drivers and network modes that jobs may use; empty lists are null. */
     public record Capabilities(
-            @Omitted @Nullable List<String> enabledTaskDrivers,
-            @Omitted @Nullable List<String> disabledTaskDrivers,
-            @Omitted @Nullable List<String> enabledNetworkModes,
-            @Omitted @Nullable List<String> disabledNetworkModes) {
+            @Nullable List<String> enabledTaskDrivers,
+            @Nullable List<String> disabledTaskDrivers,
+            @Nullable List<String> enabledNetworkModes,
+            @Nullable List<String> disabledNetworkModes) {
         public static final Capabilities ALL = new Capabilities(null, null, null, null);
 
         static Capabilities of(Namespace.AllowList drivers, Namespace.AllowList modes) {

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param statusUpdatedAt Unix seconds
  */
 @Schema("Node")
+@ConstantFields("""
+        'SecretID': '', 'ComputedClass': '', 'CgroupParent': '', 'IdentitySigningKeyID': '',
+        'GCVolumesOnNodeGC': false, 'LastAllocUpdateIndex': 0, 'LastMissedHeartbeatIndex': 0
+        """)
 public record ApiNode(
         @JsonUnwrapped Summary summary,
         String httpAddr,
@@ -27,7 +31,6 @@ public record ApiNode(
         int nodeMaxAllocs,
         long statusUpdatedAt,
         List<Event> events,
-        Map<String, Object> hostVolumes,
         Map<String, Object> hostNetworks,
         Map<String, Object> csiControllerPlugins,
         Map<String, Object> csiNodePlugins) {
@@ -45,6 +48,7 @@ public record ApiNode(
             String status,
             String statusDescription,
             Map<String, Driver> drivers,
+            Map<String, Object> hostVolumes,
             @Nullable LastDrain lastDrain,
             long createIndex,
             long modifyIndex) {}
@@ -59,10 +63,12 @@ public record ApiNode(
 
     /** The state of a task driver. Filters may name any of Nomad's fields in it. */
     @Schema(value = "Driver", keywords = "'properties': {}, 'additionalProperties': true")
-    public record Driver(boolean detected, boolean healthy, String healthDescription) {}
+    @ConstantFields("'UpdateTime': '0001-01-01T00:00:00Z'")
+    public record Driver(boolean detected, boolean healthy, String healthDescription, Map<String, String> attributes) {}
 
     /** The current drain, or else the last. */
     @Schema("LastDrain")
+    @ConstantFields("'AccessorID': ''")
     public record LastDrain(String startedAt, String updatedAt, String status, Map<String, String> meta) {}
 
     /** The current drain; its deadline is in nanoseconds. */
@@ -73,9 +79,11 @@ public record ApiNode(
             String timestamp,
             String subsystem,
             String message,
-            @Nullable Object details) {}
+            @Nullable Object details,
+            long createIndex) {}
 
-    /** A directory that the node offers to jobs. */
+    /** A directory that the node offers to jobs. Its client does not report the path. */
+    @ConstantFields("'Path': ''")
     public record HostVolume(String name, boolean readOnly, String id) {}
 
     /** A named network, narrowed to the address that its setting has selected. */
@@ -85,9 +93,8 @@ public record ApiNode(
             @JsonProperty("Interface") String device,
             String reservedPorts) {
         public static HostNetwork of(NodeResources.Address address, String device) {
-            String host = address.address();
-            String cidr = host.isEmpty() ? "" : host + (host.contains(":") ? "/128" : "/32");
-            return new HostNetwork(address.alias(), cidr, device, address.reservedPorts());
+            return new HostNetwork(
+                    address.alias(), NodeResources.cidrOf(address.address()), device, address.reservedPorts());
         }
     }
 
@@ -107,6 +114,11 @@ public record ApiNode(
 
     /** The response to a change of a node. */
     @Schema("NodeWritten")
+    @ConstantFields("""
+            'KnownLeader': false, 'LastContact': 0, 'NextToken': '', 'Features': 0, 'HeartbeatTTL': 0,
+            'LeaderRPCAddr': '', 'NumNodes': 0, 'SchedulingEligibility': '', 'Servers': null,
+            'SignedIdentity': null
+            """)
     public record Changed(List<String> evalIds, long evalCreateIndex, long nodeModifyIndex, long index) {
         public static Changed of(List<String> evalIds, long nodeModifyIndex, long index) {
             return new Changed(evalIds, evalIds.isEmpty() ? 0 : index, nodeModifyIndex, index);

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A node pool, with the settings in which it differs from its region. */
 @Schema("NodePool")
+@ConstantFields("'Hash': '', 'NodeIdentityTTL': 0")
 public record ApiNodePool(
         String name,
         String description,

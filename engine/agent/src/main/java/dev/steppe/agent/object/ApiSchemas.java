@@ -2,9 +2,7 @@ package dev.steppe.agent.object;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -22,8 +20,6 @@ public final class ApiSchemas {
     private static final String REFERENCE = "#/components/schemas/";
     /** The job specification is not a record: it keeps fields that Steppe does not know. */
     private static final ObjectNode JOB_SPECIFICATION = resource("job-specification.json");
-
-    private static final ObjectReader KEYWORDS = ApiJson.MAPPER.reader().with(JsonReadFeature.ALLOW_SINGLE_QUOTES);
 
     private final ObjectNode named = JOB_SPECIFICATION.deepCopy();
     private final Set<Class<?>> described = new HashSet<>();
@@ -97,14 +93,7 @@ public final class ApiSchemas {
     }
 
     private static ObjectNode addKeywords(ObjectNode schema, @Nullable Schema declared) {
-        if (declared == null) {
-            return schema;
-        }
-        try {
-            return schema.setAll((ObjectNode) KEYWORDS.readTree("{" + declared.keywords() + "}"));
-        } catch (IOException fault) {
-            throw new IllegalStateException(declared + " has malformed keywords", fault);
-        }
+        return declared == null ? schema : schema.setAll(ApiJson.literal(declared.keywords()));
     }
 
     private ObjectNode addFields(ObjectNode schema, Class<?> type) {
@@ -120,7 +109,23 @@ public final class ApiSchemas {
                 }
             }
         }
+        ConstantFieldsWriter.of(type).forEachEntry((name, value) -> {
+            schema.withObjectProperty("properties").set(name, constant(value));
+            if (!value.isNull()) {
+                schema.withArrayProperty("required").add(name);
+            }
+        });
         return schema;
+    }
+
+    /** The content of a list or object has no schema, so that filters may name any of Nomad's fields in it. */
+    private static ObjectNode constant(JsonNode value) {
+        return switch (value.getNodeType()) {
+            case STRING -> typed("string");
+            case NUMBER -> typed(value.isIntegralNumber() ? "integer" : "number");
+            case BOOLEAN -> typed("boolean");
+            default -> object();
+        };
     }
 
     private ObjectNode field(Component component) {

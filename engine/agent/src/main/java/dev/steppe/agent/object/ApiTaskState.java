@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.io.NumberInput;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.steppe.text.DurationText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of a task. Clients store it as JSON with the same fields; a newer client may store more. */
 @Schema("TaskState")
+@ConstantFields("'Paused': ''")
 public record ApiTaskState(
         String state,
         boolean failed,
@@ -30,32 +32,48 @@ public record ApiTaskState(
             @JsonUnwrapped Derived derived) {}
 
     /** The typed fields in which programs look for the details and the message of an event; they are not stored. */
+    @ConstantFields("""
+            'DiskLimit': 0, 'GenericSource': '', 'KillError': '', 'TaskSignal': '', 'TaskSignalReason': '',
+            'VaultError': ''
+            """)
     public record Derived(
-            @Omitted @Nullable Integer exitCode,
-            @Omitted @Nullable Integer signal,
-            @Omitted @Nullable String message,
-            @Omitted @Nullable Long startDelay,
-            @Omitted @Nullable Boolean failsTask,
-            @Omitted @Nullable String setupError,
-            @Omitted @Nullable String driverError,
-            @Omitted @Nullable String validationError,
-            @Omitted @Nullable String restartReason) {
+            int exitCode,
+            int signal,
+            String message,
+            long startDelay,
+            long killTimeout,
+            boolean failsTask,
+            String failedSibling,
+            String setupError,
+            String downloadError,
+            String driverError,
+            String driverMessage,
+            String validationError,
+            String killReason,
+            String restartReason) {
         static Derived of(Event event) {
             Map<String, String> details = event.details();
-            String type = event.type();
-            String text = event.displayMessage();
-            boolean hasExited = details.containsKey("exit_code");
-            String exitMessage = hasExited ? details.getOrDefault("exit_message", "") : null;
+            boolean failsTask = details.containsKey("fails_task");
             return new Derived(
-                    hasExited ? NumberInput.parseAsInt(details.get("exit_code"), 0) : null,
-                    hasExited ? NumberInput.parseAsInt(details.get("signal"), 0) : null,
-                    type.equals("Task Setup") ? text : exitMessage,
-                    details.containsKey("start_delay") ? NumberInput.parseAsLong(details.get("start_delay"), 0) : null,
-                    details.containsKey("fails_task") ? true : null,
-                    type.equals("Setup Failure") ? text : null,
-                    type.equals("Driver Failure") ? text : null,
-                    type.equals("Failed Validation") ? text : null,
-                    type.equals("Restart Signaled") || type.equals("Not Restarting") ? text : null);
+                    NumberInput.parseAsInt(details.get("exit_code"), 0),
+                    details.containsKey("exit_code") ? NumberInput.parseAsInt(details.get("signal"), 0) : 0,
+                    details.getOrDefault("exit_message", messageOf(event, "Task Setup")),
+                    NumberInput.parseAsLong(details.get("start_delay"), 0),
+                    Math.max(0, DurationText.nanosOf(details.getOrDefault("kill_timeout", "0s"))),
+                    failsTask,
+                    details.getOrDefault("failed_sibling", ""),
+                    messageOf(event, "Setup Failure"),
+                    messageOf(event, "Failed Artifact Download"),
+                    messageOf(event, "Driver Failure"),
+                    messageOf(event, "Driver"),
+                    messageOf(event, "Failed Validation"),
+                    failsTask ? messageOf(event, "Killing") : "",
+                    messageOf(event, "Restart Signaled", "Not Restarting"));
+        }
+
+        /** Empty unless the event has one of these types. */
+        private static String messageOf(Event event, String... types) {
+            return List.of(types).contains(event.type()) ? event.displayMessage() : "";
         }
     }
 
@@ -68,9 +86,12 @@ public record ApiTaskState(
         Map<String, JsonNode> states = new LinkedHashMap<>();
         tasks.forEachEntry(states::put);
         for (JsonNode state : tasks) {
+            if (state instanceof ObjectNode task) {
+                ConstantFieldsWriter.of(ApiTaskState.class).forEachEntry(task::putIfAbsent);
+            }
             for (JsonNode element : state.path("Events")) {
                 if (element instanceof ObjectNode event) {
-                    event.setAll((ObjectNode) ApiJson.tree(Derived.of(ApiJson.read(event, Event.class))));
+                    ApiJson.tree(Derived.of(ApiJson.read(event, Event.class))).forEachEntry(event::putIfAbsent);
                 }
             }
         }

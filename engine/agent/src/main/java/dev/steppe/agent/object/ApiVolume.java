@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A registered volume, with the allocations that use it. */
 @Schema("Volume")
+@ConstantFields("'RequestedCapacityMinBytes': 0, 'RequestedCapacityMaxBytes': 0")
 public record ApiVolume(
         @JsonUnwrapped Stub stub,
         String hostPath,

@@ -1,13 +1,13 @@
 package dev.steppe.agent.object;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The health of a region's servers, as their leader sees it. */
 @Schema("AutopilotHealth")
 public record AutopilotHealth(
         boolean healthy, int failureTolerance, String leader, List<String> voters, List<Server> servers) {
-    /** One server; unknown values are left out. */
+    /** One server; unknown values are zero or empty. */
+    @ConstantFields("'StableSince': '0001-01-01T00:00:00Z'")
     public record Server(
             String id,
             String name,
@@ -16,10 +16,10 @@ public record AutopilotHealth(
             boolean leader,
             boolean voter,
             boolean healthy,
-            @Omitted @Nullable String version,
-            @Omitted @Nullable String lastContact,
-            @Omitted @Nullable Long lastIndex,
-            @Omitted @Nullable Long lastTerm) {}
+            String version,
+            String lastContact,
+            long lastIndex,
+            long lastTerm) {}
 
     public static AutopilotHealth of(List<Server> servers) {
         List<String> voters =

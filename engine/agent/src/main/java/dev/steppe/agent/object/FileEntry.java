@@ -6,6 +6,7 @@ import java.time.Instant;
 
 /** A file or directory of an allocation. */
 @Schema("FileEntry")
+@ConstantFields("'ContentType': ''")
 public record FileEntry(
         String name, boolean isDir, @JsonProperty("Size") long sizeBytes, String fileMode, String modTime) {
     public static FileEntry of(AllocationFiles.Entry entry) {

@@ -26,7 +26,7 @@ public record JobDiff(@JsonUnwrapped Content content, String id, List<OfGroup> t
             String name,
             List<OfTask> tasks,
             String type,
-            @Omitted @Nullable Map<String, Integer> updates) {}
+            @Nullable Map<String, Integer> updates) {}
 
     /** {@code annotations} name the effect on running allocations. */
     @Schema("TaskDiff")

@@ -7,6 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A server of any region. */
 @Schema("Member")
+@ConstantFields("""
+        'ProtocolMin': 0, 'ProtocolMax': 0, 'ProtocolCur': 0, 'DelegateMin': 0, 'DelegateMax': 0,
+        'DelegateCur': 0
+        """)
 public record Member(String name, String addr, int port, Tags tags, String status) {
     /**
      * What is not known of a server is left out.

@@ -5,6 +5,7 @@ import java.util.Map;
 
 /** The metrics of an agent. Every number is listed as a gauge; the other lists are empty. */
 @Schema("Metrics")
+@ConstantFields("'PrecisionGauges': []")
 public record Metrics(
         String timestamp, List<Gauge> gauges, List<Object> points, List<Object> counters, List<Object> samples) {
     /** The current value of a metric. */

@@ -1,5 +1,6 @@
 package dev.steppe.agent.object;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Equipment;
@@ -11,6 +12,10 @@ import java.util.stream.Collectors;
 
 /** The resources that a node has in all, including those reserved for other programs. */
 @Schema("NodeResources")
+@ConstantFields("""
+        'Processors': {'Topology': {'Cores': null, 'Nodes': null, 'Distances': null,
+        'OverrideTotalCompute': 0, 'OverrideWitholdCompute': 0}}
+        """)
 public record NodeResources(
         Cpu cpu,
         Memory memory,
@@ -32,12 +37,19 @@ public record NodeResources(
     public record Disk(long diskMb) {}
 
     /** An address with its interface. */
-    public record Network(String mode, String device, String ip) {}
+    @ConstantFields("'MBits': 0")
+    public record Network(
+            String mode,
+            String device,
+            String ip,
+            @JsonProperty("CIDR") String cidr) {}
 
     /** An interface with its addresses. */
+    @ConstantFields("'MacAddress': '', 'Speed': 0")
     public record Interface(String mode, String device, List<Address> addresses) {}
 
     /** An address under the name of its host network. */
+    @ConstantFields("'Gateway': ''")
     public record Address(String alias, String address, String family, String reservedPorts) {
         static Address of(NodeNetwork.Address address) {
             String family = address.address().contains(":") ? "ipv6" : "ipv4";
@@ -45,6 +57,7 @@ public record NodeResources(
         }
     }
 
+    @ConstantFields("'Attributes': null")
     record Device(String vendor, String type, String name, List<Instance> instances) {
         static Device of(DeviceGroup group) {
             var instances = group.instances().stream().map(unit -> new Instance(unit.id(), unit.healthy()));
@@ -59,6 +72,7 @@ public record NodeResources(
     public record Reserved(Shares cpu, Memory memory, Disk disk, Ports networks) {}
 
     /** Processor time in MHz. */
+    @ConstantFields("'ReservedCpuCores': null")
     public record Shares(long cpuShares) {}
 
     /** Ports and ranges, such as {@code 22,80-90}. */
@@ -76,7 +90,7 @@ public record NodeResources(
             addresses.stream()
                     .map(Address::address)
                     .distinct()
-                    .forEach(ip -> networks.add(new Network(network.mode(), network.device(), ip)));
+                    .forEach(ip -> networks.add(new Network(network.mode(), network.device(), ip, cidrOf(ip))));
             interfaces.add(new Interface(network.mode(), network.device(), addresses));
         }
         // Clients of earlier releases offer what was free when they started.
@@ -101,6 +115,11 @@ public record NodeResources(
                 new Memory(memory.memoryMb() - capacity.memoryMb()),
                 new Disk(disk.diskMb() - capacity.diskMb()),
                 new Ports(text(node.equipment().ports().reserved())));
+    }
+
+    /** The network of one address; empty if the address is. */
+    static String cidrOf(String address) {
+        return address.isEmpty() ? "" : address + (address.contains(":") ? "/128" : "/32");
     }
 
     private static String text(List<Equipment.PortRange> ports) {

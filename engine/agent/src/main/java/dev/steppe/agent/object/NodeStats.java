@@ -11,7 +11,6 @@ import dev.steppe.state.StateView;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The resources that a machine uses. Percentages are of one core, ticks are MHz, and sizes are bytes. */
 @Schema("NodeStats")
@@ -22,8 +21,8 @@ public record NodeStats(
         List<Object> deviceStats,
         @JsonProperty("CPU") List<Cpu> processors,
         @JsonProperty("CPUTicksConsumed") double ticksConsumed,
-        @JsonProperty("Uptime") @Omitted @Nullable Long uptimeSeconds,
-        @Omitted @Nullable Long timestamp) {
+        @JsonProperty("Uptime") long uptimeSeconds,
+        long timestamp) {
     private static final double PERCENT = 100;
 
     /** The main memory. */
@@ -35,6 +34,7 @@ public record NodeStats(
 
     /** The file system that holds the allocations. */
     @Schema("DiskStats")
+    @ConstantFields("'InodesUsedPercent': 0.0")
     public record Disk(
             String device,
             String mountpoint,
@@ -105,7 +105,7 @@ public record NodeStats(
         Disk disk = Disk.of(new MachineCounters.Disk(
                 "simulated", Path.of("/"), diskBytes, diskBytes - freeDiskBytes, freeDiskBytes));
         int usedMhz = capacity.cpuMhz() - view.freeCpuMhz(row.ordinal());
-        return new NodeStats(memory, disk, List.of(disk), List.of(), List.of(), usedMhz, null, null);
+        return new NodeStats(memory, disk, List.of(disk), List.of(), List.of(), usedMhz, 0, 0);
     }
 
     private static long bytes(long mebibytes) {

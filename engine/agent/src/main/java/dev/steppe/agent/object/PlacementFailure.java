@@ -15,15 +15,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Why allocations of a group found no node.
  *
- * @param nodePool null if the version of the job that was planned is no longer kept
+ * @param nodePool empty if the version of the job that was planned is no longer kept
  * @param resourcesExhausted what all unplaced allocations request, by task
  */
 @Schema("PlacementFailure")
+@ConstantFields("'AllocationTime': 0, 'Scores': null")
 public record PlacementFailure(
         int nodesEvaluated,
         int nodesFiltered,
         int nodesInPool,
-        @Omitted @Nullable String nodePool,
+        String nodePool,
         Map<String, Integer> nodesAvailable,
         Map<String, Integer> classFiltered,
         Map<String, Integer> constraintFiltered,
@@ -38,14 +39,16 @@ public record PlacementFailure(
     public static final String PLACE_IN_QUEUE = "capacity, as ";
 
     /** The resources of one task, times the number of unplaced allocations. */
-    public record Request(@JsonProperty("CPU") long cpu, long cores, long memoryMb, long memoryMaxMb) {
+    @ConstantFields("'DiskMB': 0, 'IOPS': 0, 'Devices': null, 'Networks': null, 'NUMA': null")
+    public record Request(@JsonProperty("CPU") long cpu, long cores, long memoryMb, long memoryMaxMb, long secretsMb) {
         static Request of(Task task, long count) {
             int memoryMaxMb = task.needs().memoryMaxMb();
             return new Request(
                     count * task.cpuMhz(),
                     count * task.needs().coreCount(),
                     count * task.memoryMb(),
-                    memoryMaxMb < 0 ? memoryMaxMb : count * memoryMaxMb);
+                    memoryMaxMb < 0 ? memoryMaxMb : count * memoryMaxMb,
+                    count * task.needs().secretsMb());
         }
     }
 
@@ -75,7 +78,7 @@ public record PlacementFailure(
                 failure.nodesEvaluated(),
                 failure.nodesFiltered(),
                 failure.detail().nodesInPool(),
-                job == null ? null : job.nodePool(),
+                job == null ? "" : job.nodePool(),
                 failure.detail().availableIn(),
                 failure.detail().classFiltered(),
                 failure.filteredBy(),

@@ -1,5 +1,6 @@
 package dev.steppe.agent.object;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.steppe.keyvalue.QueueSettings;
 import dev.steppe.keyvalue.Tables;
 import dev.steppe.model.config.SchedulerConfig;
@@ -25,7 +26,9 @@ public record SchedulerConfiguration(
 
     /** The response to a read. */
     @Schema("SchedulerConfigurationAnswer")
-    public record Response(SchedulerConfiguration schedulerConfig, long index) {}
+    public record Response(
+            SchedulerConfiguration schedulerConfig,
+            @JsonUnwrapped ReadMeta meta) {}
 
     /** The response to a write; not updated if {@code cas} did not match. */
     @Schema("SchedulerConfigurationWritten")

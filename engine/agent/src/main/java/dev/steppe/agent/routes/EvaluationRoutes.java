@@ -34,6 +34,7 @@ import dev.steppe.state.StateContent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -171,7 +172,8 @@ final class EvaluationRoutes {
                     long count = named(call, state, table(state).all())
                             .filter(row -> filter.test(writer.evaluation(row)))
                             .count();
-                    return new Found.Body(new ApiEvaluation.Count(count), "");
+                    long index = state.changes().of(Set.of(Table.EVALUATIONS));
+                    return new Found.Body(new ApiEvaluation.Count(count, call.readMeta(index)), "");
                 },
                 Table.EVALUATIONS);
     }

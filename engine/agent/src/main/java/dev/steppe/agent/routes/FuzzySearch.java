@@ -84,7 +84,8 @@ final class FuzzySearch {
             }
         });
         long index = state.view().index();
-        return CompletableFuture.completedFuture(new Written(index, new SearchResult.Fuzzy(found, truncations, index)));
+        return CompletableFuture.completedFuture(
+                new Written(index, new SearchResult.Fuzzy(found, truncations, call.readMeta(index))));
     }
 
     private void add(String kind, String name, String... scope) {

@@ -275,7 +275,7 @@ final class OperatorRoutes {
                 state,
                 () -> new SchedulerConfiguration.Response(
                         SchedulerConfiguration.of(state.view(), schedulerIndex(state)),
-                        state.changes().of(Set.of(Table.SETTINGS, Table.KEY_VALUES))),
+                        call.readMeta(state.changes().of(Set.of(Table.SETTINGS, Table.KEY_VALUES)))),
                 Table.SETTINGS,
                 Table.KEY_VALUES);
     }

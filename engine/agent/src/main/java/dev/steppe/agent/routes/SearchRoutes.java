@@ -90,7 +90,8 @@ final class SearchRoutes {
             }
         }
         long index = state.view().index();
-        return CompletableFuture.completedFuture(new Written(index, new SearchResult(matches, truncations, index)));
+        return CompletableFuture.completedFuture(
+                new Written(index, new SearchResult(matches, truncations, call.readMeta(index))));
     }
 
     /** The context that {@code field} names: one of {@code kinds}, or {@code all}. */

@@ -39,11 +39,11 @@ final class ServerHealth {
                     member.isLeader(),
                     member.isVoter(),
                     /* healthy= */ isAlive && member.missingCount() <= rules.missingMax(),
-                    member.memberId() == own.memberId() ? NomadVersion.API_VERSION : null,
-                    wasHeard ? member.silentMs() + "ms" : null,
-                    wasHeard && lastIndex > 0 ? lastIndex : null,
+                    member.memberId() == own.memberId() ? NomadVersion.API_VERSION : "",
+                    wasHeard ? member.silentMs() + "ms" : "",
+                    wasHeard && lastIndex > 0 ? lastIndex : 0,
                     // The log of a leader ends with an entry of its own term.
-                    wasHeard && member.missingCount() == 0 ? own.term() : null));
+                    wasHeard && member.missingCount() == 0 ? own.term() : 0));
         }
         return AutopilotHealth.of(servers);
     }

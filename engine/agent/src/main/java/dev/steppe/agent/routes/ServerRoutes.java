@@ -169,7 +169,7 @@ final class ServerRoutes {
                         PLANNED_TYPES,
                         started.toString(),
                         isPlanning ? "Started" : "Paused",
-                        /* workloadStatus= */ isPlanning ? null : "Paused"))
+                        /* workloadStatus= */ isPlanning ? "" : "Paused"))
                 .toList();
         return new AgentSelf.Planners(server, planners);
     }

@@ -25,6 +25,7 @@ import dev.steppe.client.AllocationUpdate;
 import dev.steppe.client.CheckResult;
 import dev.steppe.client.ClientRuntime;
 import dev.steppe.client.TaskStates;
+import dev.steppe.client.health.HealthProbe;
 import dev.steppe.model.acl.Capability;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -274,6 +275,7 @@ public final class TaskRoutes {
                             group,
                             mode,
                             status,
+                            HealthProbe.httpStatusIn(check.output()),
                             check.output(),
                             check.timeMs() / 1_000));
         }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.steppe.agent.http.Content;
 import dev.steppe.agent.http.Query;
 import dev.steppe.agent.http.RequestRefused;
+import dev.steppe.agent.object.ReadMeta;
 import dev.steppe.agent.state.Region;
 import dev.steppe.agent.state.Regions;
 import dev.steppe.jobspec.Jackson;
@@ -164,5 +165,10 @@ public record Call(
     public static JsonNode parsed(byte[] bytes) throws IOException {
         JsonNode node = Jackson.MAPPER.readTree(bytes);
         return node == null ? MissingNode.getInstance() : node;
+    }
+
+    /** What the body of the response to this read says about its state. */
+    public ReadMeta readMeta(long index) {
+        return new ReadMeta(index, region().barrier().knowsLeader());
     }
 }

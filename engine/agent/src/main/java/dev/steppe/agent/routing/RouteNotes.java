@@ -131,7 +131,7 @@ public final class RouteNotes {
                             + " otherwise the request samples for half a second. `CpuStats.Percent` is relative to"
                             + " one core, and `TotalTicks` is in MHz, like a job's `cpu`. `MemoryStats.Usage`"
                             + " counts towards the task's limit, and includes the file cache. `RSS` excludes the"
-                            + " cache, and is absent if the driver cannot measure it. Simulated tasks use exactly"
+                            + " cache, and is 0 if the driver cannot measure it. Simulated tasks use exactly"
                             + " what is reserved."),
             entry(
                     "GET /v1/client/stats",

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -49,9 +50,38 @@ final class ApiJsonTest {
     void taskStatesKeepTheFieldsThatANewerClientHasStored() throws IOException {
         String stored = "{'t':{'State':'dead','Newer':1,'Events':[{'Type':'Killed','Details':{'fails_task':''},'Too':2";
         JsonNode tasks = ApiJson.MAPPER.readTree((stored + "}]}}").replace('\'', '"'));
+        JsonNode task = ApiJson.tree(ApiTaskState.ofClient(tasks)).path("t");
+        assertEquals(1, task.path("Newer").asInt());
+        assertEquals(2, task.at("/Events/0/Too").asInt());
+        assertEquals("true", task.at("/Events/0/FailsTask").toString());
+    }
+
+    @Test
+    void eventsHaveTheirTypedFieldsAndZerosInTheOthers() {
+        JsonNode tasks = ApiJson.literal("""
+                't': {'Events': [{'Type': 'Killing', 'DisplayMessage': 'Sent', 'Details': {'kill_timeout': '1m5s'}},
+                                 {'Type': 'Failed Artifact Download', 'DisplayMessage': 'gone'}]}
+                """);
+        JsonNode events = ApiJson.tree(ApiTaskState.ofClient(tasks)).at("/t/Events");
+        assertEquals("[65000000000, 0]", events.findValues("KillTimeout").toString());
+        assertEquals(List.of("", "gone"), events.findValuesAsText("DownloadError"));
+        assertEquals(List.of("", ""), events.findValuesAsText("KillReason"));
+        assertEquals(List.of("", ""), events.findValuesAsText("VaultError"));
+    }
+
+    @Test
+    void constantFieldsAreWrittenDescribedAndSeenByFilters() {
+        var changed = new ApiJob.Changed("e", 1, 2, "", 3);
+        var outer = new ApiJob.Dispatched(changed, "child", 4);
+        assertEquals("false", ApiJson.tree(outer).path("KnownLeader").toString());
         assertEquals(
-                stored + ",'FailsTask':true}]}}",
-                ApiJson.tree(ApiTaskState.ofClient(tasks)).toString().replace('"', '\''));
+                "0",
+                ApiJson.tree(outer, Set.of("LastContact")).path("LastContact").toString());
+        ApiSchemas schemas = new ApiSchemas();
+        schemas.of(ApiJob.Dispatched.class);
+        assertEquals(
+                "string",
+                schemas.named().at("/JobDispatched/properties/NextToken/type").asText());
     }
 
     @Test

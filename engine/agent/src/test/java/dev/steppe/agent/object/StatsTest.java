@@ -1,7 +1,6 @@
 package dev.steppe.agent.object;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.client.driver.TaskStats;
@@ -29,7 +28,9 @@ final class StatsTest {
         assertEquals(175, usage.at("/ResourceUsage/CpuStats/Percent").asDouble());
         assertEquals(3_500, usage.at("/ResourceUsage/CpuStats/TotalTicks").asDouble());
         assertEquals(950, usage.at("/ResourceUsage/MemoryStats/Usage").asLong());
-        assertFalse(usage.at("/ResourceUsage/MemoryStats").has("RSS"));
+        assertEquals("0", usage.at("/ResourceUsage/MemoryStats/RSS").toString());
+        assertEquals(
+                "[\"Usage\"]", usage.at("/ResourceUsage/MemoryStats/Measured").toString());
     }
 
     @Test

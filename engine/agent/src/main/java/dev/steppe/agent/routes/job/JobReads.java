@@ -227,7 +227,7 @@ public final class JobReads {
                 () -> new ApiJob.Versions(
                         versions.stream().<JsonNode>map(writer(state)::job).toList(),
                         withDiffs ? differences(versions, call.query()) : null,
-                        index));
+                        call.readMeta(index)));
     }
 
     private static boolean namesBase(Query query) {

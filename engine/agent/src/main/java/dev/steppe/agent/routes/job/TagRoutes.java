@@ -34,14 +34,14 @@ final class TagRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.write("PUT", PATH, "names a version", ApiJob.Tag.class, this::tag)
+                Route.write("PUT", PATH, "names a version", ApiJob.Tagged.class, this::tag)
                         .needs(Capability.TAG_JOB_VERSION)
                         .reading(
                                 JobWrites.JOB_ID,
                                 Field.ofPath("Name", "tag"),
                                 Field.number("Version"),
                                 Field.text("Description")),
-                Route.write("DELETE", PATH, "removes a name", ApiJob.Tag.class, TagRoutes::untag)
+                Route.write("DELETE", PATH, "removes a name", ApiJob.Tagged.class, TagRoutes::untag)
                         .needs(Capability.TAG_JOB_VERSION));
     }
 
@@ -56,7 +56,11 @@ final class TagRoutes {
         Write row = TagDetails.TABLE.put(new JobSource.Key(call.job(), version), details, Command.ANY_INDEX);
         return call.region()
                 .propose(tag, row)
-                .thenApply(done -> new Written(done.index(), ApiJob.Tag.of(details.name(), details)));
+                .thenApply(done -> tagged(ApiJob.Tag.of(details.name(), details), done.index()));
+    }
+
+    private static Written tagged(ApiJob.Tag tag, long index) {
+        return new Written(index, new ApiJob.Tagged(tag, index));
     }
 
     private static CompletionStage<Written> untag(Call call) {
@@ -67,7 +71,7 @@ final class TagRoutes {
                         TagDetails.TABLE.delete(new JobSource.Key(call.job(), version.version()), Command.ANY_INDEX);
                 return call.region()
                         .propose(untag, row)
-                        .thenApply(done -> new Written(done.index(), new ApiJob.Tag("", null, null)));
+                        .thenApply(done -> tagged(ApiJob.Tag.of("", null), done.index()));
             }
         }
         throw new RequestRefused(
