@@ -2,6 +2,7 @@ package dev.steppe.feasible;
 
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
@@ -154,18 +155,35 @@ public final class GroupConditions {
 
     /**
      * Whether an allocation that is on the node may stay there under this version of the group. It holds its devices
-     * and ports, and its drivers have started it, so a probe that misses them now is no reason to replace it.
+     * and ports, and its drivers have started it, so a probe that misses them now is no reason to replace it. Nor is an
+     * outage of Consul or a driver, which takes the attributes that a constraint has read.
+     *
+     * @param own the version that the allocation runs; null if it is no longer stored
      */
-    public boolean letsStay(Node node) {
+    public boolean letsStay(Node node, @Nullable JobVersion own, String group) {
         for (NodeRequirement requirement : requirements) {
             boolean isHeld = requirement instanceof NodeRequirement.Drivers
                     || requirement instanceof NodeRequirement.Devices
-                    || requirement instanceof NetworkRequirement;
+                    || requirement instanceof NetworkRequirement
+                    || (requirement instanceof NodeRequirement.Condition constraint
+                            && constraint.condition().readsSilentService(node)
+                            && own != null
+                            && hasConstraint(
+                                    own.spec(), group, constraint.condition().written()));
             if (!isHeld && !requirement.isMetBy(node)) {
                 return false;
             }
         }
         return true;
+    }
+
+    private static boolean hasConstraint(Job job, String groupName, Constraint constraint) {
+        TaskGroup group = job.group(groupName).orElse(null);
+        return job.constraints().contains(constraint)
+                || (group != null
+                        && (group.constraints().contains(constraint)
+                                || group.tasks().stream()
+                                        .anyMatch(task -> task.constraints().contains(constraint))));
     }
 
     /** All reasons why the node cannot run the group, in order; empty if it can. */

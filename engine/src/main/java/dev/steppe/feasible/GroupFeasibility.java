@@ -1,7 +1,9 @@
 package dev.steppe.feasible;
 
+import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeRow;
+import dev.steppe.model.placement.Allocation;
 import dev.steppe.state.NodePartition;
 import dev.steppe.state.NodePartitions;
 import dev.steppe.state.StateReads;
@@ -135,9 +137,12 @@ public final class GroupFeasibility {
     }
 
     /** Whether an allocation that is on the node may stay, by {@link GroupConditions#letsStay} and its neighbours. */
-    public boolean letsStay(int nodeOrdinal) {
+    public boolean letsStay(int nodeOrdinal, Allocation allocation) {
         NodeRow row = view.nodeAt(nodeOrdinal);
-        return cache.conditions().letsStay(row.node()) && placementConstraints.refusal(row) == null;
+        Allocation.Origin origin = allocation.origin();
+        JobVersion own = view.jobVersion(allocation.slot().job(), origin.jobCreateIndex(), origin.jobVersion());
+        return cache.conditions().letsStay(row.node(), own, allocation.slot().group())
+                && placementConstraints.refusal(row) == null;
     }
 
     /**

@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * the job.
  */
 public final class NodeCondition {
+    /** A client withdraws these attributes while their service does not respond. */
+    private static final List<String> SERVICE_TARGETS =
+            List.of("${attr.consul.", "${attr.unique.consul.", "${attr.driver.");
+
     private final Constraint written;
     private final Operator operator;
     private final NodeTarget left;
@@ -58,6 +62,16 @@ public final class NodeCondition {
 
     public boolean holdsOn(Node node) {
         return ValuePredicate.holds(operator, left.valueOn(node), right.valueOn(node), predicate, conditionParser);
+    }
+
+    /** Whether it reads an attribute of Consul or of a driver that the node lacks. */
+    boolean readsSilentService(Node node) {
+        return (isOfService(written.left()) && left.valueOn(node) == null)
+                || (isOfService(written.right()) && right.valueOn(node) == null);
+    }
+
+    private static boolean isOfService(String target) {
+        return SERVICE_TARGETS.stream().anyMatch(target::startsWith);
     }
 
     /** False for {@code distinct_hosts} and {@code distinct_property}, which concern other allocations of the job. */

@@ -553,7 +553,7 @@ public final class Planner {
             boolean canStay = hasCapacity
                     || (view.follows(ApplyRule.UNCONFIRMED_LOSSES_EVICT_NOTHING)
                             && MissingParts.isSizeDetected(node.node())
-                            && groupContext.feasibility().letsStay(node.ordinal()));
+                            && groupContext.feasibility().letsStay(node.ordinal(), allocation));
             search().keep(allocation);
             return canStay;
         }

@@ -105,16 +105,18 @@ final class StopCheck {
             return null;
         }
         String reason = context.infeasibility(LegacyChecks.UPDATE, context.job().spec(), wanted, node);
-        return reason == null || lacksOnlyWhatIsHeld(context, wanted, node.node())
+        return reason == null || lacksOnlyWhatIsHeld(context, row, wanted, node.node())
                 ? constraintsCheck.ofUpdate(row, node, wanted)
                 : reason;
     }
 
-    private static boolean lacksOnlyWhatIsHeld(PlanContext context, TaskGroup wanted, Node node) {
+    private static boolean lacksOnlyWhatIsHeld(PlanContext context, AllocationCursor row, TaskGroup wanted, Node node) {
+        Allocation.Origin origin = row.origin();
+        JobVersion own = context.view().jobVersion(row.job(), origin.jobCreateIndex(), origin.jobVersion());
         return context.view().follows(ApplyRule.UNCONFIRMED_LOSSES_EVICT_NOTHING)
                 && MissingParts.isSizeDetected(node)
                 && GroupConditions.of(context.job().spec(), wanted, context.conditionParser())
-                        .letsStay(node);
+                        .letsStay(node, own, wanted.name());
     }
 
     private static boolean isOnlyRunLimitChanged(PlanContext context, AllocationCursor row, TaskGroup wanted) {

@@ -222,6 +222,27 @@ final class MissingPartsTest {
     }
 
     @Test
+    void anOutageOfConsulReplacesOnlyForANewConstraint() {
+        Constraint anyConsul = new Constraint("${attr.consul.version}", Constraint.Operator.IS_SET, "");
+        Job job = OTHER.toBuilder().constraints(List.of(anyConsul)).build();
+        TreeMap<String, String> attributes = new TreeMap<>(WHOLE.attributes());
+        attributes.putAll(Map.of("consul.version", "1.20.0", "consul.sku", "oss"));
+        Node withConsul = WHOLE.toBuilder().attributes(attributes).build();
+        world.nodes(withConsul);
+        plan(world.submit(job));
+        AllocationId id = world.live(job.key()).get(0).id();
+        world.nodes(WHOLE, withConsul.toBuilder().id("spare").build());
+
+        plan(world.submit(job.toBuilder().priority(55).build()));
+        assertEquals(id, world.live(job.key()).get(0).id());
+        assertEquals(1, world.live(job.key()).get(0).origin().jobVersion());
+
+        Constraint added = new Constraint("${attr.consul.sku}", Constraint.Operator.EQUAL, "oss");
+        plan(world.submit(job.toBuilder().constraints(List.of(anyConsul, added)).build()));
+        assertEquals("spare", world.live(job.key()).get(0).nodeId());
+    }
+
+    @Test
     void namesEveryMissingPart() {
         MissingParts parts = new MissingParts(new Resources(1, 2, 3), List.of(4, 5), "1 GPU (gone)");
         Node node = parts.publishedBy(WHOLE, "r");

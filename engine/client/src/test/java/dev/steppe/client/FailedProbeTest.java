@@ -173,7 +173,7 @@ final class FailedProbeTest {
 
             fixture.advanceMs(TimeUnit.MINUTES.toMillis(30));
             assertEquals(
-                    "it ran as long as MaxRunDuration allows",
+                    "it ran as long as max_run_duration allows",
                     fixture.await(id, ClientStatus.COMPLETE).description());
         }
     }

@@ -333,8 +333,8 @@ public enum ApplyRule {
     MIGRATIONS_NAME_THEIR_CAUSE(4),
     /**
      * A node whose size a client detects evicts only for a loss that was configured or confirmed, and an update in
-     * place there does not ask again for the drivers, devices and networks that the allocation uses. Before, whatever a
-     * probe missed was lost.
+     * place there does not ask again for the drivers, devices and networks that the allocation uses, nor for the
+     * attributes of Consul and drivers that it was placed by. Before, whatever a probe missed was lost.
      */
     UNCONFIRMED_LOSSES_EVICT_NOTHING(4);
 
