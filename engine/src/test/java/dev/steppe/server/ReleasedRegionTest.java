@@ -30,14 +30,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Opens directories written by releases. {@code region-0.zip} is of the first: a snapshot at entry 81, and a log up to
  * 119. {@code region-1.zip} is of the second: a region at level 1 without nodes and jobs. {@code region-2.zip} is of
- * the third: a snapshot at entry 25, and a log up to 43.
+ * the third: a snapshot at entry 25, and a log up to 43. {@code region-3.zip} is of 1.0.0: a snapshot at entry 13, and
+ * a log up to 19 in which a node shrinks.
  */
 final class ReleasedRegionTest {
     @TempDir
     private Path directory;
 
     @ParameterizedTest
-    @CsvSource({"0, 119, 5733723966483900367, 22", "2, 43, -3142227861347839269, 12"})
+    @CsvSource({"0, 119, 5733723966483900367, 22", "2, 43, -3142227861347839269, 12", "3, 19, 1397404766117746456, 7"})
     void opensWholeAndTakesASnapshotAtTheNewestLevel(int level, long lastIndex, long hash, int allocationCount)
             throws Exception {
         unpack("region-" + level + ".zip");
