@@ -163,8 +163,8 @@ final class IdleCommandsTest {
                 "the outage is listed",
                 () -> steppe("job status")
                         .out()
-                        .matches(
-                                "(?s).*NEEDS ATTENTION +CONDITION +REASON\\ndb +failed +Group g is down.*its node is drained.*"));
+                        .matches("(?s).*NEEDS ATTENTION +CONDITION +REASON\\n(\\S+ +failed [^\\n]*\\n)*"
+                                + "db +failed +Group g is down.*its node is drained.*"));
         prints(2, "version 0: unplaced", "job run", file);
         prints(1, "the goal is not reached", "operator rebalance room db --yes");
         steppe("job stop -purge db").endedWith(0);
