@@ -43,6 +43,9 @@ interface NodeLoss {
 
     /** A part is lost once the client neither offers nor misses it, which takes a setting or a confirmation. */
     static @Nullable NodeLoss ofDetected(Node before, Node now) {
+        if (MissingParts.hasLostRecord(now, before)) {
+            return null;
+        }
         Node comparable = MissingParts.shareRecord(now, before) ? before : now;
         Resources limits = limits(comparable, now);
         Set<Integer> lostCores = cores(comparable);

@@ -189,11 +189,14 @@ final class MissingPartsTest {
     }
 
     @Test
-    void evictsForALowerAmountWhileAPartIsMissing() {
+    void evictsForALowerAmountUnlessTheClientHasLostItsRecord() {
         world.nodes(WHOLE.withAmount("mbit", 10));
         plan(world.submit(Job.of(
                 "other", TaskGroup.of("group", 1, Task.of("task", "exec", 1, 10).withAmount("mbit", 10)))));
         assertLive(0, 1);
+        world.nodes(Part.MEMORY.lost("another")); // The amount went with the client's files.
+        assertLive(0, 1);
+        world.nodes(WHOLE.withAmount("mbit", 10));
         world.nodes(Part.MEMORY.missed().withAmount("mbit", 5));
         assertLive(0, 0);
     }

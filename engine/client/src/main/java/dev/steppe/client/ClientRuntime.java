@@ -90,7 +90,7 @@ public final class ClientRuntime implements AutoCloseable {
         this.machine = machine;
         volumes = new NodeVolumes(config, declared.equipment().volumes());
         meta = new NodeMetaStore(machine, config.directory(), declared.meta());
-        nodeSize = new NodeSize(machine, config, machine.measure());
+        nodeSize = new NodeSize(machine, config, machine.measure(), meta.isLost());
         loop = machine.loop();
         providers = openProviders(listener);
         announcement = new Announcement(described(nodeSize.detected()), 0);

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,23 +25,33 @@ final class NodeMetaStore {
 
     private final ClientMachine machine;
     private final Path file;
+    private final boolean isLost;
     private volatile NodeMeta meta;
 
     /** Finds the changes that an earlier client in {@code directory} has kept. */
     NodeMetaStore(ClientMachine machine, Path directory, SortedMap<String, String> configured) {
         this.machine = machine;
         file = directory.resolve("meta");
-        meta = new NodeMeta(configured, machine.onHost(() -> read(file), new TreeMap<>()));
+        Optional<SortedMap<String, @Nullable String>> dynamic =
+                machine.onHost(() -> read(file), Optional.of(new TreeMap<>()));
+        isLost = dynamic.isEmpty();
+        meta = new NodeMeta(configured, dynamic.orElseGet(TreeMap::new));
     }
 
     /** A damaged file does not keep the client from its running tasks. */
-    private static SortedMap<String, @Nullable String> read(Path file) {
+    private static Optional<SortedMap<String, @Nullable String>> read(Path file) {
         try {
-            return Files.exists(file) ? Jackson.MAPPER.readValue(CheckedFile.read(file), DYNAMIC) : new TreeMap<>();
+            return Optional.of(
+                    Files.exists(file) ? Jackson.MAPPER.readValue(CheckedFile.read(file), DYNAMIC) : new TreeMap<>());
         } catch (IOException fault) {
             LOG.log(Level.ERROR, "the dynamic metadata of the node is lost; set it again with node meta apply", fault);
-            return new TreeMap<>();
+            return Optional.empty();
         }
+    }
+
+    /** Whether the changes of an earlier client could not be read, so that the node may lack named amounts. */
+    boolean isLost() {
+        return isLost;
     }
 
     NodeMeta current() {

@@ -49,17 +49,23 @@ final class NodeSize {
 
     private record Sizes(MachineSize detected, MachineSize largest) {}
 
-    /** Compares {@code detected} with the record of an earlier client. Blocks. */
-    NodeSize(ClientMachine machine, ClientConfig config, MachineSize detected) {
+    /**
+     * Compares {@code detected} with the record of an earlier client. Blocks.
+     *
+     * @param areAmountsLost gives the record another id, so that servers evict nothing for this start
+     */
+    NodeSize(ClientMachine machine, ClientConfig config, MachineSize detected, boolean areAmountsLost) {
         this.machine = machine;
         settings = config.settings().machine();
         reserved = config.reserved();
         file = config.directory().resolve("size");
         Stored stored =
                 machine.onHost(() -> read(file), Optional.<Stored>empty()).orElse(null);
-        recordId = stored == null ? Long.toString(config.epochClock().time()) : stored.id();
+        recordId = stored == null || areAmountsLost
+                ? Long.toString(config.epochClock().time())
+                : stored.id();
         sizes = new Sizes(detected, stored == null ? detected : largest(stored.largest(), detected));
-        if (stored == null || !stored.largest().equals(sizes.largest)) {
+        if (!new Stored(recordId, sizes.largest).equals(stored)) {
             store(sizes.largest);
         }
         log(MissingParts.NONE, "");

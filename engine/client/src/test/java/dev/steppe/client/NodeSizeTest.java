@@ -35,6 +35,7 @@ final class NodeSizeTest {
 
     private LocalMachine machine;
     private long wallClockMs;
+    private boolean areAmountsLost;
 
     @BeforeEach
     void openMachine() throws Exception {
@@ -49,7 +50,7 @@ final class NodeSizeTest {
     private NodeSize start(MachineSize detected, Resources reserved) {
         ClientConfig config =
                 ClientConfig.in(directory).withReserved(reserved).withClocks(() -> 0, () -> ++wallClockMs);
-        return new NodeSize(machine, config, detected);
+        return new NodeSize(machine, config, detected, areAmountsLost);
     }
 
     private NodeSize start(MachineSize detected) {
@@ -126,6 +127,15 @@ final class NodeSizeTest {
         Node whole = node(start(WHOLE));
         Files.writeString(directory.resolve("size"), "damaged");
         assertFalse(MissingParts.shareRecord(node(start(SMALL)), whole));
+    }
+
+    @Test
+    void lostMetadataBeginsAnotherRecord() throws IOException {
+        assertFalse(new NodeMetaStore(machine, directory, new TreeMap<>()).isLost());
+        Node whole = node(start(WHOLE));
+        Files.writeString(directory.resolve("meta"), "damaged");
+        areAmountsLost = new NodeMetaStore(machine, directory, new TreeMap<>()).isLost();
+        assertTrue(MissingParts.hasLostRecord(node(start(WHOLE)), whole));
     }
 
     @Test

@@ -53,6 +53,13 @@ public record MissingParts(Resources resources, List<Integer> cores, String devi
         return record != null && record.equals(before.attributes().get(RECORD));
     }
 
+    /** Whether the client has lost what it knew of its size and amounts between the two registrations. */
+    public static boolean hasLostRecord(Node now, Node before) {
+        return now.attributes().containsKey(RECORD)
+                && before.attributes().containsKey(RECORD)
+                && !shareRecord(now, before);
+    }
+
     /** The parts that the node's client misses. A number that cannot be read counts as absent. */
     public static MissingParts of(Node node) {
         SortedMap<String, String> attributes = node.attributes();
