@@ -137,7 +137,8 @@ final class ReportedTasksTest {
         assertEquals("pending", whole.path("ClientStatus").asText());
         assertEquals("pending", whole.at("/TaskStates/main/State").asText());
         assertEquals(1, whole.at("/TaskStates/main/Restarts").asInt());
-        assertEquals(List.of("3"), whole.path("TaskStates").findValuesAsText("ExitCode"));
+        List<String> exitCodes = whole.path("TaskStates").findValuesAsText("ExitCode");
+        assertEquals(List.of("0", "0", "0", "3", "0"), exitCodes);
         for (String list : lists) {
             ApiClient.Reply reply = api.get(list);
             assertTrue(reply.index() >= whole.path("ModifyIndex").asLong(), list);
