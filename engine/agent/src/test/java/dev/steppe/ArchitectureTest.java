@@ -7,7 +7,7 @@ final class ArchitectureTest extends ArchitectureContract {
     @Override
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
-            access api archive budget client client.disk client.jobcheck client.machine client.setup client.archive client.artifact client.consul client.driver client.fingerprint client.link client.provider
+            access api archive budget client client.disk client.jobcheck client.machine client.setup client.archive client.artifact client.consul client.driver client.fingerprint client.health client.link client.provider
             client.network client.session client.vault command connect download feasible fsm gateway hcl ip jobfile jobspec keyvalue metrics model.config
             model.acl model.job model.job.need model.job.policy model.keyvalue model.node model.placement model.quota
             model.refusal model.retention model.rollout model.time model.timetable model.volume pattern planner queue raft.api
