@@ -54,6 +54,12 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
+      <!-- For embedders who use Jackson. Only annotations without values: javac warns of others if the jar is missing. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <!-- Only for servers that keep what left the state: dev.steppe.archive. -->
       <groupId>net.openhft</groupId>
       <artifactId>chronicle-map</artifactId>

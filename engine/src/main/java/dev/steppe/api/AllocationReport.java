@@ -3,6 +3,7 @@ package dev.steppe.api;
 import dev.steppe.base.Required;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
+import java.util.Objects;
 
 /**
  * What a client reports about one allocation on its node.
@@ -20,12 +21,14 @@ public record AllocationReport(
     /** The longest message. */
     public static final int MESSAGE_MAX_CHARS = 4_096;
 
-    /** Refuses null. */
+    /** Refuses null, except as the message. */
     public AllocationReport {
+        // JSON that an earlier release wrote lacks this.
+        message = Objects.requireNonNullElse(message, "");
         Required.value("AllocationReport.id", id);
         Required.value("AllocationReport.client", client);
         Required.value("AllocationReport.health", health);
-        if (Required.value("AllocationReport.message", message).length() > MESSAGE_MAX_CHARS) {
+        if (message.length() > MESSAGE_MAX_CHARS) {
             message = message.substring(0, MESSAGE_MAX_CHARS - 3) + "...";
         }
     }

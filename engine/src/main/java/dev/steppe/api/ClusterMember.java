@@ -23,6 +23,15 @@ public record ClusterMember(
         String build,
         int level,
         int regionLevel) {
+    /** Without a build, as in the JSON of an earlier release, the levels are unknown too. */
+    public ClusterMember {
+        if (build == null) {
+            build = "";
+            level = -1;
+            regionLevel = -1;
+        }
+    }
+
     /** A member whose build and levels are unknown. */
     public ClusterMember(int id, String address, boolean isVoter, boolean isLeader, long missingCount, long silentMs) {
         this(id, address, isVoter, isLeader, missingCount, silentMs, "", -1, -1);

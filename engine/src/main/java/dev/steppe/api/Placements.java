@@ -17,16 +17,14 @@ import org.jspecify.annotations.Nullable;
 public record Placements(List<Allocation> running, List<GroupFailure> failures, JobState state) {
     /** Of a job that waits for nothing but its {@code failures}. */
     public Placements(List<Allocation> running, List<GroupFailure> failures) {
-        this(
-                running,
-                failures,
-                JobState.waitingFor(failures.stream().map(Placements::waitOf).toList()));
+        this(running, failures, stateOf(failures));
     }
 
     /** Takes ordered copies. */
     public Placements {
         running = List.copyOf(running);
         failures = List.copyOf(failures);
+        state = state == null ? stateOf(failures) : state; // JSON that an earlier release wrote lacks it.
     }
 
     /** Ignores the {@link #state}, whose times move while a region is down although nothing is placed differently. */
@@ -38,6 +36,10 @@ public record Placements(List<Allocation> running, List<GroupFailure> failures, 
     @Override
     public int hashCode() {
         return 31 * running.hashCode() + failures.hashCode();
+    }
+
+    private static JobState stateOf(List<GroupFailure> failures) {
+        return JobState.waitingFor(failures.stream().map(Placements::waitOf).toList());
     }
 
     private static JobState.Wait waitOf(GroupFailure failure) {

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Java 17 remembers the types for which it last generated a record's {@code equals}, {@code hashCode} and
- * {@code toString}, and so retains their class loader (JDK-8078641, mended in Java 18). Any thread.
+ * {@code toString}, and so retains their class loader (JDK-8078641). Later versions hold them softly. Any thread.
  */
 final class RecordCaches {
     private RecordCaches() {}

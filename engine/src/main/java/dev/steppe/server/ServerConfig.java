@@ -1,5 +1,6 @@
 package dev.steppe.server;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import dev.steppe.applier.ApplierConfig;
 import dev.steppe.base.Api;
 import dev.steppe.base.Required;
@@ -12,6 +13,7 @@ import dev.steppe.runtime.IdleChoice;
 import dev.steppe.runtime.ThreadLayout;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -254,5 +256,29 @@ public record ServerConfig(
                         "planners must be 0..64 and heartbeatMs not negative: " + planners + ", " + heartbeatMs);
             }
         }
+    }
+
+    /** JSON that an earlier release wrote lacks the level, and 0 would hold the region at the first one. */
+    record Json(
+            RaftConfig raft,
+            Path directory,
+            Lanes lanes,
+            Work work,
+            SortedMap<String, String> watcher,
+            String watcherName,
+            boolean isNonVoting,
+            @Nullable Integer maxLevel) {}
+
+    @JsonCreator
+    static ServerConfig fromJson(Json json) {
+        return new ServerConfig(
+                json.raft(),
+                json.directory(),
+                json.lanes(),
+                json.work(),
+                json.watcher(),
+                json.watcherName(),
+                json.isNonVoting(),
+                Objects.requireNonNullElse(json.maxLevel(), ApplyRule.NEWEST_LEVEL));
     }
 }

@@ -40,6 +40,16 @@ final class MarkedApiTest {
 
     @BeforeAll
     static void findMarkedTypes() throws IOException, ClassNotFoundException {
+        MARKED.addAll(markedTypes());
+    }
+
+    /** All types of the API, with the nested ones. */
+    static List<Class<?>> apiTypes() throws IOException, ClassNotFoundException {
+        return markedTypes().stream().flatMap(MarkedApiTest::withNested).toList();
+    }
+
+    private static List<Class<?>> markedTypes() throws IOException, ClassNotFoundException {
+        List<Class<?>> marked = new ArrayList<>();
         for (String module : matches("<module>(.*)</module>", Files.readString(Path.of("../pom.xml")))) {
             Path sources = Path.of("..", module, "src/main/java");
             for (Path file : sourceFiles(sources)) {
@@ -48,11 +58,12 @@ final class MarkedApiTest {
                             .toString()
                             .replace(".java", "")
                             .replace('/', '.');
-                    MARKED.add(Class.forName(name, false, MarkedApiTest.class.getClassLoader()));
+                    marked.add(Class.forName(name, false, MarkedApiTest.class.getClassLoader()));
                 }
             }
         }
-        MARKED.removeIf(type -> !isVisible(type));
+        marked.removeIf(type -> !isVisible(type));
+        return marked;
     }
 
     private static List<Path> sourceFiles(Path sources) throws IOException {

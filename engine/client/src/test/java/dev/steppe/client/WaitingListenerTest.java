@@ -21,9 +21,12 @@ final class WaitingListenerTest {
     void refusesAWaitOnItsOwnThreadAndGoesOn(@TempDir Path directory) throws Exception {
         Node node = Node.of("n1", "dc1", new Resources(0, 0, 0));
         try (ClientRuntime client = ClientRuntime.open(ClientConfig.in(directory), node, new ReportLog())) {
-            CompletableFuture<?> waiting = client.call(() -> client.allocations().toCompletableFuture().join())
+            CompletableFuture<?> waiting = client.call(
+                            () -> client.allocations().toCompletableFuture().join())
                     .toCompletableFuture();
-            String message = assertThrows(CompletionException.class, waiting::join).getCause().getMessage();
+            String message = assertThrows(CompletionException.class, waiting::join)
+                    .getCause()
+                    .getMessage();
             assertTrue(message.startsWith("a callback of this client waits for one of its futures"), message);
             assertEquals(Set.of(), client.allocations().toCompletableFuture().join());
         }

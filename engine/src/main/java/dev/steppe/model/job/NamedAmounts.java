@@ -1,5 +1,7 @@
 package dev.steppe.model.job;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
 import dev.steppe.base.Required;
 import java.util.Arrays;
@@ -38,6 +40,7 @@ public final class NamedAmounts {
     }
 
     /** The amounts of the map. */
+    @JsonCreator
     public static NamedAmounts of(SortedMap<String, Long> amounts) {
         NamedAmounts sum = NONE;
         for (Map.Entry<String, Long> entry : amounts.entrySet()) {
@@ -62,6 +65,7 @@ public final class NamedAmounts {
     }
 
     /** The amounts that are not 0. The caller owns the map. */
+    @JsonValue
     public SortedMap<String, Long> toMap() {
         SortedMap<String, Long> map = new TreeMap<>();
         for (int i = 0; i < names.length; i++) {

@@ -1,5 +1,7 @@
 package dev.steppe.model.job;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -15,6 +17,7 @@ public final class Opaque {
     }
 
     /** A copy of {@code bytes}. */
+    @JsonCreator
     public static Opaque of(byte[] bytes) {
         return bytes.length == 0 ? NONE : new Opaque(bytes.clone());
     }
@@ -25,6 +28,7 @@ public final class Opaque {
     }
 
     /** A copy. */
+    @JsonValue
     public byte[] bytes() {
         return bytes.length == 0 ? bytes : bytes.clone();
     }

@@ -1,5 +1,7 @@
 package dev.steppe.model.placement;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Required;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
@@ -82,5 +84,17 @@ public final class Assignment {
     @Override
     public String toString() {
         return slot().name() + " on " + nodeId;
+    }
+
+    record Json(Job job, String group, int ordinal, String nodeId, Held held) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(job, group.name(), ordinal, nodeId, held);
+    }
+
+    @JsonCreator
+    static Assignment fromJson(Json json) {
+        return of(json.job(), json.group(), json.ordinal(), json.nodeId()).withHeld(json.held());
     }
 }

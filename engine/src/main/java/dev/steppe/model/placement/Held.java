@@ -4,6 +4,7 @@ import dev.steppe.base.Internal;
 import dev.steppe.model.job.NamedAmounts;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Ports, cores and devices that an allocation reserves on its node until it has ended, also while it is shutting down.
@@ -26,6 +27,9 @@ public record Held(
 
     /** Takes ordered copies. */
     public Held {
+        // JSON that an earlier release wrote lacks these.
+        amounts = Objects.requireNonNullElse(amounts, NamedAmounts.NONE);
+        limits = Objects.requireNonNullElse(limits, NamedAmounts.NONE);
         ports = List.copyOf(ports);
         cores = List.copyOf(cores);
         devices = List.copyOf(devices);

@@ -1,5 +1,7 @@
 package dev.steppe.model.placement;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -150,6 +152,18 @@ public final class JobState {
                     + (group.isEmpty() ? "" : " (" + allocationCount + " of " + group + ")")
                     + (untilMs == 0 ? "" : " until " + untilMs);
         }
+
+        record WaitJson(Reason reason, String group, int allocationCount, long untilMs) {}
+
+        @JsonValue
+        WaitJson toJson() {
+            return new WaitJson(reason, group, allocationCount, untilMs);
+        }
+
+        @JsonCreator
+        static Wait fromJson(WaitJson json) {
+            return new Wait(json.reason(), json.group(), json.allocationCount(), json.untilMs());
+        }
     }
 
     private JobState(Phase phase, List<Wait> waits) {
@@ -184,5 +198,17 @@ public final class JobState {
     @Override
     public String toString() {
         return waits.isEmpty() ? phase.text() : "waiting for " + waits;
+    }
+
+    record Json(Phase phase, List<Wait> waits) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(phase, waits);
+    }
+
+    @JsonCreator
+    static JobState fromJson(Json json) {
+        return json.phase() == Phase.PLANNING ? PLANNING : waitingFor(json.waits());
     }
 }

@@ -1,5 +1,7 @@
 package dev.steppe.model.placement;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
 import java.util.List;
 
@@ -36,5 +38,17 @@ public final class MovePlan {
     @Override
     public String toString() {
         return moves.size() + (moves.size() == 1 ? " move; " : " moves; ") + summary;
+    }
+
+    record Json(List<Move> moves, boolean complete, String summary) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(moves, isComplete, summary);
+    }
+
+    @JsonCreator
+    static MovePlan fromJson(Json json) {
+        return new MovePlan(json.moves(), json.complete(), json.summary());
     }
 }

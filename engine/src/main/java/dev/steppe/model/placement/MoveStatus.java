@@ -1,5 +1,7 @@
 package dev.steppe.model.placement;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
 import java.util.Locale;
 
@@ -48,5 +50,17 @@ public final class MoveStatus {
     @Override
     public String toString() {
         return move + " (" + state.name().toLowerCase(Locale.ROOT) + (reason.isEmpty() ? "" : ": " + reason) + ")";
+    }
+
+    record Json(Move move, State state, String reason, boolean over) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(move, state, reason, isOver());
+    }
+
+    @JsonCreator
+    static MoveStatus fromJson(Json json) {
+        return new MoveStatus(json.move(), json.state(), json.reason());
     }
 }

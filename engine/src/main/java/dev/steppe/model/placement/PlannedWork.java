@@ -1,5 +1,7 @@
 package dev.steppe.model.placement;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
 import dev.steppe.model.job.JobKey;
 import java.util.Collections;
@@ -45,5 +47,25 @@ public final class PlannedWork {
     public String toString() {
         return assignments.size() + " assignments, " + usedNodeCount + " nodes in use, " + failures.size()
                 + " jobs incomplete";
+    }
+
+    /** A key of a JSON object could not hold a job's key. */
+    record JobFailures(JobKey job, List<GroupFailure> groups) {}
+
+    record Json(List<Assignment> assignments, List<JobFailures> failures, int usedNodeCount, boolean complete) {}
+
+    @JsonValue
+    Json toJson() {
+        List<JobFailures> list = failures.entrySet().stream()
+                .map(job -> new JobFailures(job.getKey(), job.getValue()))
+                .toList();
+        return new Json(assignments, list, usedNodeCount, isComplete());
+    }
+
+    @JsonCreator
+    static PlannedWork fromJson(Json json) {
+        SortedMap<JobKey, List<GroupFailure>> byJob = new TreeMap<>();
+        json.failures().forEach(job -> byJob.put(job.job(), List.copyOf(job.groups())));
+        return new PlannedWork(json.assignments(), byJob, json.usedNodeCount());
     }
 }

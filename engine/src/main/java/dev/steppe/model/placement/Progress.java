@@ -1,5 +1,7 @@
 package dev.steppe.model.placement;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
 import java.util.List;
 import java.util.Locale;
@@ -89,5 +91,31 @@ public final class Progress {
                 + (failedDependency.isEmpty() ? "" : " after " + failedDependency) + ": " + succeededCount
                 + " succeeded, " + runningCount + " running, " + waitingCount + " waiting, " + failed.size()
                 + " failed, " + drained.size() + " drained";
+    }
+
+    record Json(
+            Outcome outcome,
+            int waitingCount,
+            int runningCount,
+            int succeededCount,
+            List<AllocationId> failed,
+            List<AllocationId> drained,
+            String failedDependency) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(outcome, waitingCount, runningCount, succeededCount, failed, drained, failedDependency);
+    }
+
+    @JsonCreator
+    static Progress fromJson(Json json) {
+        return new Progress(
+                json.outcome(),
+                json.waitingCount(),
+                json.runningCount(),
+                json.succeededCount(),
+                json.failed(),
+                json.drained(),
+                json.failedDependency());
     }
 }

@@ -5,6 +5,7 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.OrderedCopy;
 import dev.steppe.model.job.Resources;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -102,6 +103,8 @@ public record QueueStatus(long index, List<WaitingJob> jobs, List<Demand> demand
 
         /** Takes an ordered copy. */
         public Shape {
+            // JSON that an earlier release wrote lacks this.
+            amounts = Objects.requireNonNullElse(amounts, NamedAmounts.NONE);
             deviceThousandths = OrderedCopy.of(deviceThousandths);
         }
     }

@@ -1,8 +1,11 @@
 package dev.steppe.model.placement;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Required;
 import dev.steppe.model.job.Job;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -71,5 +74,22 @@ public final class RebalanceGoal {
     @Override
     public String toString() {
         return job != null ? "room for " + job.key() : (kind.name().toLowerCase(Locale.ROOT) + " " + measure).strip();
+    }
+
+    record Json(Kind kind, String measure, @Nullable Job job) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(kind, measure, job);
+    }
+
+    @JsonCreator
+    static RebalanceGoal fromJson(Json json) {
+        return switch (json.kind()) {
+            case EVEN -> even(json.measure());
+            case COMPACT -> compact();
+            case REPAIR -> repair();
+            case ROOM -> roomFor(Objects.requireNonNull(json.job(), "job"));
+        };
     }
 }

@@ -10,6 +10,7 @@ import dev.steppe.model.job.need.DeviceAsk;
 import dev.steppe.model.node.DeviceGroup;
 import dev.steppe.model.node.Node;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -38,6 +39,8 @@ public record Usage(
 
     /** Takes an ordered copy. */
     public Usage {
+        // JSON that an earlier release wrote lacks this.
+        amounts = Objects.requireNonNullElse(amounts, NamedAmounts.NONE);
         devices = OrderedCopy.of(devices);
     }
 

@@ -1,5 +1,7 @@
 package dev.steppe.model.quota;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.steppe.base.Internal;
 
 /** A limit of the whole region, and its use ({@code engine/docs/jobs/amounts.md#limits-of-the-region}). Immutable. */
@@ -34,5 +36,17 @@ public final class LimitStatus {
     @Override
     public String toString() {
         return name + ": " + held + " of " + amount;
+    }
+
+    record Json(String name, long amount, long held) {}
+
+    @JsonValue
+    Json toJson() {
+        return new Json(name, amount, held);
+    }
+
+    @JsonCreator
+    static LimitStatus fromJson(Json json) {
+        return new LimitStatus(json.name(), json.amount(), json.held());
     }
 }

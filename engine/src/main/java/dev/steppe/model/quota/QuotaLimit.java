@@ -3,6 +3,7 @@ package dev.steppe.model.quota;
 import dev.steppe.base.Required;
 import dev.steppe.model.job.AmountMeta;
 import dev.steppe.model.job.NamedAmounts;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -38,6 +39,8 @@ public record QuotaLimit(
 
     /** Throws IllegalArgumentException for a value below -1 or a malformed device name. */
     public QuotaLimit {
+        // JSON that an earlier release wrote lacks this.
+        amounts = Objects.requireNonNullElse(amounts, NamedAmounts.NONE);
         check("cpu", cpuMhz);
         check("cores", coreCount);
         check("memory", memoryMb);
@@ -53,7 +56,7 @@ public record QuotaLimit(
             }
             check("device " + name, count);
         });
-        if (Required.value("QuotaLimit.amounts", amounts).size() > AmountMeta.NAMES_MAX) {
+        if (amounts.size() > AmountMeta.NAMES_MAX) {
             throw new IllegalArgumentException("a quota limits at most " + AmountMeta.NAMES_MAX + " named amounts");
         }
         for (int i = 0; i < amounts.size(); i++) {

@@ -6,6 +6,7 @@ import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.job.RolloutStrategy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The part of one region's deployment in a multi-region rollout. Has its own copy of the region list and the strategy,
@@ -55,6 +56,8 @@ public record RolloutMembership(
 
     /** Takes ordered copies; rejects a region that is not in the list. */
     public RolloutMembership {
+        // JSON that an earlier release wrote lacks this.
+        history = Objects.requireNonNullElse(history, List.of());
         regions = List.copyOf(regions);
         formerRegions = List.copyOf(formerRegions);
         history = List.copyOf(history);
