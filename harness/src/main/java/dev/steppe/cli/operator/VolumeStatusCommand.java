@@ -51,7 +51,7 @@ final class VolumeStatusCommand extends RemoteCommand {
             JsonNode allocations = row.path("Allocations");
             if (!allocations.isEmpty()) {
                 text.line("");
-                text.table(AllocationListing.HEADINGS, AllocationListing.of(allocations, this::id));
+                AllocationListing.print(allocations, this::id, text);
             }
         });
     }
