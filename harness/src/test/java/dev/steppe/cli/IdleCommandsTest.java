@@ -83,6 +83,7 @@ final class IdleCommandsTest {
         steppe("job run", file).endedWith(0);
         prints(0, "The job is unchanged", "job run", file);
         prints(0, "no allocation had to be replaced", "job eval -force-reschedule web");
+        prints(0, "had the count 1 already", "job scale -detach web 1");
 
         String id = allocationOf("web").path("ID").asText();
         steppe("alloc stop " + id).endedWith(0);
@@ -168,6 +169,7 @@ final class IdleCommandsTest {
         prints(2, "version 0: unplaced", "job run", file);
         prints(1, "the goal is not reached", "operator rebalance room db --yes");
         steppe("job stop -purge db").endedWith(0);
-        steppe("node drain -disable " + node).endedWith(0);
+        prints(0, "no longer draining", "node drain -disable " + node);
+        prints(0, "had no drain, and is eligible", "node drain -disable " + node);
     }
 }

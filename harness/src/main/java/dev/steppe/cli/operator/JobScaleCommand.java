@@ -43,7 +43,13 @@ final class JobScaleCommand extends ChangeCommand {
         }
         ObjectNode body = JsonNodeFactory.instance.objectNode().put("Count", count);
         body.putObject("Target").put("Job", job).put("Group", group);
-        JsonNode written = agent.put("/v1/job/" + AgentClient.encoded(job) + "/scale", body);
+        String path = "/v1/job/" + AgentClient.encoded(job) + "/scale";
+        int countBefore =
+                agent.read(path).path("TaskGroups").path(group).path("Desired").asInt(-1);
+        JsonNode written = agent.put(path, body);
+        if (countBefore == count) {
+            output().inform("group " + group + " had the count " + count + " already");
+        }
         if (row.state().stop()) {
             output().inform("job " + job + " stays stopped: steppe job start runs it with this count");
         }

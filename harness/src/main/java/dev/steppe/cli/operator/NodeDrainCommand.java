@@ -7,6 +7,7 @@ import dev.steppe.agent.object.ApiJson;
 import dev.steppe.agent.object.ApiNode;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.agent.remote.AgentClient.Reply;
+import dev.steppe.agent.remote.RowLookup;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.console.Console;
 import dev.steppe.jobspec.Times;
@@ -100,7 +101,9 @@ final class NodeDrainCommand extends RemoteCommand {
 
     @Override
     int execute(AgentClient agent) throws OperatingFault, InterruptedException {
-        String nodeId = NodeStatusCommand.idOf(agent, node);
+        ApiNode.Summary before =
+                ApiJson.read(new RowLookup(agent).row(RowLookup.Kind.NODE, node), ApiNode.Summary.class);
+        String nodeId = before.id();
         if (!action.isMonitored) {
             agent.put("/v1/node/" + nodeId + "/drain", request(nodeId));
         }
@@ -110,11 +113,20 @@ final class NodeDrainCommand extends RemoteCommand {
                 root -> root.put("nodeId", nodeId).put("status", status),
                 text -> text.line("node " + id(nodeId) + ": "
                         + switch (status) {
-                            case "ended" -> "no longer draining";
+                            case "ended" -> ended(before);
                             case "draining" -> "draining";
                             default -> "drain " + status;
                         }));
         return status.equals("canceled") ? Console.ERROR_EXIT_CODE : 0;
+    }
+
+    /** A drain that is complete keeps its node ineligible until it is disabled. */
+    private String ended(ApiNode.Summary before) {
+        boolean wasEligible = before.schedulingEligibility().equals("eligible");
+        if (before.drain() || (before.lastDrain() != null && !wasEligible)) {
+            return "no longer draining";
+        }
+        return "had no drain, and is " + (staysIneligible ? "ineligible" : "eligible");
     }
 
     private ObjectNode request(String nodeId) {

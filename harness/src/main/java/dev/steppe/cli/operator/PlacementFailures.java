@@ -34,7 +34,7 @@ final class PlacementFailures {
     private static void add(List<String> reasons, Map<String, Integer> counts, String prefix) {
         counts.forEach((reason, count) -> {
             if (!reason.startsWith(PlacementFailure.PLACE_IN_QUEUE)) {
-                reasons.add(count + " " + (Claims.isReason(reason) ? "" : prefix) + reason);
+                reasons.add(count + " " + (Claims.isReason(reason) || reason.contains(": ") ? "" : prefix) + reason);
             }
         });
     }

@@ -40,8 +40,8 @@ final class AllocationCensus {
     private final Map<String, Integer> workingCounts = new HashMap<>(); // by group; look-up only
     private final Set<String> startingGroups = new HashSet<>(); // look-up only
     private final Set<String> faultyGroups = new HashSet<>(); // look-up only
-    /** By group, the youngest allocation that ran and was taken away without a replacement. Look-up only. */
-    private final Map<String, AllocationId> losses = new HashMap<>();
+    /** By group, the latest allocation that ran and was taken away without a replacement. Look-up only. */
+    private final Map<String, Finding> losses = new HashMap<>();
 
     private final Map<Name, Finding> vacancies = new LinkedHashMap<>();
     private final List<Finding> findings = new ArrayList<>();
@@ -207,8 +207,8 @@ final class AllocationCensus {
     private @Nullable Finding describe(List<String> downGroups, List<String> sentences) {
         Finding latest = null;
         for (String group : downGroups) {
-            AllocationId lost = faultyGroups.contains(group) ? null : losses.get(group);
-            AllocationCursor row = lost == null ? null : view.cursorAt(lost);
+            Finding lost = faultyGroups.contains(group) ? null : losses.get(group);
+            AllocationCursor row = lost == null ? null : view.cursorAt(lost.allocation());
             if (row != null) {
                 sentences.add("Group " + group + " is down. Its last allocation was stopped: "
                         + row.status().description() + ".");
@@ -228,7 +228,7 @@ final class AllocationCensus {
                 && row.isServerTerminal()
                 && !row.status().description().equals(StopReason.NOT_NEEDED.text())
                 && row.history().next() == null) {
-            losses.put(row.group(), row.id());
+            losses.put(row.group(), new Finding(Fault.ABANDONED, row).or(losses.get(row.group())));
         }
     }
 

@@ -225,6 +225,21 @@ final class JobConditionsTest {
     }
 
     @Test
+    void outageNamesTheAllocationThatWasLostLast() {
+        submit("db", "service", 2, 600, NO_DEPLOYMENT);
+        report("db", ClientStatus.RUNNING);
+        List<Allocation> oldestFirst = live("db");
+        drain(oldestFirst.get(1).nodeId());
+        write(new Command.RegisterNodes(List.of(Node.of(oldestFirst.get(0).nodeId(), "dc1", new Resources(1, 1, 1)))));
+        assertIs(
+                FAILED,
+                "Group g is down. Its last allocation was stopped: its node no longer has room for it."
+                        + " Allocations wait in the queue.",
+                "db");
+        assertEquals(oldestFirst.get(0).id(), condition("db").allocation());
+    }
+
+    @Test
     void serviceThatWasPlacedButNeverRanOnlyWaits() {
         submit("db", "service", 1, 10, NO_DEPLOYMENT);
         drain("a", "b");
