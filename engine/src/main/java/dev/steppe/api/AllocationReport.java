@@ -4,6 +4,7 @@ import dev.steppe.base.Required;
 import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.placement.AllocationId;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a client reports about one allocation on its node.
@@ -21,16 +22,17 @@ public record AllocationReport(
     /** The longest message. */
     public static final int MESSAGE_MAX_CHARS = 4_096;
 
-    /** Refuses null, except as the message. */
-    public AllocationReport {
-        // JSON that an earlier release wrote lacks this.
-        message = Objects.requireNonNullElse(message, "");
+    /** Refuses null, except as the message, which the JSON of earlier releases lacks. */
+    public AllocationReport(
+            AllocationId id, Allocation.ClientStatus client, Allocation.Health health, @Nullable String message) {
         Required.value("AllocationReport.id", id);
         Required.value("AllocationReport.client", client);
         Required.value("AllocationReport.health", health);
-        if (message.length() > MESSAGE_MAX_CHARS) {
-            message = message.substring(0, MESSAGE_MAX_CHARS - 3) + "...";
-        }
+        String whole = Objects.requireNonNullElse(message, "");
+        this.id = id;
+        this.client = client;
+        this.health = health;
+        this.message = whole.length() > MESSAGE_MAX_CHARS ? whole.substring(0, MESSAGE_MAX_CHARS - 3) + "..." : whole;
     }
 
     /** Without a message. */

@@ -79,7 +79,8 @@ final class NullMembersTest {
             RecordComponent[] members = type.getRecordComponents();
             for (int i = 0; i < members.length; i++) {
                 boolean mayBeNull = members[i].getType().isPrimitive()
-                        || members[i].getAnnotatedType().isAnnotationPresent(Nullable.class);
+                        || members[i].getAnnotatedType().isAnnotationPresent(Nullable.class)
+                        || constructor(type).getAnnotatedParameterTypes()[i].isAnnotationPresent(Nullable.class);
                 if (!mayBeNull) {
                     check(type, i, taken);
                 }
