@@ -59,7 +59,7 @@ class RegionMutantTest {
 
     /** A checker that excuses a case must still find the mistake that is most like it. */
     @ParameterizedTest
-    @CsvSource({"RM21, S16, 100030", "TM9, TK9, 12"})
+    @CsvSource({"RM21, S16, 100030", "TM9, TK9, 19"})
     @Tag("campaign")
     void findsTheMistakeBesideEachExemption(String mutant, String rule, String seed) throws Exception {
         assertEquals(rule, Mutants.violatedRule(mutant, RegionMutantTest.class, seed));
