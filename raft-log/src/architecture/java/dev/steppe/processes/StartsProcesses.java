@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Marks a test class that starts our programs or real tasks. {@code -Dgroups=process} selects these classes. Child
+ * Marks a test class that starts our programs or real tasks. Its tests are system tests. Child
  * processes that outlive such a class are ended, also those of a test that timed out before its {@code finally}.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Inherited
-@Tag("process")
+@Tag("system")
 @ExtendWith(ChildReaper.class)
 public @interface StartsProcesses {}

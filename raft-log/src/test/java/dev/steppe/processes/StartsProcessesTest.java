@@ -26,7 +26,7 @@ final class StartsProcessesTest {
     final class Careless {
         @Test
         void isTaggedAndLeavesAChild(TestInfo test) throws IOException {
-            assertTrue(test.getTags().contains("process"), test.getTags()::toString);
+            assertTrue(test.getTags().contains("system"), test.getTags()::toString);
             startChild();
         }
     }
