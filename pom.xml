@@ -779,8 +779,6 @@
             <consoleOutput>true</consoleOutput>
             <failOnViolation>true</failOnViolation>
             <violationSeverity>warning</violationSeverity>
-            <suppressionsLocation>${steppe.root}/.build/checkstyle-exceptions.xml</suppressionsLocation>
-            <suppressionsFileExpression>checkstyle.suppressions.file</suppressionsFileExpression>
           </configuration>
           <executions>
             <execution>

@@ -7,10 +7,6 @@
   <property name="severity" value="error"/>
   <property name="fileExtensions" value="java"/>
 
-  <module name="SuppressionFilter">
-    <property name="file" value="${checkstyle.suppressions.file}"/>
-  </module>
-
   <module name="TreeWalker">
     <module name="AvoidStarImport"/>
     <module name="UnusedImports"/>

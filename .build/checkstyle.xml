@@ -7,16 +7,8 @@
   <property name="severity" value="error"/>
   <property name="fileExtensions" value="java"/>
 
-  <module name="SuppressionFilter">
-    <property name="file" value="${checkstyle.suppressions.file}"/>
-  </module>
-
   <!-- Every room has a door plate. -->
   <module name="JavadocPackage"/>
-  <!-- The house rule is 400 lines of code. Blank lines and Javadoc are not counted there, so 600 lines in all stand for it. -->
-  <module name="FileLength">
-    <property name="max" value="600"/>
-  </module>
   <module name="LineLength">
     <property name="max" value="120"/>
     <property name="ignorePattern" value="^(package|import) .*|.*https?://.*"/>

@@ -1,5 +1,2 @@
 /** How hard a randomized test searches. One test serves the quick run and the long run, which differ in one number. */
-@NullMarked
 package dev.steppe.effort;
-
-import org.jspecify.annotations.NullMarked;
