@@ -320,7 +320,7 @@ public final class JobWrites {
         Region region = submitted.region();
         Job job = submitted.job();
         region.checkUndeclared(view -> Admission.checkNamespace(view, job));
-        EnforcedIndex.check(region, job, submitted.checkIndex());
+        checkEnforcedIndex(region, job, submitted.checkIndex());
         return register(
                         region,
                         job,
@@ -330,6 +330,24 @@ public final class JobWrites {
                                 ? Opaque.NONE
                                 : JobSource.TABLE.values().encode(submitted.source()))
                 .thenApply(submitted.verdict()::addTo);
+    }
+
+    /**
+     * Refuses the job if it was read at another index than the one in this server's state; negative = any index. The
+     * comparison by apply is not enough: a rollout ignores the index, and the refusal of a leader of an older build has
+     * no code from which Nomad's words could be made.
+     */
+    private static void checkEnforcedIndex(Region region, Job job, long wanted) {
+        RegionState state = region.feed().state();
+        boolean hasCodes = RefusalCode.JOB_INDEX_CONFLICT.isKnownAt(state.view().level());
+        if (wanted < 0 || (hasCodes && job.multiregion() == null)) {
+            return;
+        }
+        JobVersion current = new JobWriter(state.rows()).newest(job.key());
+        long index = current == null ? 0 : current.indexes().jobModifyIndex();
+        if (index != wanted) {
+            throw region.refused(Refusal.of(RefusalCode.JOB_INDEX_CONFLICT, job.key(), wanted, index), Operation.OTHER);
+        }
     }
 
     private GatewayMessage.Ask message(Submitted submitted, Preservation preservation, long requestId, Opaque source) {
