@@ -116,7 +116,10 @@ final class CapacityMatcher {
         quotas.onView(after);
         limits.onView(after);
         reservations.onView(after, haveNodesChanged);
-        Set<Waiter> affected = new LinkedHashSet<>(haveNodesChanged ? everywhere : Set.of());
+        Set<Waiter> affected = new LinkedHashSet<>();
+        if (haveNodesChanged) {
+            affected.addAll(everywhere);
+        }
         boolean areVolumesFreed = !mounting.isEmpty()
                 && !after.sharesSettingsWith(before)
                 && !after.volumes().equals(before.volumes());
@@ -206,7 +209,9 @@ final class CapacityMatcher {
         reservations.settle(nowMs);
         int toOrdinal = quotas.takeGrowth() ? offerToQuotas(0) : 0;
         for (int ordinal = claims.nextOffered(); ordinal >= 0; ordinal = claims.nextOffered()) {
-            toOrdinal = ordinal + 1 == toOrdinal ? offerToQuotas(toOrdinal) : toOrdinal;
+            if (ordinal + 1 == toOrdinal) {
+                toOrdinal = offerToQuotas(toOrdinal);
+            }
             boolean isReady = view.nodeAt(ordinal).isReady();
             if (!isReady || !claims.reservationsOn(ordinal).isEmpty()) {
                 wakeUpdatesOn(ordinal);
@@ -296,10 +301,7 @@ final class CapacityMatcher {
             }
             // With shares, each allocation may change whose turn it is.
             do {
-                claims.grant(offering.ordinal(), demand);
-                offering.take(demand);
-                demand.ungrantedCount--;
-                count(demand, offering.ordinal(), 1);
+                grant(offering, demand);
             } while (demand.ungrantedCount > 0 && shares == null && offering.accepts(demand));
             if (demand.ungrantedCount == 0) {
                 index.remove(demand);
@@ -323,6 +325,13 @@ final class CapacityMatcher {
                 && (claims.hasOffers()
                         || (!turns.isEmpty() && turns.peek().position().isBefore(position)))
                 && hasAdmitted(quota::equals, position);
+    }
+
+    private void grant(NodeOffering offering, Demand demand) {
+        claims.grant(offering.ordinal(), demand);
+        offering.take(demand);
+        demand.ungrantedCount--;
+        count(demand, offering.ordinal(), 1);
     }
 
     /** Counts a granted allocation towards the share and the quota of its namespace; -1 takes it back. */

@@ -82,7 +82,9 @@ final class ClaimTable {
     /** Removes and returns a node that has to be offered; -1 if there is none. */
     int nextOffered() {
         int ordinal = offered.nextSetBit(0);
-        offered.clear(0, ordinal + 1);
+        if (ordinal >= 0) {
+            offered.clear(ordinal);
+        }
         return ordinal;
     }
 

@@ -39,9 +39,13 @@ final class FreedNodes {
     /** Whether the node was added, was opened or closed, or has changed. */
     static boolean isNewOrChanged(StateView before, StateView after, int ordinal) {
         NodeRow now = after.nodeAt(ordinal);
-        if (ordinal >= before.nodeCount() || !now.isReady()) {
-            return now.isReady() || now.modifyIndex() > before.index();
+        if (!now.isReady()) {
+            return now.modifyIndex() > before.index();
         }
-        return !before.nodeAt(ordinal).isReady() || before.nodeAt(ordinal).specIndex() != now.specIndex();
+        if (ordinal >= before.nodeCount()) {
+            return true;
+        }
+        NodeRow old = before.nodeAt(ordinal);
+        return !old.isReady() || old.specIndex() != now.specIndex();
     }
 }

@@ -150,8 +150,11 @@ final class Hold {
     }
 
     private void drop(int key, Slot dropped) {
-        slotsOn(key).remove(dropped);
-        slots.remove(key, List.of());
+        List<Slot> there = slotsOn(key);
+        there.remove(dropped);
+        if (there.isEmpty()) {
+            slots.remove(key);
+        }
         count--;
         usage = usage.minus(dropped.usage());
         sources.quotas().reserve(waiter, precedence, usage);

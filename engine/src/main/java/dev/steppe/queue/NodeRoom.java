@@ -41,10 +41,10 @@ final class NodeRoom {
         allocationCount = view.liveCountOn(ordinal);
         named = view.freeAmounts(ordinal);
         for (Allocation allocation : gone) {
-            add(allocation.resources(), allocation.isTerminal() ? 0 : 1);
-            named = allocation.isTerminal()
-                    ? named
-                    : named.plus(allocation.held().amounts());
+            if (!allocation.isTerminal()) {
+                add(allocation.resources(), 1);
+                named = named.plus(allocation.held().amounts());
+            }
         }
     }
 

@@ -64,6 +64,10 @@ public final class QueueReport {
 
     /** A job that waits with the blocked evaluation {@code row}; null for a job that is only planned. */
     private record Entry(@Nullable Evaluation row, Job job, QueuePosition position) {
+        JobKey key() {
+            return job.key();
+        }
+
         String pool() {
             return job.nodePool().isEmpty() ? Job.DEFAULT_POOL : job.nodePool();
         }
@@ -141,7 +145,7 @@ public final class QueueReport {
     private Place placeOf(Entry wanted) {
         List<Entry> entries = new ArrayList<>();
         forEachEntry(entry -> {
-            if (entry.pool().equals(wanted.pool()) && !entry.job.key().equals(wanted.job.key())) {
+            if (entry.pool().equals(wanted.pool()) && !entry.key().equals(wanted.key())) {
                 entries.add(entry);
             }
         });
@@ -164,7 +168,7 @@ public final class QueueReport {
         }
         if (row != null && !counts.isEmpty() && entry.job().isGang()) {
             // The row does not count the allocations that found a node, and were dropped with the others.
-            JobVersion version = Objects.requireNonNull(view.job(entry.job.key()));
+            JobVersion version = Objects.requireNonNull(view.job(entry.key()));
             Shortfall all = Shortfall.recover(row, version, view, PluginChecks.installed());
             all.groups().forEach(each -> counts.merge(each.group().name(), each.count(), Math::max));
         }
@@ -189,12 +193,12 @@ public final class QueueReport {
     private List<Entry> inTurns(List<Entry> byPosition, Shares.Arena arena) {
         SortedMap<String, ArrayDeque<Entry>> byNamespace = new TreeMap<>();
         byPosition.forEach(entry -> byNamespace
-                .computeIfAbsent(entry.job.key().namespace(), unused -> new ArrayDeque<>())
+                .computeIfAbsent(entry.key().namespace(), unused -> new ArrayDeque<>())
                 .add(entry));
         PriorityQueue<ArrayDeque<Entry>> turns = new PriorityQueue<>(Comparator.comparing(
                 ArrayDeque::getFirst,
                 Comparator.comparingInt((Entry entry) -> -entry.position().priority())
-                        .thenComparing(entry -> entry.job.key().namespace(), arena::compare)
+                        .thenComparing(entry -> entry.key().namespace(), arena::compare)
                         .thenComparing(Entry::position)));
         turns.addAll(byNamespace.values());
         List<Entry> ordered = new ArrayList<>(byPosition.size());
@@ -204,8 +208,7 @@ public final class QueueReport {
             ordered.add(entry);
             groupsOf(entry)
                     .forEach(waiting -> arena.assume(
-                            entry.job.key().namespace(),
-                            Usage.of(waiting.group()).times(waiting.count())));
+                            entry.key().namespace(), Usage.of(waiting.group()).times(waiting.count())));
             if (!next.isEmpty()) {
                 turns.add(next);
             }
@@ -320,7 +323,10 @@ public final class QueueReport {
         SortedMap<JobKey, SortedMap<String, Long>> startsMs = new TreeMap<>();
         for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
             NodeClaim claim = leaders.claims().on(ordinal);
-            for (var reservation : claim == null ? List.<NodeClaim.Reservation>of() : claim.reservations()) {
+            if (claim == null) {
+                continue;
+            }
+            for (NodeClaim.Reservation reservation : claim.reservations()) {
                 startsMs.computeIfAbsent(reservation.precedence().job(), unused -> new TreeMap<>())
                         .put(view.nodeAt(ordinal).node().id(), reservation.startMs());
             }

@@ -323,7 +323,9 @@ final class ReservationTracker {
                 break;
             }
             holders.add(member);
-            next = next == null && !member.hasPlanned ? member : next;
+            if (next == null && !member.hasPlanned) {
+                next = member;
+            }
             held = sources.shares() == null ? held : held.plus(member.waiter.usage());
         }
         line.holders.removeAll(holders);

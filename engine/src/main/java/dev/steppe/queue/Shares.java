@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -175,9 +174,15 @@ final class Shares {
     Arena arenaOf(Supplier<IntPredicate> rule) {
         IntPredicate isMember = rule.get();
         BitSet nodes = new BitSet();
-        IntStream.range(0, view.nodeCount()).forEach(ordinal -> nodes.set(ordinal, selects(isMember, ordinal)));
-        int known = distinct.stream().map(arena -> arena.nodes).toList().indexOf(nodes);
-        return known < 0 ? new Arena(rule, nodes) : distinct.get(known);
+        for (int ordinal = 0; ordinal < view.nodeCount(); ordinal++) {
+            nodes.set(ordinal, selects(isMember, ordinal));
+        }
+        for (Arena known : distinct) {
+            if (known.nodes.equals(nodes)) {
+                return known;
+            }
+        }
+        return new Arena(rule, nodes);
     }
 
     /** The nodes that are in both. */

@@ -36,10 +36,13 @@ public final class DisconnectTimeouts {
      * after its client has reported it, so each time starts a new timeout, also if no planner accepted it in between.
      */
     static long sinceMs(Allocation allocation) {
-        return allocation.history().states().stream()
-                .filter(state -> state.client() == ClientStatus.UNKNOWN)
-                .mapToLong(ServerState::atMs)
-                .reduce(allocation.history().modifyTimeMs(), (earlierMs, laterMs) -> laterMs);
+        List<ServerState> states = allocation.history().states();
+        for (int i = states.size() - 1; i >= 0; i--) {
+            if (states.get(i).client() == ClientStatus.UNKNOWN) {
+                return states.get(i).atMs();
+            }
+        }
+        return allocation.history().modifyTimeMs();
     }
 
     /** Whether the disconnect timeout is over. */

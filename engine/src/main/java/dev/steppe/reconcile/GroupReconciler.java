@@ -104,10 +104,7 @@ final class GroupReconciler extends GroupStep {
         items.stream().filter(item -> isReady || isRepair(item)).forEach(this::place);
         updateDestructively(isReady && !destructive.isEmpty() ? Math.max(0, limit() - placeableCount()) : 0);
         migrate();
-        for (int ordinal : canaryNames) { // last, so that the serving version gets scarce capacity first
-            places.add(wanted(new Item(ordinal, null, Cause.CANARY), null));
-        }
-        count(Change.CANARY, canaryNames.length);
+        placeCanaries(canaryNames); // last, so that the serving version gets scarce capacity first
         draft.places.addAll(places);
         inPlace.stream()
                 .forEach(position -> draft.updates.add(
@@ -392,6 +389,13 @@ final class GroupReconciler extends GroupStep {
         int[] ordinals = new int[missingCount];
         Arrays.setAll(ordinals, unused -> members.slots.nextForCanary(replaced, lost));
         return ordinals;
+    }
+
+    private void placeCanaries(int[] ordinals) {
+        for (int ordinal : ordinals) {
+            places.add(wanted(new Item(ordinal, null, Cause.CANARY), null));
+        }
+        count(Change.CANARY, ordinals.length);
     }
 
     /**
