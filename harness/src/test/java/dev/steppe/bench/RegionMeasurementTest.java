@@ -44,7 +44,6 @@ final class RegionMeasurementTest {
     }
 
     @Test
-    @Tag("campaign")
     void threeProcessesYieldEachFigure() throws Exception {
         yieldsEachFigure(forks(directory).get(0));
     }

@@ -13,12 +13,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code steppe acl} against a development agent with ACLs. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class AclCommandsTest {
     @TempDir
     private Path directory;
@@ -44,6 +46,7 @@ final class AclCommandsTest {
     }
 
     @Test
+    @Tag("smoke")
     void managesPoliciesRolesAndTokens() throws Exception {
         DevOptions options = new DevOptions(List.of("global"), false, 0, 0, directory, true);
         try (DevAgent agent = DevAgent.start(options, ServerWorld.real().with(new HaltSwitch.Recorder()))) {

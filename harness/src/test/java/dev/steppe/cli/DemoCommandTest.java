@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the demo at high speed. */
+@Tag("system")
 final class DemoCommandTest {
     private static final List<String> ORDER = List.of("tokyo", "bangalore", "amsterdam", "sao-paulo");
     private static final List<Integer> WEB = List.of(10, 6, 5, 3);
@@ -59,6 +60,7 @@ final class DemoCommandTest {
     }
 
     @Test
+    @Tag("smoke")
     void rollsOutInOrderWithDocumentedJson() throws Exception {
         CommandRun run = demo();
         JsonNode document = run.document();
@@ -102,7 +104,6 @@ final class DemoCommandTest {
     }
 
     @Test
-    @Tag("campaign")
     void defaultFailureFailsLaterRegions() throws Exception {
         CommandRun run = demo("--fail", "bangalore");
         assertRegion(run, "tokyo", "blocked", 1);
@@ -117,7 +118,6 @@ final class DemoCommandTest {
     }
 
     @Test
-    @Tag("campaign")
     void failAllRollsBackEveryStartedRegion() throws Exception {
         CommandRun run = demo("--fail", "bangalore", "--on-failure", "fail_all");
         for (String region : ORDER) {
@@ -128,7 +128,6 @@ final class DemoCommandTest {
     }
 
     @Test
-    @Tag("campaign")
     void failLocalLetsOtherRegionsContinue() throws Exception {
         CommandRun run = demo("--fail", "bangalore", "--on-failure", "fail_local");
         assertRegion(run, "bangalore", "failed", 0);
@@ -142,7 +141,6 @@ final class DemoCommandTest {
      * clients, and {@code DemoJobTest} checks the exact limit.
      */
     @Test
-    @Tag("campaign")
     void atMostTwoRunAtOnceAlthoughTheJobAllowsAll(@TempDir Path directory) throws Exception {
         JsonNode job = MAPPER.readTree(Path.of("examples", "multiregion.json").toFile());
         ((ObjectNode) job.findValue("Strategy")).put("MaxParallel", ORDER.size());
@@ -154,7 +152,6 @@ final class DemoCommandTest {
     }
 
     @Test
-    @Tag("campaign")
     void jobOfOneRegionRunsInTheFirst() throws Exception {
         CommandRun run = demo("--job", "examples/service.json", "--servers", "1", "--regions", "tokyo,bangalore");
         assertEquals(1, rollout(run).get("regions").size());
@@ -164,7 +161,6 @@ final class DemoCommandTest {
 
     /** In a process of its own, because the command takes over the handlers of signals. */
     @Test
-    @Tag("campaign")
     void servesThePageUntilASignal(@TempDir Path directory) throws Exception {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

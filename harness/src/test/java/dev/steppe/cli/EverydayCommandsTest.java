@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the manual asks of an operator needs neither Nomad's command nor curl. */
+@Tag("system")
 final class EverydayCommandsTest {
     @TempDir
     private static Path directory;

@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commands that achieve nothing say so, and commands show the reasons that the API has. */
+@Tag("system")
 final class IdleCommandsTest {
     private static final String QUICK = "update { min_healthy_time = \"1ms\" }\n";
     private static final String BATCH = "type = \"batch\"\n";

@@ -15,12 +15,14 @@ import java.util.stream.Stream;
 import org.HdrHistogram.EncodableHistogram;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogReader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs a load test that is too small to measure speed. */
+@Tag("system")
 final class LoadCommandTest {
     /** In the order in which a plan passes them; {@code force} overlaps with {@code quorum}. */
     private static final List<String> STAGES =

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the profiles that measure one operation, too small to measure speed. */
+@Tag("system")
 final class LoadProfilesTest {
     @TempDir
     private Path directory;
@@ -77,7 +78,6 @@ final class LoadProfilesTest {
     }
 
     @Test
-    @Tag("campaign")
     void countsEachMixedJobAsWhatBecameOfIt() throws IOException {
         JsonNode document = measure("--profile mixed --nodes 9 --jobs 300 --closed 8 --durability unforced", "job");
         JsonNode mixed = document.get("mixed");
@@ -93,7 +93,6 @@ final class LoadProfilesTest {
     }
 
     @Test
-    @Tag("campaign")
     void submitsMixedJobsThroughHttpWithoutCsiVolumes() throws IOException {
         JsonNode document = measure("--profile mixed --nodes 9 --jobs 40 --via http", "job through HTTP");
         assertEquals("[\"csi_volumes\"]", document.at("/mixed/leftOut").toString());

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.dev.CheckedAgent;
 import dev.steppe.agent.dev.DevOptions;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.waiting.Eventually;
 import java.io.ByteArrayInputStream;
@@ -21,13 +22,13 @@ import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for jobs, nodes, allocations and deployments, against an agent in this process. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@StartsProcesses
 final class OperatorCommandsTest {
     private static final String PROMPT = "$ steppe ";
 
@@ -298,7 +299,6 @@ final class OperatorCommandsTest {
     }
 
     @Test
-    @Tag("campaign")
     void reportsARolloutThatWaitsForAnOperator() throws Exception {
         String regions = file("regions.nomad.hcl").toString();
         assertEquals(0, command("job", "run", regions).exitCode());

@@ -18,12 +18,14 @@ import dev.steppe.transport.tls.TlsCredentials;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Embedded engines whose log and requests travel over TLS. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class EnginesOverTlsTest {
     @TempDir
     private Path directory;

@@ -21,7 +21,6 @@ final class KillNineTest {
     private Path directory;
 
     @Test
-    @Tag("campaign")
     void losesNoAcknowledgedCommandOverFourKills() throws Exception {
         killUnderLoad(4);
     }

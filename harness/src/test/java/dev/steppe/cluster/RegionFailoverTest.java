@@ -38,11 +38,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Three servers of one region over TCP, whose leader is closed under load three times. */
+@Tag("system")
 final class RegionFailoverTest {
     private static final String REGION = "eu";
     private static final int IN_FLIGHT = 300;
@@ -58,6 +60,7 @@ final class RegionFailoverTest {
     @EnumSource(
             value = ThreadLayout.class,
             names = {"DEDICATED", "SHARED"})
+    @Tag("smoke")
     void answersEveryAskOnceAndKeepsWhatItAccepted(ThreadLayout layout) throws Exception {
         ServerWorld world = new ServerWorld(
                 SystemClocks.nano(), SystemClocks.epoch(), SeededEntropy::fromSystem, halts, null, view -> {});

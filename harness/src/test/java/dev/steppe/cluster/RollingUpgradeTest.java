@@ -40,7 +40,6 @@ final class RollingUpgradeTest {
 
     @ParameterizedTest
     @CsvSource({"e3bee49, 0", "45d43702, 1", "715f465b, 2", "8c8eb837, 3"})
-    @Tag("campaign")
     void movesToTheNewestLevelOnceEveryServerIsNew(String release, int level) throws Exception {
         String old = classPathOf(release);
         String present = JavaCommand.ownClassPath();
@@ -62,7 +61,6 @@ final class RollingUpgradeTest {
     }
 
     @Test
-    @Tag("campaign")
     void returnsToTheReleaseWhileTheLevelIsHeld() throws Exception {
         String old = classPathOf("8c8eb837");
         try (ServerChildren servers = new ServerChildren(directory, old, PACE)) {

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The scripts in {@code harness/examples/rollouts}, on real servers. There are none about access tokens, which play no
  * part in a rollout here, and about proxies for distant clients, which do not exist.
  */
+@Tag("system")
 final class RolloutScriptsTest {
     private static final Path SCRIPTS = Path.of("examples", "rollouts");
     /** Servers of so many scripts run at the same time: they wait far more than they compute. */
@@ -64,7 +65,6 @@ final class RolloutScriptsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"order.txt", "fail-all.txt"})
-    @Tag("campaign")
     void comesToWhatItExpectsAtHighSpeed(String script) throws Exception {
         assertRuns(script, 40);
     }

@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compiles and runs the example of a control plane, as its page says. */
@@ -20,7 +19,6 @@ final class ControlPlaneTest {
     private static final Path PROGRAM = Path.of("examples", "ControlPlane.java");
 
     @Test
-    @Tag("campaign")
     void doesWhatItSays() throws Exception {
         int port = PortReservations.reserve(8); // It uses the ports from 2 to 7 after this one.
         Process program = JavaCommand.of(PROGRAM.toString())

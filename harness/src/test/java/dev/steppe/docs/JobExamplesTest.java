@@ -29,7 +29,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,7 +39,6 @@ import picocli.CommandLine;
  * Runs the examples of the pages on jobs. An example is a job file, and the block of commands that directly follows it;
  * without one, the job is just submitted. Jobs of {@code raw_exec} run as processes, and others on simulated nodes.
  */
-@Tag("campaign")
 @StartsProcesses
 final class JobExamplesTest {
     private static final Path PAGES = Path.of("../engine/docs/jobs");

@@ -149,7 +149,6 @@ final class LauncherTest {
     }
 
     @Test
-    @Tag("campaign")
     void letsTheUserChooseTheCollector() throws Exception {
         assertTrue(print("replay", "--help").contains("azure"));
         for (String collector : List.of("Serial", "G1")) {

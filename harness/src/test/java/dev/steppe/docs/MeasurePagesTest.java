@@ -80,7 +80,6 @@ final class MeasurePagesTest {
     }
 
     @ParameterizedTest
-    @Tag("campaign")
     @CsvSource({
         "demo.md,     0, --speed 200 --servers 1",
         "demo.md,     1, --seed 1",
@@ -93,7 +92,6 @@ final class MeasurePagesTest {
     }
 
     @Test
-    @Tag("campaign")
     void loadWritesCharts() throws IOException {
         JsonNode result = CommandRun.of(commands("load.md").get(0), "--json").document(0);
         assertEquals(20_000, result.path("placed").asInt());
@@ -102,7 +100,6 @@ final class MeasurePagesTest {
     }
 
     @Test
-    @Tag("campaign")
     void gateFailsASlowerBuild() throws Exception {
         StandInJmh.jar(directory.resolve("base.jar"), Map.of("a.B.copy", "1000"));
         StandInJmh.jar(directory.resolve("head.jar"), Map.of("a.B.copy", "1100"));

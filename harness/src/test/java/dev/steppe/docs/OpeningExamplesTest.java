@@ -18,7 +18,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,7 +70,6 @@ final class OpeningExamplesTest {
     }
 
     @Test
-    @Tag("campaign")
     void theExamplesWorkOnOneAgent() throws Exception {
         shell = new PageShell(directory);
         Path settings = Files.createDirectory(directory.resolve("settings"));

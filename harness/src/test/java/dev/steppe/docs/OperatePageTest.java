@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +26,6 @@ final class OperatePageTest {
     private PageShell shell;
 
     @Test
-    @Tag("campaign")
     void commandsOfThePageWork() throws Exception {
         shell = new PageShell(directory);
         for (String block : PageShell.blocks(PAGE)) {

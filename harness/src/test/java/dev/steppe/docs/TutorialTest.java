@@ -13,7 +13,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +50,6 @@ final class TutorialTest {
     }
 
     @Test
-    @Tag("campaign")
     void commandsPrintWhatThePageShows() throws Exception {
         path = ProgramDirectory.find(directory) + ":" + System.getenv("PATH");
         for (MatchResult block : BLOCK.matcher(Files.readString(PAGE)).results().toList()) {

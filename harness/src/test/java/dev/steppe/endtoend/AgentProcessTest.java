@@ -21,7 +21,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,7 +67,6 @@ final class AgentProcessTest {
     }
 
     @Test
-    @Tag("campaign")
     void tasksAndDeploymentSurviveTheLossOfTheLeaderAndOfAClient() throws Exception {
         assertEquals(Map.of(), processes());
         int first = LocalAgents.firstOf(6);

@@ -11,7 +11,6 @@ import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Collected allocations through the API of a server with an archive, and of a server without one. */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @StartsProcesses
-@Tag("campaign")
 final class ArchivedAllocationsTest {
     private static final String TOKEN = "X-Nomad-Token";
     private static final String SERVER = """

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an agent writes into its audit log, and what it does when it cannot. */
-@Tag("campaign")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class AuditTrailTest {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final String ROOT = "5f3f6505-b5cd-4e21-a416-24b591b96354";

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two regions with an agent each, of which east is authoritative. */
-@Tag("campaign")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class AuthoritativeRegionTest {
     private static final String ROOT = "5f3f6505-b5cd-4e21-a416-24b591b96354";
     private static final String AUTHORITY = "authoritative_region = \"east\"";

@@ -146,7 +146,6 @@ final class ClientContactTest {
     }
 
     @Test
-    @Tag("campaign")
     void nothingStopsOnTheClientWhileAServerAnswers() throws Exception {
         try (Machine machine = new Machine("original")) {
             submit("\"StopOnClientAfter\": \"4s\"", 5);

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,7 +92,6 @@ final class CompanyAuthorityTest {
     }
 
     @Test
-    @Tag("campaign")
     void agentAndCommandReadEveryFormOfOpenssl() throws Exception {
         shell("issue root root '%s' $authority; issue between root 'genrsa 2048' $authority; : > crl.pem"
                 .formatted(EC));
@@ -183,7 +181,6 @@ final class CompanyAuthorityTest {
     }
 
     @Test
-    @Tag("campaign")
     void agentUsesTheCertificatesAndRevocationsOfVault() throws Exception {
         try (VaultServer vault = new VaultServer(directory.resolve("vault"));
                 LocalAgents agents = new LocalAgents(directory)) {

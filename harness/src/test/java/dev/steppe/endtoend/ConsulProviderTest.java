@@ -36,7 +36,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The provider against the real Consul, without a client around it. */
-@Tag("campaign")
 @StartsProcesses
 final class ConsulProviderTest {
     private static final String[] AS_ROOT = {"X-Consul-Token", "root"};

@@ -16,12 +16,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client in a process of its own beside the real Consul. */
-@Tag("campaign")
 @StartsProcesses
 final class ConsulTest {
     private static final String SLEEPS = """

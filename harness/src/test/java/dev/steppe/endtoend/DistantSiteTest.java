@@ -58,7 +58,6 @@ final class DistantSiteTest {
      * changed, and the task goes on; the centre then finds it again.
      */
     @Test
-    @Tag("campaign")
     void aDistantClientRunsWhatTheCentrePlacesAndKeepsItWhenTheCentreIsLost() throws Exception {
         try (WideArea network = new WideArea(Duration.ofMillis(500));
                 LocalAgents agents = new LocalAgents(directory)) {
@@ -86,7 +85,6 @@ final class DistantSiteTest {
 
     /** {@link #outlastOutage} in this process, whose clocks skip most of the outage. */
     @Test
-    @Tag("campaign")
     void aSiteBehindAProxyLosesNoTaskInTenSkippedMinutes() throws Exception {
         try (WideArea network = new WideArea(Duration.ofMillis(250));
                 LocalAgents agents = new LocalAgents(directory, skippingWorld())) {
@@ -195,7 +193,6 @@ final class DistantSiteTest {
 
     /** The client knows only its proxy, which names the voters. */
     @Test
-    @Tag("campaign")
     void aClientDialsTheCentreOnlyWhileItsProxyIsAway() throws Exception {
         try (WideArea network = new WideArea(Duration.ZERO);
                 LocalAgents agents = new LocalAgents(directory)) {
@@ -255,7 +252,6 @@ final class DistantSiteTest {
 
     /** The proxy checks tokens itself, and the agent of its client learns the rights through the relay. */
     @Test
-    @Tag("campaign")
     void aSiteBehindAProxyChecksTokens() throws Exception {
         String acl = "acl { enabled = true }\n";
         String[] root = {"X-Nomad-Token", AclRegion.ROOT};

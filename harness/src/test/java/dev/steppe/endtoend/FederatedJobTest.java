@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A job of two regions with ACLs, each with an agent of its own. Both are bootstrapped with the same secret. */
-@Tag("campaign")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class FederatedJobTest {
     private static final String ROOT = "5f3f6505-b5cd-4e21-a416-24b591b96354";
     private static final String JOB = """

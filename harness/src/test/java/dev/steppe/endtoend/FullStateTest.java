@@ -11,12 +11,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Random;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A region whose smallest server is a process with a heap of 192 MiB; the two others run in the JVM of the test. */
-@Tag("campaign")
 @StartsProcesses
 final class FullStateTest {
     private static final String JOB = """

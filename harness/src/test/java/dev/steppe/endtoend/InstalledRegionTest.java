@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
  * A region as operators install it: three servers and two clients, each a process of the package, and the real
  * {@code nomad} command. Runs with {@code -Dnomad.cli=/path/to/nomad} and {@code -Dcontainer.engine=SOCKET}.
  */
-@Tag("campaign")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @StartsProcesses
 final class InstalledRegionTest {

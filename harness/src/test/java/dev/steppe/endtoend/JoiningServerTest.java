@@ -10,12 +10,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A region that begins with one server and grows to three while it runs. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class JoiningServerTest {
     @TempDir
     private Path directory;
@@ -36,6 +38,7 @@ final class JoiningServerTest {
     }
 
     @Test
+    @Tag("smoke")
     void goesOnWithoutTheFirstServerOnceTwoHaveJoined() throws Exception {
         Path keys = directory.resolve("keys");
         VariableKeys.create(keys);

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,7 +59,6 @@ final class LostHistoryTest {
         Eventually.equal(before, this::times);
     }
 
-    @Tag("campaign")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void givesNoIdTwiceAndReplacesTheTaskOfTheLostHistory(boolean hasBackup) throws Exception {
@@ -89,7 +87,6 @@ final class LostHistoryTest {
     }
 
     @Test
-    @Tag("campaign")
     void repeatsTheReportsThatTheBackupLacks() throws Exception {
         AgentProcess client = startClient();
         agents.end(client);
@@ -111,7 +108,6 @@ final class LostHistoryTest {
         assertEquals(task, taskOf("old"));
     }
 
-    @Tag("campaign")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void endsAnAllocationThatWasShuttingDownInTheBackup(boolean isForgotten) throws Exception {

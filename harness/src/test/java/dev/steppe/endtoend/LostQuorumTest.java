@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the last server of three still answers, and how an operator gets a backup from it. */
-@Tag("campaign")
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class LostQuorumTest {
     private static final String NO_LEADER = "No cluster leader";
     private static final String KEPT = "/v1/namespace/kept";

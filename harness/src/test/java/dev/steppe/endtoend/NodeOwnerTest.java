@@ -54,6 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A machine's certificate speaks for its own node only. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class NodeOwnerTest {
     private static final long TIMEOUT_MS = 30_000;
 
@@ -209,7 +210,6 @@ final class NodeOwnerTest {
     }
 
     @Test
-    @Tag("campaign")
     void theCertificateOfAnotherMachineIsRefused() throws Exception {
         List<Integer> ports = PortReservations.reservePairs(2);
         try (AgentProcess serving = server(ports.get(1), ports.get(0), "")) {
@@ -219,7 +219,6 @@ final class NodeOwnerTest {
 
     /** The leader does not take the requests of a site for those of the server that relays them. */
     @Test
-    @Tag("campaign")
     void aProxyGivesAMachineNoRights() throws Exception {
         List<Integer> ports = PortReservations.reservePairs(4);
         CertificateAuthority.in(directory)
@@ -246,7 +245,6 @@ final class NodeOwnerTest {
     }
 
     @Test
-    @Tag("campaign")
     void aMachineThatReachesOnlyAFollowerKeepsItsRights() throws Exception {
         List<Integer> ports = PortReservations.reservePairs(6);
         String others = ", \"2\" = \"127.0.0.1:%d\", \"3\" = \"127.0.0.1:%d\"".formatted(ports.get(3), ports.get(5));
@@ -320,7 +318,6 @@ final class NodeOwnerTest {
 
     /** Links carry no tokens, so with ACLs a certificate must be good for nothing but the work of a node. */
     @Test
-    @Tag("campaign")
     void aLinkIsNoWayAroundTheAcls() throws Exception {
         List<Integer> ports = PortReservations.reservePairs(2);
         try (AgentProcess serving = server(ports.get(1), ports.get(0), "acl { enabled = true }");

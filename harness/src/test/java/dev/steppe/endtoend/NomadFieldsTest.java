@@ -19,13 +19,11 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Responses have every field that Nomad always sends: in the same {@link ApiTour}, and in recordings of its tools. */
-@Tag("campaign")
 @StartsProcesses
 final class NomadFieldsTest {
     private static final Path RECORDINGS =

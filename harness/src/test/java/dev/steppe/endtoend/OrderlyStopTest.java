@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The leader stops while users write and read without a pause at the other servers, and at a client's agent. */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class OrderlyStopTest {
     private static final int STOP_COUNT = Integer.getInteger("steppe.stops", 3);
 
@@ -35,7 +36,6 @@ final class OrderlyStopTest {
     private int firstPort;
 
     @Test
-    @Tag("campaign")
     void noRequestToAnotherAgentFails() throws Exception {
         VariableKeys.create(directory.resolve("keys"));
         firstPort = LocalAgents.firstOf(9);

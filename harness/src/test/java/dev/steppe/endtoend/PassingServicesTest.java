@@ -5,12 +5,10 @@ import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Templates under {@code list_only_passing_services}. */
-@Tag("campaign")
 @StartsProcesses
 final class PassingServicesTest {
     /** Two instances of one service, each of which passes while a file with its tag exists. */

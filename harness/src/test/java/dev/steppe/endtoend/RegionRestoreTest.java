@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Regions that come back from a backup, from a surviving server, or from the directory of an embedded engine. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class RegionRestoreTest {
     private static final String SECRET = "{\"Items\": {\"name\": \"value\"}}";
 
@@ -101,6 +102,7 @@ final class RegionRestoreTest {
     }
 
     @Test
+    @Tag("smoke")
     void restoresBackupAndKeysOnAnotherServer() throws Exception {
         Path backup = loseServer();
         AgentProcess empty = agents.start("new", server(2, "", 2));
@@ -203,7 +205,6 @@ final class RegionRestoreTest {
     }
 
     @Test
-    @Tag("campaign")
     void growsFromTheLastServerAndStopsOldOnesThatReturn() throws Exception {
         Path keys = directory.resolve("keys");
         VariableKeys.create(keys);

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code load --address} in a region with one real node, which every test must leave as it found it. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class RemoteLoadTest {
     private static final String SERVER = "server {\nenabled = true\nmembers = { \"1\" = \"127.0.0.1:%d\" }\n}\n";
 
@@ -103,7 +104,6 @@ final class RemoteLoadTest {
     }
 
     @Test
-    @Tag("campaign")
     void runsTheMixedProfileInNamespacesOfItsOwn() throws Exception {
         JsonNode configuration =
                 api.read("/v1/operator/scheduler/configuration").get("SchedulerConfig");

@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLPeerUnverifiedException;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,7 +83,6 @@ final class SecuredAgentTest {
     }
 
     @Test
-    @Tag("campaign")
     void serverPassesLogsOnAndTasksOutliveTheClient() throws Exception {
         CertificateAuthority authority = CertificateAuthority.in(directory.resolve("tls"));
         List<String> hosts = List.of("localhost", "127.0.0.1");

@@ -11,13 +11,11 @@ import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.StreamSupport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two regions that know each other by {@code other_region}, each with an agent of its own. */
-@Tag("campaign")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @StartsProcesses
 final class SeparateRegionsTest {

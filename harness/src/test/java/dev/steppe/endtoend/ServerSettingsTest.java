@@ -8,7 +8,6 @@ import dev.steppe.processes.StartsProcesses;
 import dev.steppe.region.spi.RolloutWatcherProvider;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +25,6 @@ final class ServerSettingsTest {
     private Path directory;
 
     @Test
-    @Tag("campaign")
     void runsTheConfiguredPlannersAndAWatcherOfTheOperator() throws Exception {
         Path plugin = directory.resolve("plugin");
         Files.writeString(

@@ -56,8 +56,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What tokens get from a server, also from one whose state is behind the leader's. */
-@Tag("campaign")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class ServerTokensTest {
     private static final String REGION = "global";
     private static final String ROOT = AclRegion.ROOT;

@@ -29,7 +29,6 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -183,7 +182,6 @@ final class SnapshotRoutesTest {
     }
 
     @Test
-    @Tag("campaign")
     void aNewRegionOfThreeServersTakesOverTheRunningTasks() throws Exception {
         AgentProcess lost = agents.start("lost", alone(port));
         agents.start("client", """
@@ -229,7 +227,6 @@ final class SnapshotRoutesTest {
     }
 
     @Test
-    @Tag("campaign")
     void restoresAlthoughTheLeaderEndsMeanwhile() throws Exception {
         Path keys = directory.resolve("keys");
         VariableKeys.create(keys);

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With ACLs, a token stands in for the certificate of an operator; nothing else does. */
-@Tag("campaign")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class TokenOverTlsTest {
     private static final String ROOT = "5f3f6505-b5cd-4e21-a416-24b591b96354";
     private static final String BOOTSTRAP = "{\"BootstrapSecret\": \"" + ROOT + "\"}";

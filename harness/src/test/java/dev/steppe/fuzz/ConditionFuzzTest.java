@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Arbitrary strings as operands of every operator, as attributes of nodes and devices, and as datacenter, glob, regular
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>To fuzz: {@code JAZZER_FUZZ=1 mvn -pl harness -am test -Dtest=ConditionFuzzTest#isAnswered
  * -Dsurefire.failIfNoSpecifiedTests=false}, or {@code #isATimetable}.
  */
+@Tag("campaign")
 final class ConditionFuzzTest {
     private static final long NOW_MS = 1_780_315_200_000L; // 2026-06-01T12:00:00Z
 

@@ -330,7 +330,7 @@ final class DevAgentTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("system")
     void rollsOutOverRegionsFromAnyOfThem() throws Exception {
         String regions = """
                 "Multiregion": {"Strategy": {"MaxParallel": 1, "OnFailure": "fail_local"}, "Regions": [

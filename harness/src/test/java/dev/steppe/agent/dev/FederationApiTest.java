@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("system")
 final class FederationApiTest {
     @Test
-    @Tag("campaign")
     void hasTheMetricsOfWhicheverServerLeads(@TempDir Path directory) throws Exception {
         FederationConfig config = new FederationConfig(
                 List.of("east", "west"),

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
  * The Java SDK of Nomad against an agent with two regions. The SDK needs a version of Jackson that is older than ours,
  * so it has a class loader of its own.
  */
-@Tag("campaign")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class JavaSdkTest {
     private static final HaltSwitch.Recorder HALTS = new HaltSwitch.Recorder();
     /** Filled by the build. */

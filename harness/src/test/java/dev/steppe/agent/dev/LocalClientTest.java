@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ final class LocalClientTest {
     private Path directory;
 
     @Test
+    @Tag("smoke")
     void runsWhatIsPlacedOnThisMachineAndEndsItWithTheAgent() throws Exception {
         HaltSwitch.Recorder halts = new HaltSwitch.Recorder();
         DevOptions options = new DevOptions(List.of("east"), true, 0, 0, directory);

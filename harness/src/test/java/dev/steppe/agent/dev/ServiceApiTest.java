@@ -21,6 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +65,7 @@ final class ServiceApiTest {
     }
 
     @Test
+    @Tag("smoke")
     void servesWhatSimulatedNodesRegister() throws Exception {
         DevOptions options = new DevOptions(List.of("east", "west"), false, 2, 0, directory);
         try (DevAgent agent = DevAgent.start(options, ServerWorld.real())) {

@@ -15,10 +15,12 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that arrive together may share an entry of the log; each is answered as if it had come alone. */
+@Tag("system")
 final class SharedEntriesTest {
     private static final int REQUEST_COUNT = 48;
 

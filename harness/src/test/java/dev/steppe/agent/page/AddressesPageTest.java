@@ -14,8 +14,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The addresses have the forms that the command of Nomad 1.11 prints, which never name a region. */
-@Tag("campaign")
 @ExtendWith(PageRig.class)
+@Tag("system")
 final class AddressesPageTest {
     @TempDir
     private Path directory;

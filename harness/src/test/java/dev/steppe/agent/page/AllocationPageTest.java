@@ -18,8 +18,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real task whose names, meta and output are markup, on an agent with ACLs. */
-@Tag("campaign")
 @ExtendWith(PageRig.class)
+@Tag("system")
 final class AllocationPageTest {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
     private static final String JOB_PAGE = "/ui/jobs/%3Cu%3Ejob@default";

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Broken and healthy jobs with real tasks, on an agent with ACLs. */
-@Tag("campaign")
 @ExtendWith(PageRig.class)
+@Tag("system")
 final class AttentionPageTest {
     private static final String NO_RETRY = "reschedule {\nattempts = 0\nunlimited = false\n}\n";
     private static final String BATCH = "type = \"batch\"\n" + NO_RETRY;

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The views of the fleet and of a node. Every node whose number ends in 5 has GPUs, and a pool of its own. */
-@Tag("campaign")
 @ExtendWith(PageRig.class)
+@Tag("system")
 final class FleetPageTest {
     private static final String MARKUP = "<u>node";
 

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What all views share, and the views of the region as a whole. */
-@Tag("campaign")
 @ExtendWith(PageRig.class)
+@Tag("system")
 final class FramePageTest {
     private static final String SET_HIDDEN = """
             Object.defineProperty(document, 'hidden', { value: %b, configurable: true });

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The views of jobs, on simulated nodes. */
-@Tag("campaign")
 @ExtendWith(PageRig.class)
+@Tag("system")
 final class JobsPageTest {
     private static final String FILE = ".job-source textarea";
     private static final String OF_TWO_REGIONS = """

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-@Tag("campaign")
 @ExtendWith(PageRig.class)
+@Tag("system")
 final class RolloutPageTest {
     static String lane(String region) {
         return "[data-region=" + region + "]";
