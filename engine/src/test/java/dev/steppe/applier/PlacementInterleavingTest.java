@@ -63,13 +63,14 @@ final class PlacementInterleavingTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @org.junit.jupiter.api.Tag("system")
     void placesASmallLoadWithAThreadForEachPlanner(boolean isSharded) {
         placeOnThreads(isSharded, JOB_COUNT / 10);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @org.junit.jupiter.api.Tag("campaign")
+    @org.junit.jupiter.api.Tag("system")
     void placesAllOfTheLoadWithAThreadForEachPlanner(boolean isSharded) {
         placeOnThreads(isSharded, JOB_COUNT);
     }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.concurrent.Agent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,7 @@ final class ArchiveAgentTest {
     }
 
     @Test
+    @Tag("system")
     void findsARowAsSoonAsItWasSubmitted() throws Exception {
         try (Archive archive = new Archive(directory, 1, LIMITS)) {
             archive.open();

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +38,6 @@ final class ArchiveKillTest {
     private Path directory;
 
     @Test
-    @Tag("campaign")
     void leavesNoLockBehind() throws Exception {
         killAfter("archive", 20);
         try (Archive archive = new Archive(directory, 1, ArchivingProcess.HISTORY)) {
@@ -57,7 +55,6 @@ final class ArchiveKillTest {
     }
 
     @Test
-    @Tag("campaign")
     void losesNothingThatLeftTheState() throws Exception {
         List<AllocationId> gone = new ArrayList<>();
         for (int kill = 0; kill < KILLS; kill++) {

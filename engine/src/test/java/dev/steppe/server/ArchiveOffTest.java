@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Without Chronicle Map on the class path the engine works, and collected allocations are not kept. */
 @Tag("portable")
+@Tag("system")
 final class ArchiveOffTest {
     private static final String LIBRARY = "net.openhft.";
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A callback that waits for the engine gets its result or an exception, and the engine goes on. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class BlockingCallbackTest {
     /** A job without nodes, whose end is the callback of a test. */
     private static final JobKey TRIGGER = JobKey.of("trigger");

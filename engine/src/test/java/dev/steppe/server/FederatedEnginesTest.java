@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Regions of embedded engines on loopback. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class FederatedEnginesTest {
     static final JobKey SHOP = new JobKey("default", "shop");
 
@@ -166,7 +167,6 @@ final class FederatedEnginesTest {
     }
 
     @Test
-    @Tag("campaign")
     void followsARegionThatReplacesAllItsServersWhileAnotherIsAway() throws Exception {
         Member eastServer = member(1);
         Member northServer = member(1);
@@ -203,7 +203,6 @@ final class FederatedEnginesTest {
     }
 
     @Test
-    @Tag("campaign")
     void keepsOutASecondClusterAndARegionThatLeft() throws Exception {
         Member eastServer = member(1);
         Member westServer = member(1);

@@ -13,12 +13,14 @@ import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One member with a highest level holds its whole region back. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class HeldLevelTest {
     private static final int NEWEST = ApplyRule.NEWEST_LEVEL;
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An embedded engine that is configured never to vote. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class NonVotingEngineTest {
     private static final EngineAnswer NEVER_PROMOTED = new EngineAnswer.Refused(
             "member 4 is a non-voting server: restart it without that setting before you promote it");
@@ -29,7 +30,6 @@ final class NonVotingEngineTest {
     private Path directory;
 
     @Test
-    @Tag("campaign")
     void joinsByItselfAndIsPromotedByNoLeaderUntilItsConfigurationChanges() throws Exception {
         try (ClusterFixture cluster = ClusterFixture.of(3, directory)) {
             cluster.members.add(cluster.newMember(4));

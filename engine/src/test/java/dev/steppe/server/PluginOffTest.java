@@ -56,7 +56,7 @@ final class PluginOffTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("system")
     void everyTestOfOneRegionPasses() throws Exception {
         List<String> passed = new ArrayList<>();
         try (PluginlessLoader loader = new PluginlessLoader()) {

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two embedded engines, of which east is authoritative. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 final class ReplicatedEnginesTest {
     private static final AclPolicy JOBS = AclPolicy.of("jobs", AclRule.of(Scope.NAMESPACE, "default", "write"));
     private static final AclToken.Spec CI = AclToken.Spec.client("ci", "jobs");
@@ -66,7 +67,6 @@ final class ReplicatedEnginesTest {
 
     /** A job of several regions needs a global token, and its stop reaches a region that is away. */
     @Test
-    @Tag("campaign")
     void aGlobalTokenRollsOutAndStopsAJobAlthoughARegionIsAwayAndTheTokenIsDeleted() throws OperatingFault {
         Member ofEast = new Member(1, "127.0.0.1", PortReservations.reserve(2));
         Member ofWest = new Member(1, "127.0.0.1", PortReservations.reserve(2));
@@ -106,7 +106,6 @@ final class ReplicatedEnginesTest {
     }
 
     @Test
-    @Tag("campaign")
     void aRegionThatJoinsGetsTheTokensAndOneThatLeavesGetsNoStops() throws OperatingFault {
         Member ofEast = new Member(1, "127.0.0.1", PortReservations.reserve(2));
         Member ofWest = new Member(1, "127.0.0.1", PortReservations.reserve(2));

@@ -48,7 +48,6 @@ final class UnloadingTest {
     }
 
     @Test
-    @Tag("campaign")
     void aClusterLeavesNoClassLoader() throws Exception {
         assertEquals("unloaded", run(PortReservations.reserve(6)));
     }

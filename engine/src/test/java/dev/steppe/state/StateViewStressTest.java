@@ -7,9 +7,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the cases of {@link StateViewStress}. */
+@Tag("system")
 final class StateViewStressTest {
     @Test
-    @Tag("campaign")
     void aViewNeverShowsALaterWrite(@TempDir Path directory) throws Exception {
         StressCases.race(StressCases.BRIEFLY, 2, directory);
     }

@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class StateViewTest {
@@ -27,6 +28,7 @@ final class StateViewTest {
 
     /** The reader recounts one view after the other while the writer keeps changing the same pages. */
     @Test
+    @Tag("system")
     void isReadByOtherThreadsWhileTheWriterGoesOn() throws InterruptedException, ExecutionException {
         StateStore store = new StateStore();
         BlockingQueue<StateView> published = new ArrayBlockingQueue<>(VIEWS);

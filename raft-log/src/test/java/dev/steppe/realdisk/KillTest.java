@@ -28,7 +28,6 @@ final class KillTest {
     private Path folder;
 
     @Test
-    @Tag("campaign")
     void losesNothingOverTenDeaths() throws Exception {
         killOverAndOver(CYCLES);
     }

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
  * call that it makes of the system about its files: killed at that call, or given an error
  * ({@code raft-log/FAULTS.md#storage}).
  */
-@Tag("campaign")
 @StartsProcesses
 final class SystemCallTest {
     private static final int WINDOWS = 12;

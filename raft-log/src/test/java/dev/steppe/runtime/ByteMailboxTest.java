@@ -61,12 +61,14 @@ class ByteMailboxTest {
     }
 
     @Test
+    @Tag("system")
     void keepsTheOrderOfEachOfSeveralSenders() throws Exception {
         exchange(new ByteMailbox(CAPACITY_BYTES, null), 2, 30_000);
     }
 
     /** Every mailbox grows once, while all threads send. */
     @Test
+    @Tag("system")
     void keepsTheOrderOfEachSenderWhileItGrows() throws Exception {
         for (int i = 0; i < 100; i++) {
             exchange(new ByteMailbox(CAPACITY_BYTES, 256 << 10, null), 3, 200);

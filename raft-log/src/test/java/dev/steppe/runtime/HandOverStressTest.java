@@ -18,7 +18,7 @@ final class HandOverStressTest {
     Path directory;
 
     @Test
-    @Tag("campaign")
+    @Tag("system")
     void passesEveryMessageWhole() throws Exception {
         StressCases.race(StressCases.BRIEFLY, CASE_COUNT, directory);
     }

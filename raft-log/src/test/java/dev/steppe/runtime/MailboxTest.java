@@ -37,6 +37,7 @@ class MailboxTest {
     }
 
     @Test
+    @Tag("system")
     void keepsTheOrderOfEachOfSeveralSenders() throws Exception {
         int senderCount = 3;
         int mailCount = 20_000;

@@ -40,6 +40,7 @@ class WakeupSignalTest {
     /** The consumer parks without a limit: a lost signal would leave it there. */
     @Test
     @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Tag("system")
     void losesNoMessageToAParkedThread() throws Exception {
         Mailbox<Integer> mailbox = new Mailbox<>(64, signal);
         AtomicInteger drainedCount = new AtomicInteger();

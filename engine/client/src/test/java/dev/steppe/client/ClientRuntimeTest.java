@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +80,7 @@ final class ClientRuntimeTest {
     }
 
     @Test
+    @Tag("smoke")
     void tasksOfTwoGroupsOutliveTheirClient() throws Exception {
         Job job = ClientFixture.job(JOB);
         Held port = new Held(List.of(new Held.Port("http", 20_001, 0, "", false)), List.of(), List.of(), 0);

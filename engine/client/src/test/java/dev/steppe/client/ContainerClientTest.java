@@ -17,7 +17,6 @@ import dev.steppe.transport.tcp.PortReservations;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,7 +29,6 @@ final class ContainerClientTest {
     private Path directory;
 
     @Test
-    @Tag("campaign")
     void aTerminalInAContainerHasTheSizeOfTheUsers() throws Exception {
         assumeTrue(!ENGINE.isEmpty(), "skipped: -Dcontainer.engine= names no container engine");
         String task = """
@@ -52,7 +50,6 @@ final class ContainerClientTest {
     }
 
     @Test
-    @Tag("campaign")
     void theFileThatAContainerWroteIsNotResidentMemory() throws Exception {
         assumeTrue(!ENGINE.isEmpty(), "skipped: -Dcontainer.engine= names no container engine");
         String task = """
@@ -72,7 +69,6 @@ final class ContainerClientTest {
     }
 
     @Test
-    @Tag("campaign")
     void aContainerServesOnItsPortAndOutlivesItsClient() throws Exception {
         assumeTrue(!ENGINE.isEmpty(), "skipped: -Dcontainer.engine= names no container engine");
         int free = PortReservations.reserve(1);

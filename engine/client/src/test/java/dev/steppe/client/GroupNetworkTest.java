@@ -15,6 +15,7 @@ import dev.steppe.jobspec.Jackson;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.Held;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -28,14 +29,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups with networks of their own, with the real plugins. */
-@Tag("campaign")
+@StartsProcesses
 final class GroupNetworkTest {
     private static final String ENGINE = System.getProperty("container.engine", "");
     private static final String NO_ENGINE = "skipped: -Dcontainer.engine= names no container engine";

@@ -23,14 +23,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the forms of networks and ports in a recording of Nomad, and compares services, variables and ports. */
-@Tag("campaign")
 @StartsProcesses
 final class NomadAddressesTest {
     private static final String ENGINE = System.getProperty("container.engine", "");

@@ -24,7 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -157,7 +156,6 @@ final class SecretsTest {
     }
 
     @Test
-    @Tag("campaign")
     void aContainerHasThemInMemory() throws Exception {
         assumeTrue(!ENGINE.isEmpty(), "skipped: -Dcontainer.engine= names no container engine");
         try (ClientFixture fixture = new ClientFixture(directory, ENGINE)) {

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -90,7 +89,6 @@ final class SlowEngineTest {
     }
 
     @Test
-    @Tag("campaign")
     void aClientStartsWhileItsListOfContainersIsStillAwaited() throws Exception {
         try (FakeEngine engine = new FakeEngine(directory)) {
             engine.hangsAt = "/";

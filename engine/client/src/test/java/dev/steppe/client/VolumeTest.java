@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -147,7 +146,6 @@ final class VolumeTest {
     }
 
     @Test
-    @Tag("campaign")
     void containersSeeVolumesWhereTheyWantThem() throws Exception {
         assumeTrue(!ENGINE.isEmpty(), "skipped: -Dcontainer.engine= names no container engine");
         String config =

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.NetworkInterface;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Interfaces come and go while a machine's addresses are read. */
+@Tag("system")
 final class InterfaceAddressTest {
     private final String name = "steppe" + ProcessHandle.current().pid();
 

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ final class JobFileTest {
     /** With {@code -Dnomad.cli=} and the path of a binary of Nomad. */
     @Test
     @EnabledIfSystemProperty(named = "nomad.cli", matches = ".+")
+    @Tag("system")
     void agreesWithTheInstalledNomad(@TempDir Path directory) throws Exception {
         List<String> differences = new ArrayList<>();
         for (Case example : GoldenCases.read(JobFileTest.class, "jobs.txt").cases()) {

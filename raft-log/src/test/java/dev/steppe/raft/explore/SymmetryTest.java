@@ -3,6 +3,7 @@ package dev.steppe.raft.explore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
  * finds: the sizes of its classes add up to them. A member's name that is compared as a number, or a number that is
  * renamed, breaks the sum.
  */
+@Tag("campaign")
 class SymmetryTest {
     private static void classesAddUp(Bounds bounds) {
         Finding byNames = Exploration.withNames(bounds);

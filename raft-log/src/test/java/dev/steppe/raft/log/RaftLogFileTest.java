@@ -27,6 +27,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -160,6 +161,7 @@ final class RaftLogFileTest {
     /** If a mapping is removed under a reader, the process crashes, and this test with it. */
     @ParameterizedTest
     @EnumSource
+    @Tag("system")
     void isReadableWhileSegmentsAreRemoved(WriteStrategy strategy) throws Exception {
         OpenLog open = openDirectory(small(strategy));
         RaftLog log = open.log();

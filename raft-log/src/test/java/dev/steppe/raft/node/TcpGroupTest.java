@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Three servers with threads, sockets on loopback and mapped files. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 class TcpGroupTest {
     private static final int LENGTH = 128;
 
@@ -74,7 +75,6 @@ class TcpGroupTest {
     }
 
     @Test
-    @Tag("campaign")
     void losesNothingOnItsEventLoop() throws OperatingFault {
         losesNothingWhenItsLeaderStopsAndRestarts(ThreadLayout.INVOKED);
     }
@@ -106,7 +106,6 @@ class TcpGroupTest {
     }
 
     @Test
-    @Tag("campaign")
     void losesNothingWithEntriesStoredThroughAMapping() throws OperatingFault, IOException {
         strategy = WriteStrategy.MAPPED;
         losesNothingWhenItsLeaderStopsAndRestarts(ThreadLayout.SHARED);
@@ -122,6 +121,7 @@ class TcpGroupTest {
 
     /** Whichever leads: members 1 and 2 could send each other frames that member 3 does not accept. */
     @Test
+    @Tag("smoke")
     void replicatesToAMemberWithShorterFrames() throws OperatingFault {
         frameMaxBytes[3] = 64 << 10;
         startAll();

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Directories and files whose permissions are revoked, under a server and before it starts
  * ({@code raft-log/FAULTS.md#storage}). Root ignores rights, so its servers run without the capabilities to.
  */
-@Tag("campaign")
 @StartsProcesses
 final class LostRightsTest {
     private static final String WHY = "AccessDeniedException";

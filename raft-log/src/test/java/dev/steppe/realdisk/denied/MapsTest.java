@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
  * A server whose process may map nothing more ({@code raft-log/FAULTS.md#storage}). The virtual machine itself may be
  * the one that asks next; then it ends by its own rule. Both times nothing may be lost.
  */
-@Tag("campaign")
 @StartsProcesses
 final class MapsTest {
     private static final long STEP_BYTES = 96 << 10;

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
  * bounded in bytes, so they push back; where the state itself outgrows the heap, the process ends, and has lost
  * nothing.
  */
-@Tag("campaign")
 @StartsProcesses
 final class MemoryTest {
     private static final int THREADS = 6;

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Open links under TLS: frames, new material, expiring certificates, resumed sessions. */
 @Tag("portable")
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 class TlsLinkTest {
     private static final PeerPolicy RAFT = PeerPolicy.sameRegionServers();
     private static final String ANY_PORT = "127.0.0.1:0";

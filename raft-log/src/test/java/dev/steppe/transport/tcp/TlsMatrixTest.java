@@ -60,6 +60,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** All peers that must be refused ({@code SECURITY.md#threat-model}), on every lane, from both ends. */
 @Tag("portable")
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 class TlsMatrixTest {
     private static final String ANY_PORT = "127.0.0.1:0";
     private static final PeerIdentity SELF = new PeerIdentity(7, "eu", PeerRole.SERVER, 1, 0);

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("portable")
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 class TlsRecordsTest {
     private static final Minted ROOT = CertificateMint.authority("root");
     private static final int APPLICATION_DATA = 23;

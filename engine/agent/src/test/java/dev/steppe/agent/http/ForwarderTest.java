@@ -51,6 +51,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A forwarder whose time the test advances, before HTTP servers whose responses the test gives. */
 @Timeout(120)
+@Tag("system")
 final class ForwarderTest {
     private static final String SECRET = "the secret";
     private static final Terms READ = new Terms(0, Effect.NONE);
@@ -418,7 +419,6 @@ final class ForwarderTest {
     }
 
     @Test
-    @Tag("campaign")
     void waitingRequestsHoldUpNeitherOtherRequestsNorOtherRegions() throws Exception {
         Agent busy = agent().become(CURRENT);
         for (int i = 0; i < 300; i++) {
@@ -578,7 +578,6 @@ final class ForwarderTest {
     }
 
     @Test
-    @Tag("campaign")
     void sendsATokenOnlyToTheExpectedCertificateAndLendsItsOwnToNobody() throws Exception {
         HttpTls own = tls("east/server");
         forwarder = new Forwarder(loops, own);

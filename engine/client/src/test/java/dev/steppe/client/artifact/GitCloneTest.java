@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clones of a repository that the test serves, by git's own protocol over HTTP. */
+@Tag("system")
 final class GitCloneTest {
     private static final String AUTHORIZATION = "Basic " + base64("reader:swordfish");
 

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +91,7 @@ final class ContainerDirectoriesTest {
     }
 
     @Test
+    @Tag("system")
     void handsOverAllButLinkTargetsAndWhatTheJobHasFixed() throws IOException {
         assumeTrue(Owner.of(task).equals(new Owner(0, 0)), "skipped: only root can change owners");
         Path plain = Files.createFile(task.resolve("secrets/plain"));

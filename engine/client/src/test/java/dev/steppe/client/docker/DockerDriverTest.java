@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,14 +27,12 @@ final class DockerDriverTest {
     private Path scratch;
 
     @Test
-    @Tag("campaign")
     void keepsTheContract() throws Exception {
         assumeTrue(!ENGINE.isEmpty(), "skipped: -Dcontainer.engine= names no container engine");
         assertKeepsTheContract(DockerDriver::new);
     }
 
     @Test
-    @Tag("campaign")
     void podmanKeepsTheContract() throws Exception {
         assumeTrue(RealEngine.isPodman(), "skipped: -Dcontainer.engine= names no Podman");
         assertKeepsTheContract(PodmanDriver::new);

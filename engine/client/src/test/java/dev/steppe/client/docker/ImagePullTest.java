@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When and how images are pulled and removed, beside a fake engine. */
+@Tag("system")
 final class ImagePullTest {
     private final List<String> events = new ArrayList<>();
     private DockerDriver driver = new DockerDriver();
@@ -78,7 +79,6 @@ final class ImagePullTest {
     }
 
     @Test
-    @Tag("campaign")
     void theEndOfAContainerIsNoticedIfBothResponsesOfTheEngineMissIt() throws Exception {
         Map<String, String> labels = ContainerWatch.labels(Launches.of(directory, "main", "", Map.of()));
         engine.details.put(
@@ -238,7 +238,6 @@ final class ImagePullTest {
     }
 
     @Test
-    @Tag("campaign")
     void aRequestAlsoRemovesTheImageOfAContainerThatWasJustEnding() throws Exception {
         reopen(Map.of("gc.image_delay", "1h"));
         fetch(Map.of("image", "localhost/a:1"));

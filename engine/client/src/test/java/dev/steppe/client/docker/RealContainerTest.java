@@ -27,12 +27,10 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Options and users of containers in a real engine, which may be rootless; see {@link DockerDriverTest}. */
-@Tag("campaign")
 @StartsProcesses
 final class RealContainerTest {
     private static final long TIMEOUT_MS = 60_000;

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,6 +138,7 @@ final class TaskFilesTest {
     }
 
     @Test
+    @Tag("system")
     void givesFilesToTheOwnerOfTheTaskUnlessTheyHaveTheirOwn() throws IOException {
         assumeTrue(Owner.of(task).uid() == 0, "only root changes owners");
         new Owner(1000, 1001).applyTo(task);
@@ -157,6 +159,7 @@ final class TaskFilesTest {
     }
 
     @Test
+    @Tag("system")
     void entersNoMount() throws Exception {
         Path point = Files.createDirectory(local.resolve("mount point"));
         assumeTrue(run("mount", "--bind", outside.toString(), point.toString()), "this user cannot mount");

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ final class NetworkOfferTest {
     }
 
     @Test
+    @Tag("system")
     void offersTheNetworksWhosePluginsAreThereAndSaysWhatTheOthersLack() throws IOException {
         assumeTrue(NetworkNamespace.isPermitted(), "skipped: it needs root");
         Files.createFile(

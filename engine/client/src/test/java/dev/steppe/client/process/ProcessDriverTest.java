@@ -33,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,7 +124,6 @@ final class ProcessDriverTest {
     }
 
     @Test
-    @Tag("campaign")
     void execKeepsTheContract() throws Exception {
         assertEquals(List.of(), violations(ExecDriver::new));
     }

@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,7 +115,6 @@ final class QemuDriverTest {
     }
 
     @Test
-    @Tag("campaign")
     void aGuestIsFoundAgainAndShutsDownAtItsPowerButton() throws Exception {
         TaskLaunch launch = launch(Map.of("graceful_shutdown", true, "guest_agent", true));
         String handle;
@@ -145,7 +143,6 @@ final class QemuDriverTest {
     }
 
     @Test
-    @Tag("campaign")
     void aGuestWithoutGracefulShutdownEndsAtItsSignal() throws Exception {
         TaskLaunch launch = launch(Map.of(
                 "machine_type", "q35",

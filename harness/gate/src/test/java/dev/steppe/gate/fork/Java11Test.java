@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The gate marks its copies of these classes as Java 11, whatever compiled them. */
+@Tag("check")
 final class Java11Test {
     @Test
     void theCodeForForksCompilesForJava11(@TempDir Path classes) throws Exception {

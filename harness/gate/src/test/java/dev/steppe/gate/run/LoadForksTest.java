@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,6 +77,7 @@ final class LoadForksTest {
     }
 
     @Test
+    @Tag("smoke")
     void countsTheForcesThatTheJdkMakes() throws Exception {
         assertEquals(
                 Map.of("fsyncs", 1.5, "logEntries", 2.0, "logBytesPerPlacement", 90.0),

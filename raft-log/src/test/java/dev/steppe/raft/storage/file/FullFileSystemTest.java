@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A real file system of one MiB that is really full. Needs the permission to mount; otherwise it is skipped with a
  * message.
  */
+@Tag("system")
 final class FullFileSystemTest {
     private static final int PIECE_BYTES = 48 << 10;
 
