@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Membership and upgrade.
  */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 class GroupOverTlsTest {
     private static final int COMMAND_COUNT = 1_000;
     private static final long IMAGE_BYTES = (long) COMMAND_COUNT * KeepingMachine.COMMAND_BYTES;
@@ -63,7 +64,7 @@ class GroupOverTlsTest {
     }
 
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void growsFromOneToThreeAndShrinksToOneAgain() throws Exception {
         try (ProxiedGroup group = new ProxiedGroup(setting(3), 1)) {
             group.commit(COMMAND_COUNT);
@@ -99,7 +100,7 @@ class GroupOverTlsTest {
 
     /** No connection lasts for the whole snapshot, so a transfer that always restarted would never finish. */
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void goesOnWithASnapshotWhereItsConnectionBroke() throws Exception {
         try (ProxiedGroup group = new ProxiedGroup(setting(4), 3)) {
             group.commit(COMMAND_COUNT);

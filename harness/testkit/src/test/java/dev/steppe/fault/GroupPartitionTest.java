@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * one for a busy machine.
  */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 class GroupPartitionTest {
     /** So long that links survive every scenario, and only the members themselves can detect the fault. */
     private static final long LONG_LINK_TIMEOUT_MS = 60_000;
@@ -65,7 +66,7 @@ class GroupPartitionTest {
      * A leader that everyone hears, but that hears nobody, must step down by check-quorum, since no follower misses it.
      */
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void deposesALeaderThatIsHeardAndHearsNobody() throws Exception {
         try (ProxiedGroup group = group(3, LONG_LINK_TIMEOUT_MS)) {
             long term = group.term();

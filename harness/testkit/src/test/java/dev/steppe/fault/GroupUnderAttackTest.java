@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * keeps committing.
  */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 class GroupUnderAttackTest {
     private static final int COMMAND_COUNT = 200;
 
@@ -39,7 +40,6 @@ class GroupUnderAttackTest {
 
     /** A follower that reads nothing costs the leader a bounded number of bytes, and no commit. */
     @Test
-    @Tag("campaign")
     void holdsLittleForAFollowerThatDoesNotRead() throws Exception {
         TcpConfig.Bounds bounds = new TcpConfig.Bounds(1 << 20, 512 << 10, 1_024, 100, 100);
         Setting setting = Setting.of(directory, 3, null).withBounds(bounds).withLinkHeartbeat(60_000);

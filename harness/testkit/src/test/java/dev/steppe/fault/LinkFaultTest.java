@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@code raft-log/FAULTS.md}, Network.
  */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("system")
 class LinkFaultTest {
     private static final String LANE = "raft";
     private static final int GREETING_FRAME_BYTES = 12 + 59 + "eu".length() + LANE.length() + 8;
@@ -74,7 +75,7 @@ class LinkFaultTest {
     /** Ends connections after every byte of the first two frames in each direction. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "CLOG")
-    @Tag("campaign")
+    @Tag("extended")
     void comesUpAtLastWhereverItsConnectionsEnded(End end) throws Exception {
         FaultProxy proxy = proxy(listen(null));
         int pointCount = 2 * GREETING_FRAME_BYTES;

@@ -34,7 +34,6 @@ final class CampaignTest {
     private Path directory;
 
     @Test
-    @Tag("campaign")
     void looksToItsClientsLikeOneMachineThatNeverFails() throws Exception {
         Outcome outcome = run(5_000, 1, Flaw.NONE);
         assertEquals("", outcome.fault());

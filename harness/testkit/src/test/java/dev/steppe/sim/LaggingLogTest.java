@@ -14,12 +14,10 @@ import dev.steppe.raft.node.NodeInspection;
 import dev.steppe.transport.memory.PacketModel.Nature;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member with a full disk can be elected with entries that its core has accepted and its log has not stored. */
-@Tag("simulation")
 class LaggingLogTest {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 

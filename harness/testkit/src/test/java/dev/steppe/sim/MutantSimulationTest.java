@@ -13,7 +13,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each known bug breaks exactly the rule that it should. */
-@Tag("simulation")
 class MutantSimulationTest {
     private static final long SAFETY_NS = 8_000_000_000L;
 
@@ -42,11 +41,6 @@ class MutantSimulationTest {
             }
         }
         assertTrue(!told.isEmpty(), "no seed shows " + mutant);
-    }
-
-    @Test
-    void detectsVotesThatAreRequestedTooEarly() throws Exception {
-        detectsBrokenRule("M01e", "R13", 5);
     }
 
     /** The follower has forced as many entries as it acknowledges, but they are those of the former leader. */

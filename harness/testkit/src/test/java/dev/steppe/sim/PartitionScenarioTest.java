@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.effort.Effort;
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.fault.Swarm;
 import dev.steppe.raft.core.RaftCore.Role;
@@ -19,20 +20,13 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Partial partitions in the simulation: a leader that reaches a majority stays, and one that reaches nobody steps down.
  * See {@code raft-log/FAULTS.md}, Network.
  */
-@Tag("simulation")
+@Tag("campaign")
+@Tag("effort")
 class PartitionScenarioTest {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
     static LongStream seeds() {
-        return LongStream.of(1);
-    }
-
-    static LongStream moreSeeds() {
-        return LongStream.of(2);
-    }
-
-    static LongStream manySeeds() {
-        return LongStream.rangeClosed(3, 10);
+        return LongStream.rangeClosed(1, Effort.times(1));
     }
 
     /** A healthy group under load, with a leader. */
@@ -129,7 +123,6 @@ class PartitionScenarioTest {
     /** A follower that is heard but hears nobody requests votes repeatedly. */
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("campaign")
     void isNotDisturbedByOneThatCannotHear(long seed) {
         Scene scene = new Scene(5, seed);
         int leader = scene.leader();
@@ -166,7 +159,6 @@ class PartitionScenarioTest {
     /** Every member hears only the hub, which is not the leader; only the hub can lead (OmniPaxos: quorum loss). */
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("campaign")
     void electsTheOnlyOneThatReachesAMajority(long seed) {
         Scene scene = new Scene(5, seed);
         int hub = scene.other(scene.leader(), 2);
@@ -187,22 +179,5 @@ class PartitionScenarioTest {
         scene.world.healAll();
         scene.run(5);
         assertTrue(scene.term() <= term + 2, "elections after healing");
-    }
-
-    @ParameterizedTest
-    @MethodSource("moreSeeds")
-    @Tag("extended")
-    void doesAllThisInMoreSeeds(long seed) {
-        keepsALeaderThatIsStillHeardByAMajority(seed);
-        isNotDisturbedByOneThatCannotHear(seed);
-        deposesALeaderThatHearsNobody(seed);
-        electsTheOnlyOneThatReachesAMajority(seed);
-    }
-
-    @ParameterizedTest
-    @MethodSource("manySeeds")
-    @Tag("extended")
-    void doesAllThisInManySeeds(long seed) {
-        doesAllThisInMoreSeeds(seed);
     }
 }

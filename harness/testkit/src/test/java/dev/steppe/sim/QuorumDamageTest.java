@@ -3,6 +3,7 @@ package dev.steppe.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.effort.Effort;
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.fault.Swarm;
 import dev.steppe.raft.core.RaftCore.Role;
@@ -13,20 +14,20 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A group with more damage than it can survive stops committing and reports why; see {@code raft-log/FAULTS.md},
  * Storage.
  */
-@Tag("simulation")
+@Tag("campaign")
+@Tag("effort")
 class QuorumDamageTest {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
     /** After the header of a segment, where the first entries are. */
     private static final int FIRST_RECORDS_OFFSET = 4_096;
 
     static LongStream seeds() {
-        return LongStream.of(2);
+        return LongStream.range(2, 2 + Effort.times(2));
     }
 
     /** A healthy group with clients that has committed entries. */
@@ -104,13 +105,5 @@ class QuorumDamageTest {
         for (SimMember member : world.members) {
             assertEquals(false, member.node().inspection().core().isQuarantined());
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {1, 3, 4})
-    @Tag("campaign")
-    void commitsOnlyWithAnUndamagedMajorityInMoreSeeds(long seed) {
-        stopsCommittingWithDamagedMajority(seed);
-        continuesWithDamagedMinority(seed);
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.effort.Effort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.PrimitiveIterator;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("simulation")
 class RaftWorldTest {
     private static final long SAFETY_NS = TimeUnit.SECONDS.toNanos(8);
     private static final int CAMPAIGN_SEEDS = 80;
@@ -41,13 +41,14 @@ class RaftWorldTest {
 
     /** In this seed, a request of a member's wiped directory is refused while that member leads with a new one. */
     @Test
+    @Tag("campaign")
     void takesNoRefusalOfAnEarlierTermForLostEntries() {
         play(2_004_068, 1);
     }
 
     /** Plays on until every mark is met: one that stays missing means that a fault is no longer effective. */
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void holdsInSeedsThatMeetEveryMark() {
         SortedSet<String> missing = unmet(play(300_001, CAMPAIGN_SEEDS));
         // Only one seed in hundreds meets certain marks, so two such seeds come first.
@@ -75,30 +76,25 @@ class RaftWorldTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {904_052, 1_000_898, 1_003_104, 1_012_547, 1_013_437, 1_013_733, 5_002_911, 20_038_230})
+    @Tag("campaign")
     void keepsRulesForSeedsThatOnceRevealedABug(long seed) {
         assertNull(RaftRun.play(seed, SAFETY_NS, null).failure());
     }
 
+    /** CI derives the property from the commit, so that each commit meets other histories. */
     @Test
-    @Tag("extended")
-    void keepsRulesForManySeeds() {
-        assertEquals(20_000, play(1_000_000, 20_000).get("core-converged"));
+    @Tag("campaign")
+    @Tag("effort")
+    void keepsRulesForFreshSeeds() {
+        int count = Effort.times(50);
+        assertEquals(count, play(Long.getLong("steppe.firstSeed", 1), count).get("core-converged"));
     }
 
     @Test
     @Tag("campaign")
+    @Tag("effort")
     void sameSeedGivesSameRun() {
-        playTwice(6);
-    }
-
-    @Test
-    @Tag("extended")
-    void sameSeedGivesSameRunForManySeeds() {
-        playTwice(100);
-    }
-
-    private static void playTwice(int seedCount) {
-        for (long seed = 1; seed <= seedCount; seed++) {
+        for (long seed = 1; seed <= Effort.times(2); seed++) {
             SeedOutcome first = RaftRun.play(seed, SAFETY_NS, null);
             assertNull(first.failure());
             SeedOutcome second = RaftRun.play(seed, SAFETY_NS, null);

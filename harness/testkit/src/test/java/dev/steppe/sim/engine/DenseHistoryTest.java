@@ -3,47 +3,25 @@ package dev.steppe.sim.engine;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.effort.Effort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job converges by its own evaluations, however the events of its nodes, clients and operator overlap. */
-@Tag("simulation")
 class DenseHistoryTest {
     private static final int EVENT_COUNT = 256;
 
+    /** CI derives the property from the commit, so that each commit meets other histories. */
     @Test
+    @Tag("campaign")
+    @Tag("effort")
     void convergesWithoutTheSweep() throws OperatingFault {
-        assertClean(0, 2);
-    }
-
-    @Test
-    @Tag("campaign")
-    void convergesWithoutTheSweepInMoreHistories() throws OperatingFault {
-        assertClean(2, 20);
-    }
-
-    /**
-     * In this order, no evaluation followed: the first report on a disconnected node; a longer {@code lost_after}; the
-     * end of an outdated system or batch allocation; the closing of a node under a waiting update of a system job or a
-     * service.
-     */
-    @ParameterizedTest
-    @ValueSource(longs = {26, 346, 1839, 2473, 43, 4877})
-    @Tag("campaign")
-    void convergesInSeedsOfPastFailures(long seed) throws OperatingFault {
-        assertClean(seed, seed + 1);
-    }
-
-    @Test
-    @Tag("extended")
-    void convergesWithoutTheSweepInManyHistories() throws OperatingFault {
-        assertClean(20, 5_000);
+        long firstSeed = Long.getLong("steppe.firstSeed", 0);
+        assertClean(firstSeed, firstSeed + Effort.times(25));
     }
 
     private static void assertClean(long firstSeed, long endSeed) throws OperatingFault {

@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation of the engine finds every mistake of scheduling in the engine's {@code src/mutants}. */
-@Tag("simulation")
 class EngineMutantTest {
     private static final long FAULTS_MS = 40_000;
     private static final int SEEDS_MAX = 1_000;

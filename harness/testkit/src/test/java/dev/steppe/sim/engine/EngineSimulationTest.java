@@ -3,6 +3,7 @@ package dev.steppe.sim.engine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import dev.steppe.effort.Effort;
 import dev.steppe.sim.Course;
 import dev.steppe.sim.SeedOutcome;
 import java.util.ArrayList;
@@ -15,7 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A region schedules correctly, whatever happens to its servers, nodes and jobs. */
-@Tag("simulation")
 class EngineSimulationTest {
     private static final long FAULTS_MS = 40_000;
     private static final long SHORT_FAULTS_MS = 5_000;
@@ -46,19 +46,14 @@ class EngineSimulationTest {
         assertNotEquals(outcome.traceHash(), play(3, SHORT_FAULTS_MS).traceHash());
     }
 
-    @Test
-    @Tag("campaign")
-    void keepsRulesForSomeSeeds() {
-        SortedMap<String, Long> coverage = playAll(1, 8);
-        assertNotEquals(0L, coverage.getOrDefault("allocation-placed", 0L));
-        assertNotEquals(0L, coverage.getOrDefault("plan-took-shortcut", 0L));
-    }
-
     /** CI derives the property from the commit, so that each commit meets other histories. */
     @Test
     @Tag("campaign")
+    @Tag("effort")
     void keepsRulesForFreshSeeds() {
-        playAll(Long.getLong("steppe.firstSeed", 500), 4);
+        SortedMap<String, Long> coverage = playAll(Long.getLong("steppe.firstSeed", 1), Effort.times(10));
+        assertNotEquals(0L, coverage.getOrDefault("allocation-placed", 0L));
+        assertNotEquals(0L, coverage.getOrDefault("plan-took-shortcut", 0L));
     }
 
     /** In this seed, one group of a job is blocked while another waits for the client of a lost allocation. */

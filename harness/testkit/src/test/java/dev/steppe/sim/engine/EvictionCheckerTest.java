@@ -19,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** PL22 finds each kind of needless eviction, on three nodes whose allocations all need the same port. */
-@Tag("simulation")
 class EvictionCheckerTest {
     @ParameterizedTest
     @CsvSource({"EM40, shutdown", "EM41, gang", "EM42, gang"})

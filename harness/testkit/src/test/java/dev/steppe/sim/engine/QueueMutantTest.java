@@ -44,7 +44,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Scenes in which a job must not wait, although it nearly has an excuse. Each is clean without its mutant. */
-@Tag("simulation")
 class QueueMutantTest {
     @ParameterizedTest
     @CsvSource({

@@ -35,7 +35,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * That includes plans that lost a race, which the leaders of 45d43702 kept out of the log. The releases are taken from
  * {@code -Dsteppe.releases}, else from {@code shared/compat} beside the repository.
  */
-@Tag("simulation")
 final class ReleasedApplyTest {
     private static final Path RELEASES = Path.of(System.getProperty("steppe.releases", "../../../shared/compat"));
     private static final long FAULTS_MS = 40_000;

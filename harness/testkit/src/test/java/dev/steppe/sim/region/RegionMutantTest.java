@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The simulation of regions finds every mistake in {@code src/mutants} of engine and client but those of scheduling.
  */
-@Tag("simulation")
 class RegionMutantTest {
     private static final long FAULTS_MS = 60_000;
     private static final int SEEDS_MAX = 5_000;

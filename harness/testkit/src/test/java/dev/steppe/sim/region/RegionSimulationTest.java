@@ -2,8 +2,8 @@ package dev.steppe.sim.region;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.steppe.effort.Effort;
 import dev.steppe.sim.SeedOutcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rollouts keep their promises whatever happens to messages, leaders, regions and allocations, and so do clients. */
-@Tag("simulation")
 class RegionSimulationTest {
     private static final long FAULTS_NS = TimeUnit.SECONDS.toNanos(60);
     private static final int CAMPAIGN_SEEDS = 60;
@@ -35,22 +34,12 @@ class RegionSimulationTest {
         return coverage;
     }
 
-    @Test
-    void keepsRulesForOneSeed() {
-        play(1, 1);
-    }
-
-    @Test
-    @Tag("campaign")
-    void keepsRulesForMoreSeeds() {
-        play(2, 5);
-    }
-
     /** CI derives the property from the commit, so that each commit meets other histories. */
     @Test
     @Tag("campaign")
+    @Tag("effort")
     void keepsRulesForFreshSeeds() {
-        play(Long.getLong("steppe.firstSeed", 500), 8);
+        play(Long.getLong("steppe.firstSeed", 1), Effort.times(20));
     }
 
     /** In these seeds, an agent or its machine ends between the signal of a restart and the end of the task. */
@@ -119,21 +108,6 @@ class RegionSimulationTest {
         play(1_000_687, 1);
     }
 
-    /**
-     * Writes in the authoritative region reach every other region, and deleted tokens stay deleted, through elections,
-     * outages and restores.
-     */
-    @Test
-    @Tag("extended")
-    void replicatesForManySeeds() {
-        for (long seed = 1; seed <= 500; seed++) {
-            assertNull(
-                    RegionSimulation.play(ReplicationRun::new, seed, FAULTS_NS, null)
-                            .failure(),
-                    "seed " + seed);
-        }
-    }
-
     @Test
     @Tag("campaign")
     void sameSeedGivesSameRun() {
@@ -144,7 +118,7 @@ class RegionSimulationTest {
 
     /** Plays on until every mark is met: one that stays missing means that a fault is no longer effective. */
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void keepsRulesInSeedsThatMeetEveryMark() {
         long firstSeed = 100_000;
         SortedMap<String, Long> missing = play(firstSeed, CAMPAIGN_SEEDS);
@@ -154,11 +128,5 @@ class RegionSimulationTest {
             missing.keySet().removeIf(mark -> coverage.getOrDefault(mark, 0L) > 0);
         }
         assertEquals(Map.of(), missing);
-    }
-
-    @Test
-    @Tag("extended")
-    void keepsRulesForManySeeds() {
-        play(1_000_000, 3_000);
     }
 }

@@ -3,6 +3,7 @@ package dev.steppe.sim.region;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.steppe.effort.Effort;
 import dev.steppe.region.spi.IntentSink;
 import dev.steppe.region.spi.RolloutEvent;
 import dev.steppe.region.spi.RolloutWatcher;
@@ -13,7 +14,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("simulation")
 final class RolloutWatcherContractTest {
     /** A watcher that never answers. */
     private static final class Silent implements RolloutWatcherProvider, RolloutWatcher {
@@ -55,17 +55,12 @@ final class RolloutWatcherContractTest {
 
     @Test
     @Tag("campaign")
+    @Tag("effort")
     void findsNothingWrongWithASmallWatcherOfAnotherKind() {
         assertEquals(
                 List.of(),
-                RolloutWatcherContract.breaches(new AllAtOnceWatcher.Provider(), Collections.emptySortedMap(), 1, 8));
-    }
-
-    @Test
-    void acceptsASmallWatcherInOneSeed() {
-        assertEquals(
-                List.of(),
-                RolloutWatcherContract.breaches(new AllAtOnceWatcher.Provider(), Collections.emptySortedMap(), 1, 1));
+                RolloutWatcherContract.breaches(
+                        new AllAtOnceWatcher.Provider(), Collections.emptySortedMap(), 1, Effort.times(8)));
     }
 
     @Test
