@@ -4,17 +4,24 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Builds the command line of a child JVM. By default the child has the JDK, the class path and the module options of
- * the test, and starts quickly: it has one garbage collector thread and no optimizing compiler.
+ * the test, and starts quickly: it has one garbage collector thread, no optimizing compiler and no verifier of
+ * bytecode, and it uses the module's {@link ClassArchive}.
  */
 public final class JavaCommand {
     private final String main;
-    private final List<String> options = new ArrayList<>(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+    private final List<String> options = new ArrayList<>(List.of(
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote"));
     private final List<String> arguments = new ArrayList<>();
     private List<String> moduleOptions = ownModuleOptions();
     private String classPath = ownClassPath();
+    private boolean usesArchive = true;
 
     private JavaCommand(String main) {
         this.main = main;
@@ -62,6 +69,12 @@ public final class JavaCommand {
         return this;
     }
 
+    JavaCommand withoutArchive() {
+        usesArchive = false;
+        return this;
+    }
+
+    /** The archive serves only a class path that begins with {@link #ownClassPath}. */
     public JavaCommand classPath(String entries) {
         classPath = entries;
         return this;
@@ -78,7 +91,16 @@ public final class JavaCommand {
     }
 
     public List<String> words() {
-        List<String> words = new ArrayList<>(List.of(tool("java"), "-cp", classPath));
+        List<String> words = new ArrayList<>(List.of(tool("java")));
+        Optional<ClassArchive> archive =
+                usesArchive && classPath.startsWith(ownClassPath()) ? ClassArchive.get() : Optional.empty();
+        if (archive.isPresent()) {
+            String further = classPath.substring(ownClassPath().length());
+            words.addAll(List.of("-cp", archive.get().classPath() + further));
+            words.addAll(archive.get().options());
+        } else {
+            words.addAll(List.of("-cp", classPath));
+        }
         words.addAll(moduleOptions);
         words.addAll(options);
         words.add(main);

@@ -16,5 +16,5 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Retention(RetentionPolicy.RUNTIME)
 @Inherited
 @Tag("system")
-@ExtendWith(ChildReaper.class)
+@ExtendWith({ClassArchive.Preparation.class, ChildReaper.class})
 public @interface StartsProcesses {}
