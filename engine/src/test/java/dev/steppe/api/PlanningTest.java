@@ -1,5 +1,9 @@
 package dev.steppe.api;
 
+import static dev.steppe.api.PlanningFixture.job;
+import static dev.steppe.api.PlanningFixture.jobs;
+import static dev.steppe.api.PlanningFixture.nodes;
+import static dev.steppe.api.PlanningFixture.on;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -43,30 +47,6 @@ final class PlanningTest {
     private static final Constraint FIRST_RACK = new Constraint("${meta.rack}", "=", "r0");
     private static final GroupNeeds PORT = new GroupNeeds(
             new NetworkAsk("", List.of(new NetworkAsk.Port("p", 80, 0, "", false))), List.of(), false, false);
-
-    private static List<Node> nodes(int count) {
-        return IntStream.range(0, count)
-                .mapToObj(i -> Node.of("n" + i, "dc1", new Resources(1_000, 1_000, 100_000))
-                        .withMeta("rack", "r" + i % 4)
-                        .withAmount("mbit", 1_000))
-                .toList();
-    }
-
-    private static Job job(String id, int count, int cpuMhz) {
-        return Job.of(id, TaskGroup.of("g", count, Task.of("run", "exec", cpuMhz, 10)));
-    }
-
-    private static List<Job> jobs(int... sizes) {
-        return IntStream.range(0, sizes.length)
-                .mapToObj(i -> job("j" + i, 1, sizes[i]))
-                .toList();
-    }
-
-    private static List<Assignment> on(List<Job> jobs, int... nodes) {
-        return IntStream.range(0, nodes.length)
-                .mapToObj(i -> Assignment.of(jobs.get(i), "g", 0, "n" + nodes[i]))
-                .toList();
-    }
 
     @Test
     void packsBetterThanTheLargestFirst() {

@@ -9,9 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.api.Engine;
+import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.Progress;
@@ -130,5 +132,57 @@ final class DependenciesTest {
             durable.complete("first");
             assertEquals(1, durable.live("second").size());
         }
+    }
+
+    @Test
+    void awaitsDrainedWorkUntilItIsRetried() {
+        manual.submit(job("first"), job("second").afterSuccessOf("first"), job("cleanup").afterEndOf("first"));
+        manual.register(node("b"));
+        manual.must(engine.drain("a", DrainSpec.atOnce()));
+        assertEquals(List.of("the success of job first"), manual.waitsFor("second"));
+        assertEquals(List.of("the end of job first"), manual.waitsFor("cleanup"));
+
+        manual.must(engine.retry(manual.progress("first").drained().get(0)));
+        manual.complete("first");
+
+        assertEquals(List.of("b"), manual.nodesOf("second"));
+        assertEquals(List.of("b"), manual.nodesOf("cleanup"));
+    }
+
+    @Test
+    void stopsTheWaitingJobOnlyWhenItsDependencyHasUsedUpItsAttempts() {
+        manual.submit(
+                Job.batch("first", TaskGroup.of("g", 1, task())), job("second").afterSuccessOf("first"));
+        manual.fail("first");
+        assertEquals(List.of("the success of job first"), manual.waitsFor("second"));
+        manual.pass(6_000);
+
+        manual.fail("first");
+
+        assertTrue(engine.view().job(JobKey.of("second")).orElseThrow().stopped());
+        assertEquals(List.of(), engine.view().allocations(JobKey.of("second")));
+    }
+
+    @Test
+    void takesNoNewJobForThePurgedJobThatItAwaits() {
+        manual.submit(job("first"), job("second").afterSuccessOf("first"));
+
+        CompletableFuture<EngineAnswer> purge = engine.stop(JobKey.of("first"), true);
+        manual.submit(job("first"));
+        manual.must(purge);
+
+        assertEquals(Progress.Outcome.CANCELED, manual.progress("second").outcome());
+    }
+
+    @Test
+    void awaitsTheJobOfItsOwnNamespace() {
+        manual.submit(job("first"));
+        Job stranger = job("second").afterEndOf("first").named(new JobKey("other", "second"), "second");
+        assertTrue(manual.refusal(engine.submit(stranger)).contains("awaits job other/first, which does not exist"));
+
+        manual.submit(job("first").named(new JobKey("other", "first"), "first"), stranger);
+        manual.complete("first");
+
+        assertEquals(List.of(), engine.view().allocations(stranger.key()));
     }
 }

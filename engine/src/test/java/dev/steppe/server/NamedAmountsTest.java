@@ -290,4 +290,32 @@ final class NamedAmountsTest {
                     .forEach(answer -> assertTrue(old.refusal(answer).startsWith("this region cannot")));
         }
     }
+
+    @Test
+    void startsWaitingWorkWhenANodeGetsMoreOfItsAmount() {
+        manual.register(node("a").withAmount("mbit", 100));
+        manual.submit(batch("work", 2, mbit(100)));
+        manual.register(node("a").withAmount("mbit", 200));
+        assertEquals(2, manual.live("work").size());
+    }
+
+    @Test
+    void acceptsANewVersionOfAJobWhoseAmountNoNodeHasAnyMore() {
+        manual.register(node("a").withAmount("mbit", 100));
+        manual.submit(batch("work", 1, mbit(100)));
+        manual.register(node("a"));
+        manual.submit(batch("work", 2, mbit(100)));
+        assertEquals(List.of("mbit"), manual.waitsFor("work"));
+    }
+
+    @Test
+    void acceptsAtMost128AmountsOfPlainNames() {
+        Node node = node("a");
+        for (int i = 0; i < 128; i++) {
+            node = node.withAmount("Slot_-" + i, 1_000_000_000_000L);
+        }
+        manual.register(node);
+        assertTrue(manual.refusal(engine.register(node.withAmount("more", 1))).endsWith("name at most 128 amounts"));
+        assertThrows(IllegalArgumentException.class, () -> task().withAmount("two words", 1));
+    }
 }
