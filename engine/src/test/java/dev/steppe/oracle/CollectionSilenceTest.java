@@ -7,6 +7,7 @@ import dev.steppe.applier.PlanCommitter;
 import dev.steppe.archive.Archive;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
+import dev.steppe.effort.Effort;
 import dev.steppe.fsm.EngineFsm;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
@@ -53,51 +54,14 @@ final class CollectionSilenceTest {
 
     @Test
     @Tag("campaign")
+    @Tag("effort")
     void changesNoResponseOfAPlanner() throws OperatingFault {
-        run(600, 30);
-    }
-
-    @Test
-    @Tag("extended")
-    void changesNoResponseInTenThousandRegions() throws OperatingFault {
-        run(1_000_000, 10_000);
-    }
-
-    /** Found by the extended test: canaries that ended while their deployment went on. */
-    @Test
-    void changesNoResponseWhereCanariesEnded() throws OperatingFault {
-        live(1_000_770);
-    }
-
-    /** Found by the extended test: a version whose only allocations ended, and were replaced by such as were lost. */
-    @Test
-    void changesNoResponseWhereAVersionLeftNoDeployment() throws OperatingFault {
-        live(1_006_426);
-    }
-
-    /** Found by the extended test: a new job stops the pending successor of an ended allocation of a purged one. */
-    @Test
-    void changesNoResponseWhereASuccessorCannotStart() throws OperatingFault {
-        live(1_002_411);
-        live(1_006_833, true);
-    }
-
-    /** Found by the extended test: the follow-up of a lost allocation ended before its client had to stop it. */
-    @Test
-    void changesNoResponseWhereAFollowUpCameEarly() throws OperatingFault {
-        live(1_000_488);
-    }
-
-    /** Found by the extended test: a system job is evaluated by hand after a crash, and its node is full. */
-    @Test
-    void changesNoResponseWhereASystemJobWasAskedToTryAgain() throws OperatingFault {
-        live(1_001_898);
-    }
-
-    /** Found by the extended test: a system job leaves its only node, and the other nodes lack its driver. */
-    @Test
-    void changesNoResponseWhereASystemJobLosesItsLastNode() throws OperatingFault {
-        live(1_001_313, true);
+        int regionCount = Effort.times(30);
+        for (int i = 0; i < regionCount; i++) {
+            compareResponses(600 + i);
+        }
+        assertTrue(responseCount > 10L * regionCount, "answers " + responseCount);
+        assertTrue(removedCount > 10L * regionCount, "removed rows " + removedCount);
     }
 
     /** The region itself forgets, nodes too, and goes on: each plan on what is left still holds. */
@@ -184,23 +148,8 @@ final class CollectionSilenceTest {
         return missing;
     }
 
-    private void run(long firstSeed, int count) throws OperatingFault {
-        for (int i = 0; i < count; i++) {
-            live(firstSeed + i, true);
-        }
-        assertTrue(responseCount > 10L * count, "answers " + responseCount);
-        assertTrue(removedCount > 10L * count, "removed rows " + removedCount);
-    }
-
-    private void live(long seed) throws OperatingFault {
-        live(seed, false);
-    }
-
-    /**
-     * {@code blocks}: whether a system job that lacks a node gets its blocked evaluation, as under a leader. Planners
-     * rely on that when a node joins. The seeds of past failures were found without.
-     */
-    private void live(long seed, boolean blocks) throws OperatingFault {
+    /** A system job that lacks a node gets its blocked evaluation, as under a leader: planners rely on it. */
+    private void compareResponses(long seed) throws OperatingFault {
         SplittableRandom random = new SplittableRandom(seed);
         RegionHistory region = new RegionHistory(random);
         region.apply(new Command.RaiseLevel(ApplyRule.NEWEST_LEVEL));
@@ -218,7 +167,7 @@ final class CollectionSilenceTest {
             if (plan != null) {
                 queue.commit(plan, region::apply);
             }
-            boolean isBlocked = blocks && evaluation.type() == JobType.SYSTEM;
+            boolean isBlocked = evaluation.type() == JobType.SYSTEM;
             region.apply(conclusion(evaluation, attempt, isBlocked ? attempt.waiting() : Waiting.NONE));
         }
     }

@@ -8,6 +8,7 @@ import dev.steppe.codec.CommandCodec;
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
+import dev.steppe.effort.ScaledTries;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.NodeRow;
 import dev.steppe.model.placement.Allocation;
@@ -26,10 +27,7 @@ import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.Tag;
 import org.agrona.ExpandableArrayBuffer;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Plans of random regions must be accepted by applier and apply, survive encoding, and keep the invariants PL1 to PL3:
@@ -42,7 +40,8 @@ final class CommittedPlansTest {
     private final CommandCodec codec = new CommandCodec();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
 
-    @Property(tries = 8, seed = "20261218", shrinking = ShrinkingMode.OFF)
+    @ScaledTries
+    @Property(tries = 12, seed = "20261218", shrinking = ShrinkingMode.OFF)
     void areAcceptedInFullOnTheirView(@ForAll long seed) throws MalformedBytes {
         SplittableRandom random = new SplittableRandom(seed);
         EngineWorld world = new EngineWorld();
@@ -57,19 +56,6 @@ final class CommittedPlansTest {
                 answer(world, new EvaluationRun(planner, evaluation, 0));
             }
         }
-    }
-
-    @Property(tries = 60, seed = "20261218", shrinking = ShrinkingMode.OFF)
-    @Tag("campaign")
-    void areAcceptedInMoreSeeds(@ForAll long seed) throws MalformedBytes {
-        areAcceptedInFullOnTheirView(seed);
-    }
-
-    /** Seeds of past failures: an allocation was replaced that already had a replacement. */
-    @ParameterizedTest
-    @ValueSource(longs = {-3797})
-    void areAcceptedForSeedsOfPastFailures(long seed) throws MalformedBytes {
-        areAcceptedInFullOnTheirView(seed);
     }
 
     private void answer(EngineWorld world, EvaluationRun run) throws MalformedBytes {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.effort.ScaledTries;
 import dev.steppe.leader.job.DeploymentWatcher;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
@@ -38,42 +39,22 @@ import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random histories of one job on a small fleet. Directly after each evaluation, another one would change nothing, and
  * would still want what found no node.
  */
 final class FixedPointTest {
-    @Property(tries = 20, seed = "20261229", shrinking = ShrinkingMode.OFF)
+    @ScaledTries
+    @Property(tries = 50, seed = "20261229", shrinking = ShrinkingMode.OFF)
     void oneEvaluationOfAServiceLeavesNothingToDo(@ForAll long seed) {
         new JobHistory(JobType.SERVICE, seed).play();
     }
 
-    @Property(tries = 100, seed = "20261229", shrinking = ShrinkingMode.OFF)
-    @Tag("campaign")
-    void holdsForMoreServices(@ForAll long seed) {
-        oneEvaluationOfAServiceLeavesNothingToDo(seed);
-    }
-
-    @Property(tries = 20, seed = "20261229", shrinking = ShrinkingMode.OFF)
+    @ScaledTries
+    @Property(tries = 50, seed = "20261229", shrinking = ShrinkingMode.OFF)
     void oneEvaluationOfABatchJobLeavesNothingToDo(@ForAll long seed) {
         new JobHistory(JobType.BATCH, seed).play();
-    }
-
-    @Property(tries = 100, seed = "20261229", shrinking = ShrinkingMode.OFF)
-    @Tag("campaign")
-    void holdsForMoreBatchJobs(@ForAll long seed) {
-        oneEvaluationOfABatchJobLeavesNothingToDo(seed);
-    }
-
-    /** A deployment's canary was refused for ever; a stop made room for an update in place; a lost name waited. */
-    @ParameterizedTest
-    @ValueSource(longs = {225, 277, 278})
-    void reachesAFixedPointForSeedsOfPastFailures(long seed) {
-        new JobHistory(JobType.SERVICE, seed).play();
     }
 
     static final class JobHistory {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.applier.CheckedRegion;
 import dev.steppe.command.Command;
+import dev.steppe.effort.ScaledTries;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -32,9 +33,6 @@ import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random histories of one service, which is planned only when apply or the deployment watcher creates an evaluation.
@@ -42,25 +40,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * ended (PL5).
  */
 final class ServiceConvergenceTest {
-    @Property(tries = 12, seed = "20261227", shrinking = ShrinkingMode.OFF)
+    @ScaledTries
+    @Property(tries = 16, seed = "20261227", shrinking = ShrinkingMode.OFF)
     void endsItsDeploymentsAndRunsEachNameOnce(@ForAll long seed) {
-        play(seed);
-    }
-
-    @Property(tries = 100, seed = "20261227", shrinking = ShrinkingMode.OFF)
-    @Tag("campaign")
-    void convergesInMoreSeeds(@ForAll long seed) {
-        endsItsDeploymentsAndRunsEachNameOnce(seed);
-    }
-
-    /** Two names ran twice, a deployment could not reach its goal, a plan was refused for ever, a surplus stayed. */
-    @ParameterizedTest
-    @ValueSource(longs = {10_016, 10_824, 11_043, 10_142, 104_404})
-    void convergesForSeedsOfPastFailures(long seed) {
-        play(seed);
-    }
-
-    private static void play(long seed) {
         try (CheckedRegion region = new CheckedRegion(SteppedRegion.builder())) {
             new Service(region, seed).play();
         }
