@@ -114,10 +114,10 @@
 
     <!-- Filled by JaCoCo in the profile coverage; must exist without it. -->
     <argLine/>
-    <!-- Tests and campaigns end before the second compiler pays. Extended tests keep it, and other JDKs run as they are. -->
+    <!-- Most tests end before the second compiler pays. Campaigns and extended tests keep it, and so do other JDKs. -->
     <steppe.test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</steppe.test.jvm>
-    <!-- JVMs that run the tests of a module at once; more than two, since many tests wait for other processes. -->
-    <steppe.test.forks>3</steppe.test.forks>
+    <!-- JVMs that run the tests of a module at once; one in a small module. -->
+    <steppe.test.forks>2</steppe.test.forks>
     <!-- A test without a @Timeout of its own fails after this time, with a dump of all threads. -->
     <steppe.test.timeout>10m</steppe.test.timeout>
     <!-- That time-out reaches neither jqwik's properties nor a thread that ignores interrupts: this one ends the JVM. -->
@@ -132,7 +132,7 @@
     <!-- When the jars of Javadoc are made. No test needs them, so only the profiles checks, program and release do. -->
     <steppe.javadoc.phase>none</steppe.javadoc.phase>
     <!-- JUnit tags. Surefire reads these two names itself, so -Dgroups=… and -DexcludedGroups=… work on the command line. -->
-    <groups/>
+    <groups>smoke | !system</groups>
     <excludedGroups>campaign,extended,${steppe.test.unchecked}</excludedGroups>
   </properties>
 
@@ -1137,6 +1137,7 @@
       <id>compiled</id>
       <properties>
         <maven.main.skip>true</maven.main.skip>
+        <maven.resources.skip>true</maven.resources.skip>
         <steppe.fixtures.phase>none</steppe.fixtures.phase>
         <enforcer.skip>true</enforcer.skip>
       </properties>
@@ -1158,6 +1159,7 @@
       </build>
     </profile>
     <profile>
+      <!-- A test that -Dtest names runs whatever it needs, unless it is extended. -->
       <id>chosen-tests</id>
       <activation>
         <property>
@@ -1166,17 +1168,44 @@
       </activation>
       <properties>
         <steppe.test.apart.skip>true</steppe.test.apart.skip>
+        <groups/>
+        <excludedGroups>extended</excludedGroups>
       </properties>
     </profile>
     <profile>
-      <!-- mvn -Pcampaigns test: only what takes too long for mvn verify. CI runs it after that. -->
+      <!-- mvn -Psystem verify: only the tests that need more than their JVM, and the checks that are tests. -->
+      <id>system</id>
+      <properties>
+        <groups>system | check</groups>
+        <excludedGroups>smoke,campaign,extended</excludedGroups>
+        <surefire.reportNameSuffix>system</surefire.reportNameSuffix>
+        <!-- More than the processors of CI, since these tests often wait. -->
+        <steppe.test.forks>3</steppe.test.forks>
+        <!-- In this order the long tests of the manual's pages do not come last, where they would leave a processor idle. -->
+        <surefire.runOrder>alphabetical</surefire.runOrder>
+      </properties>
+    </profile>
+    <profile>
+      <!-- mvn -Pcampaigns test: the tests that only compute. A module's campaigns share one JVM and its compiled code. -->
       <id>campaigns</id>
       <properties>
         <groups>campaign</groups>
         <excludedGroups>extended</excludedGroups>
-        <!-- In this order the long tests of the manual's pages do not come last, where they would leave a processor idle. -->
-        <surefire.runOrder>alphabetical</surefire.runOrder>
+        <surefire.reportNameSuffix>campaigns</surefire.reportNameSuffix>
+        <!-- CI runs them beside the system tests, and at a low priority. -->
+        <tempDir>surefire-campaigns</tempDir>
+        <steppe.test.timeout>1h</steppe.test.timeout>
+        <steppe.test.fork.seconds>3600</steppe.test.fork.seconds>
+        <steppe.test.forks>1</steppe.test.forks>
+        <steppe.test.jvm>-XX:+UseSerialGC -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800 -XX:FreqInlineSize=100</steppe.test.jvm>
       </properties>
+    </profile>
+    <profile>
+      <!-- For .ci/mutation. -->
+      <id>mutation</id>
+      <modules>
+        <module>.build/pit</module>
+      </modules>
     </profile>
     <profile>
       <!-- mvn -Pchecks clean verify: Error Prone, NullAway, Spotless and Checkstyle, as in CI. -->
@@ -1196,6 +1225,7 @@
       <!-- mvn -Pextended verify: everything. -->
       <id>extended</id>
       <properties>
+        <groups/>
         <excludedGroups/>
         <steppe.test.timeout>12h</steppe.test.timeout>
         <steppe.test.fork.seconds>0</steppe.test.fork.seconds>
@@ -1207,6 +1237,7 @@
       <id>portable</id>
       <properties>
         <groups>portable</groups>
+        <surefire.reportNameSuffix>portable</surefire.reportNameSuffix>
         <excludedGroups>extended</excludedGroups>
         <steppe.test.jvm/>
       </properties>

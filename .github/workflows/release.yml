@@ -5,7 +5,6 @@ permissions: { contents: read }
 jobs:
   test:
     uses: ./.github/workflows/test.yml
-    with: { options: --all }
   release:
     needs: test
     runs-on: ubuntu-22.04 # The packages run on systems that are no older than this one.

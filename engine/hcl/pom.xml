@@ -15,6 +15,10 @@
   <name>Steppe: hcl</name>
   <description>The configuration language of job files and agents, evaluated with bounded work.</description>
 
+  <properties>
+    <steppe.test.forks>1</steppe.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.steppe</groupId>

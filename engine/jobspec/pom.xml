@@ -15,6 +15,10 @@
   <name>Steppe: jobspec</name>
   <description>Reads and writes jobs in Nomad's formats, HCL and JSON.</description>
 
+  <properties>
+    <steppe.test.forks>1</steppe.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.steppe</groupId>

@@ -15,6 +15,10 @@
   <name>Steppe: console</name>
   <description>What the command lines of steppe.jar and steppe-gate.jar share.</description>
 
+  <properties>
+    <steppe.test.forks>1</steppe.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.steppe</groupId>

@@ -15,6 +15,10 @@
   <name>Steppe: base</name>
   <description>Faults, invariants and the limits of patterns, which all other modules share.</description>
 
+  <properties>
+    <steppe.test.forks>1</steppe.test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- Only for dev.steppe.pattern; the modules that use that package declare it. -->

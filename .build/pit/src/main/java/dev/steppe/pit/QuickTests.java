@@ -67,7 +67,7 @@ public final class QuickTests implements TestPluginFactory {
     private record Finder(Launcher launcher, List<String> excludedTags) implements Configuration, TestUnitFinder {
         @Override
         public List<TestUnit> findTestUnits(Class<?> type, TestUnitExecutionListener unused) {
-            if (Modifier.isAbstract(type.getModifiers())) {
+            if (Modifier.isAbstract(type.getModifiers()) || !type.getNestHost().getName().endsWith("Test")) {
                 return List.of();
             }
             List<TestUnit> tests = new ArrayList<>();
