@@ -37,6 +37,9 @@ final class Chromium implements WebSocket.Listener, AutoCloseable {
             "--disable-background-networking",
             "--disable-component-update",
             "--disable-sync",
+            // Each window would render parts of its own frame as web pages, and start a spare process.
+            "--disable-features=InitialWebUI,WebUIReloadButton,WebUIOmniboxPopup,WebUIOmniboxAimPopup,"
+                    + "PreloadTopChromeWebUI,SpareRendererForSitePerProcess",
             "--remote-debugging-port=0");
 
     private final Map<Long, CompletableFuture<JsonNode>> responses = new ConcurrentHashMap<>();

@@ -12,13 +12,14 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
+import org.junit.jupiter.api.extension.ExtensionContext.StoreScope;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Gives each test a new {@link Page} of one shared browser, and a shared {@link Site} with the regions east, west and
- * north. JUnit closes the page after its test, and the others after the last test.
+ * Gives each test a new {@link Page} of the one browser of this JVM, and the {@link Site} of its class, with the regions
+ * east, west and north. A site ends with its class, since idle servers would take processor time from later tests.
  */
 final class PageRig implements BeforeAllCallback, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(PageRig.class);
@@ -47,28 +48,29 @@ final class PageRig implements BeforeAllCallback, ParameterResolver {
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         if (parameter.getParameter().getType() == Site.class) {
+            Store ofClass = context.getParent().orElseThrow().getStore(NAMESPACE);
             List<String> regions = List.of("east", "west", "north");
-            DevOptions options =
-                    new DevOptions(regions, false, 6, 0, scratch(context).resolve("site"));
-            return shared(context, Site.class, () -> Site.start(options));
+            DevOptions options = new DevOptions(regions, false, 6, 0, scratch(ofClass));
+            return shared(ofClass, Site.class, () -> Site.start(options));
         }
         Page page = new Page(browser(context));
         context.getStore(NAMESPACE).put(page, page);
         return page;
     }
 
+    /** Surefire gives each class a root context of its own, but all classes of a JVM one session. */
     private static Chromium browser(ExtensionContext context) {
-        Path directory = scratch(context);
-        return shared(context, Chromium.class, () -> new Chromium(directory));
+        Store ofSession = context.getStore(StoreScope.LAUNCHER_SESSION, NAMESPACE.append(Chromium.class));
+        Path directory = scratch(ofSession);
+        return shared(ofSession, Chromium.class, () -> new Chromium(directory));
     }
 
-    private static Path scratch(ExtensionContext context) {
-        return shared(context, Scratch.class, () -> new Scratch(Files.createTempDirectory("steppe-page")))
+    private static Path scratch(Store store) {
+        return shared(store, Scratch.class, () -> new Scratch(Files.createTempDirectory("steppe-page")))
                 .directory();
     }
 
-    private static synchronized <T> T shared(ExtensionContext context, Class<T> type, Callable<T> start) {
-        Store store = context.getRoot().getStore(NAMESPACE);
+    private static synchronized <T> T shared(Store store, Class<T> type, Callable<T> start) {
         try {
             if (store.get(type) == null) {
                 store.put(type, start.call());
