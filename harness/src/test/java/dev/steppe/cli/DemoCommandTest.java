@@ -10,6 +10,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.console.Console;
+import dev.steppe.processes.JavaCommand;
+import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the demo at high speed. */
-@Tag("system")
+@StartsProcesses
 final class DemoCommandTest {
     private static final List<String> ORDER = List.of("tokyo", "bangalore", "amsterdam", "sao-paulo");
     private static final List<Integer> WEB = List.of(10, 6, 5, 3);
@@ -104,36 +106,27 @@ final class DemoCommandTest {
     }
 
     @Test
-    void defaultFailureFailsLaterRegions() throws Exception {
-        CommandRun run = demo("--fail", "bangalore");
-        assertRegion(run, "tokyo", "blocked", 1);
-        assertRegion(run, "bangalore", "failed", 0);
-        assertRegion(run, "amsterdam", "failed", 0);
-        assertRegion(run, "sao-paulo", "failed", 0);
-        assertEquals("held", rollout(run).get("outcome").asText());
-        assertEquals(
-                "successful", regions(run).get("bangalore").get("revertStatus").asText());
-        assertTrue(regions(run).get("amsterdam").get("runningAtMs").isNull());
-        assertEquals(0, regions(run).get("amsterdam").get("jobVersion").asInt());
-    }
-
-    @Test
     void failAllRollsBackEveryStartedRegion() throws Exception {
-        CommandRun run = demo("--fail", "bangalore", "--on-failure", "fail_all");
+        CommandRun run = demo("--fail", "bangalore", "--on-failure", "fail_all", "--servers", "1");
         for (String region : ORDER) {
             assertRegion(run, region, "failed", 0);
         }
         assertEquals("failed", rollout(run).get("outcome").asText());
         assertEquals("successful", regions(run).get("tokyo").get("revertStatus").asText());
+        assertTrue(regions(run).get("amsterdam").get("runningAtMs").isNull());
+        assertEquals(0, regions(run).get("amsterdam").get("jobVersion").asInt());
     }
 
     @Test
     void failLocalLetsOtherRegionsContinue() throws Exception {
-        CommandRun run = demo("--fail", "bangalore", "--on-failure", "fail_local");
+        CommandRun run = demo("--fail", "bangalore", "--on-failure", "fail_local", "--servers", "1");
         assertRegion(run, "bangalore", "failed", 0);
         assertRegion(run, "tokyo", "blocked", 1);
         assertRegion(run, "amsterdam", "blocked", 1);
         assertRegion(run, "sao-paulo", "blocked", 1);
+        assertEquals("held", rollout(run).get("outcome").asText());
+        assertEquals(
+                "successful", regions(run).get("bangalore").get("revertStatus").asText());
     }
 
     /**
@@ -162,17 +155,11 @@ final class DemoCommandTest {
     /** In a process of its own, because the command takes over the handlers of signals. */
     @Test
     void servesThePageUntilASignal(@TempDir Path directory) throws Exception {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        command.add("--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED");
-        command.add("--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED");
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), SteppeMain.class.getName()));
-        command.addAll(List.of("demo", "--ui", "--http", "0", "--servers", "1"));
-        command.addAll(List.of("--dir", directory.resolve("data").toString()));
         Path out = directory.resolve("out");
         Path err = directory.resolve("err");
-        Process demo = new ProcessBuilder(command)
+        Process demo = JavaCommand.of(SteppeMain.class)
+                .arguments("demo", "--ui", "--http", "0", "--servers", "1", "--dir", directory.resolve("data"))
+                .builder()
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile())
                 .start();

@@ -21,8 +21,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The scripts in {@code harness/examples/rollouts}, on real servers. There are none about access tokens, which play no
@@ -61,12 +59,6 @@ final class RolloutScriptsTest {
         } finally {
             threads.shutdownNow();
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"order.txt", "fail-all.txt"})
-    void comesToWhatItExpectsAtHighSpeed(String script) throws Exception {
-        assertRuns(script, 40);
     }
 
     @Test

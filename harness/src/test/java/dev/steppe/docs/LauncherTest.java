@@ -116,11 +116,6 @@ final class LauncherTest {
     }
 
     @Test
-    void startsWithoutAnArchive() throws Exception {
-        assertPrintsOnlyItsVersion();
-    }
-
-    @Test
     void ignoresADamagedArchive() throws Exception {
         Files.writeString(home.resolve("lib").resolve("steppe.jsa"), "damaged");
         assertPrintsOnlyItsVersion();

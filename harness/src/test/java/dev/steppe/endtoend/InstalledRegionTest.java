@@ -159,6 +159,7 @@ final class InstalledRegionTest {
         String end = done("deployment status -monitor " + deployment);
         assertTrue(end.contains(" = successful"), end);
         assertTrue(ProcessHandle.of(pid(process)).isPresent(), "the task goes on with its next client");
+        assertEquals(2, api.await("/v1/nodes").size(), "the client has kept its node");
         checkTasks();
 
         done("job stop -purge shop");
