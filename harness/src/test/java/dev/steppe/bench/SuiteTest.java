@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,10 +54,14 @@ final class SuiteTest {
     @Test
     void aPartThatFailsIsReportedAndTheOthersRun() throws Exception {
         PartPlan broken = new PartPlan(Part.C1M, "", List.of(new Fork(true, List.of("--nodes", "<b>"), List.of(RATE))));
+        Fork tiny = new Fork(
+                true,
+                List.of("--nodes 10 --jobs 2 --count 3 --replicas 1 --warm-up 0".split(" ", -1)),
+                List.of(Metric.main("placed", "placed", "/placed")));
         List<String> progress = new ArrayList<>();
         Suite suite = new Suite(
-                new Suite.Options(Set.of(Part.C1M, Part.DECISIONS), true, 1, 3, "<i>", null, 900, null),
-                List.of(broken, PartPlan.decisions(1, List.of(400))),
+                new Suite.Options(Set.of(Part.C1M, Part.SMALL_JOBS), true, 1, 3, "<i>", null, 900, null),
+                List.of(broken, new PartPlan(Part.SMALL_JOBS, "", List.of(tiny))),
                 directory,
                 progress::add);
         ObjectNode document = suite.run();
@@ -65,14 +70,29 @@ final class SuiteTest {
         assertTrue(suite.errors().get(0).startsWith("The part c1m failed: its JVM ended with code 64: --nodes must"));
         assertEquals(List.of("[1/2] c1m ...", "[1/2] c1m: failed"), progress.subList(0, 2));
         assertTrue(document.at("/parts/0/figures").isEmpty());
-        assertEquals(4, document.at("/parts/1/figures").size());
+        assertEquals(1, document.at("/parts/1/figures").size());
+        assertEquals(6, document.at("/parts/1/details/placed").asInt());
         assertTrue(document.at("/environment/flags").asText().contains("-XX:MaxInlineLevel=6"), "those of a fork");
         assertFalse(Files.exists(directory.resolve("fork")));
 
         Report report = new Report(List.of(new Run("", document)));
         assertTrue(report.markdown().contains("> The part c1m failed"), report.markdown());
-        assertTrue(report.html().contains("as the fleet grows"));
         assertTrue(report.html().contains("not &lt;b&gt;") && report.html().contains(", &lt;i&gt;"));
+    }
+
+    @Test
+    @Tag("extended")
+    void chartsTheDecisionsThatJmhMeasures() throws Exception {
+        Suite suite = new Suite(
+                new Suite.Options(Set.of(Part.DECISIONS), true, 1, 3, "", null, 900, null),
+                List.of(PartPlan.decisions(1, List.of(400))),
+                directory,
+                progress -> {});
+        ObjectNode document = suite.run();
+
+        assertEquals(List.of(), suite.errors());
+        assertEquals(4, document.at("/parts/0/figures").size());
+        assertTrue(new Report(List.of(new Run("", document))).html().contains("as the fleet grows"));
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,6 +88,7 @@ final class ReplayCommandTest {
     }
 
     @Test
+    @Tag("system")
     void showsTheSameToPeople() {
         assertEquals(0, run("--policy", "binpack", "--rounds", "1", "--commit", "forced", "--arrived", "20"));
         assertTrue(out.toString().contains("policy binpack, "), out::toString);
@@ -94,6 +96,7 @@ final class ReplayCommandTest {
     }
 
     @Test
+    @Tag("system")
     void usesNewLogForEveryRound() throws IOException {
         Path data = directory.resolve("data");
         assertEquals(

@@ -2,6 +2,7 @@ package dev.steppe.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.effort.Effort;
 import dev.steppe.processes.JavaCommand;
 import dev.steppe.processes.StartsProcesses;
 import java.nio.file.Path;
@@ -17,21 +18,16 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @StartsProcesses
 final class KillNineTest {
+    /** The load never pauses, so the state would outgrow the servers' heaps in a longer run. */
+    private static final int KILLS_MAX = 10;
+
     @TempDir
     private Path directory;
 
     @Test
-    void losesNoAcknowledgedCommandOverFourKills() throws Exception {
-        killUnderLoad(4);
-    }
-
-    @Test
-    @Tag("extended")
-    void losesNoAcknowledgedCommandOverTenKills() throws Exception {
-        killUnderLoad(10);
-    }
-
-    private void killUnderLoad(int killCount) throws Exception {
+    @Tag("effort")
+    void losesNoAcknowledgedCommand() throws Exception {
+        int killCount = Math.min(Effort.times(2), KILLS_MAX);
         long seed = Long.getLong("steppe.seed", System.nanoTime());
         System.out.println("KillNineTest seed " + seed);
         SplittableRandom random = new SplittableRandom(seed);

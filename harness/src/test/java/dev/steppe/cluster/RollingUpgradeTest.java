@@ -38,9 +38,19 @@ final class RollingUpgradeTest {
     @TempDir
     private Path directory;
 
+    @Test
+    void movesToTheNewestLevelOnceEveryServerIsNew() throws Exception {
+        upgrade("8c8eb837", 3);
+    }
+
     @ParameterizedTest
-    @CsvSource({"e3bee49, 0", "45d43702, 1", "715f465b, 2", "8c8eb837, 3"})
-    void movesToTheNewestLevelOnceEveryServerIsNew(String release, int level) throws Exception {
+    @CsvSource({"e3bee49, 0", "45d43702, 1", "715f465b, 2"})
+    @Tag("extended")
+    void skipsReleases(String release, int level) throws Exception {
+        upgrade(release, level);
+    }
+
+    private void upgrade(String release, int level) throws Exception {
         String old = classPathOf(release);
         String present = JavaCommand.ownClassPath();
         try (ServerChildren servers = new ServerChildren(directory, old, PACE)) {

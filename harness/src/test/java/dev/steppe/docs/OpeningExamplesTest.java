@@ -1,5 +1,6 @@
 package dev.steppe.docs;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -7,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.dev.ApiClient;
+import dev.steppe.cli.CommandRun;
+import dev.steppe.cli.SteppeMain;
 import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
@@ -14,13 +17,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /**
  * Every page for operators has an example before its first section. One agent runs with the settings of all these
@@ -41,6 +47,8 @@ final class OpeningExamplesTest {
 
     /** Its file is no setting of an agent. */
     private static final String QUOTA_PAGE = "quotas.md";
+
+    private static final Pattern COMMAND = Pattern.compile("(?m)(?:^|\\| )steppe (.+)");
 
     private static final String START = """
             steppe agent --config settings --set bind_addr=127.0.1.1 > global.log &
@@ -70,19 +78,43 @@ final class OpeningExamplesTest {
     }
 
     @Test
-    void theExamplesWorkOnOneAgent() throws Exception {
-        shell = new PageShell(directory);
+    void theCommandLineUnderstandsEveryCommand() throws IOException {
+        CommandLine steppe = SteppeMain.commandLine();
+        String file = Files.createFile(directory.resolve("any.hcl")).toString();
+        for (String page : pages()) {
+            for (MatchResult command : COMMAND.matcher(examples(page, "sh")).results().toList()) {
+                String[] words = command.group(1).replaceAll("\\S+\\.(hcl|snap)", file).split(" ", -1);
+                assertDoesNotThrow(() -> steppe.parseArgs(words), page + ": " + command.group());
+            }
+        }
+    }
+
+    @Test
+    void allSettingsTogetherHaveOnlyTheWarningThatThePageAboutAccessNames() throws IOException {
+        String validation =
+                CommandRun.merged("config", "validate", saveFiles()).endedWith(0).out();
+        List<String> warnings =
+                validation.lines().filter(line -> line.contains("warning")).toList();
+        assertEquals(1, warnings.size(), validation);
+        assertTrue(warnings.get(0).endsWith("add a tls section"), validation);
+    }
+
+    /** Returns the directory of the agent's settings. */
+    private Path saveFiles() throws IOException {
         Path settings = Files.createDirectory(directory.resolve("settings"));
         for (String page : pages()) {
             Path file = page.equals(QUOTA_PAGE) ? directory.resolve("team.hcl") : settings.resolve(page + ".hcl");
             Files.writeString(file, examples(page, "hcl").replace("/var/lib/steppe", directory + "/data"));
         }
+        return settings;
+    }
+
+    @Test
+    @Tag("extended")
+    void theExamplesWorkOnOneAgent() throws Exception {
+        shell = new PageShell(directory);
+        saveFiles();
         shell.run(examples(HEAP_PAGE, "sh") + "STEPPE_JAVA_OPTIONS+=' " + PageShell.JAVA_OPTIONS + "'");
-        String validation = shell.run("steppe config validate settings 2>&1");
-        List<String> warnings =
-                validation.lines().filter(line -> line.contains("warning")).toList();
-        assertEquals(1, warnings.size(), validation);
-        assertTrue(warnings.get(0).endsWith("add a tls section"), "the warning that the page about access names");
         shell.run(START);
         shell.run(examples(TOKEN_PAGE, "sh"));
         secret = shell.run("echo $NOMAD_TOKEN").strip();

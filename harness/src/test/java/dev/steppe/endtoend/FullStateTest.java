@@ -11,10 +11,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A region whose smallest server is a process with a heap of 192 MiB; the two others run in the JVM of the test. */
+/** A region whose smallest server is a process with a heap of 192 MiB. */
 @StartsProcesses
 final class FullStateTest {
     private static final String JOB = """
@@ -26,6 +27,23 @@ final class FullStateTest {
     private Path directory;
 
     @Test
+    void refusesNewJobsUntilOthersArePurged() throws Exception {
+        try (AgentFixture agents = AgentFixture.ofClasses(directory)) {
+            RunningAgent agent = agents.start("only", "server { enabled = true }").ready();
+            ApiClient api = agent.api();
+
+            int number = fill(api, "(-Xmx)");
+
+            api.done("DELETE", "/v1/job/job-0?purge=true", "");
+            api.done("DELETE", "/v1/job/job-1?purge=true", "");
+            api.writeRepeatable("/v1/jobs", job(number));
+            assertFalse(agent.log().contains("OutOfMemoryError"));
+        }
+    }
+
+    /** The two other servers run in the JVM of the test. */
+    @Test
+    @Tag("extended")
     void fillsOnlyTheSmallestHeapAndRestoresWhatItSaves() throws Exception {
         int port = LocalAgents.firstOf(6);
         Path file = directory.resolve("full.snap");
@@ -44,12 +62,7 @@ final class FullStateTest {
             small.ready();
             Eventually.equal(budgetLine(small.api()), () -> budgetLine(api));
 
-            int number = 0;
-            ApiClient.Reply reply;
-            do {
-                reply = api.send("PUT", "/v1/jobs", job(number++));
-            } while (reply.status() != 507 && number < 400);
-            assertTrue(reply.text().contains("(-Xmx), beginning with server 3"), reply.text());
+            int number = fill(api, "(-Xmx), beginning with server 3");
 
             snapshot("save", small, file);
             api.done("DELETE", "/v1/job/job-0?purge=true", "");
@@ -59,6 +72,17 @@ final class FullStateTest {
             small.api().await("/v1/job/job-0");
             assertFalse(small.log().contains("OutOfMemoryError"));
         }
+    }
+
+    /** Submits jobs until the state is full; returns the number of the next job. */
+    private static int fill(ApiClient api, String advice) throws IOException, InterruptedException {
+        int number = 0;
+        ApiClient.Reply reply;
+        do {
+            reply = api.send("PUT", "/v1/jobs", job(number++));
+        } while (reply.status() != 507 && number < 400);
+        assertTrue(reply.text().contains(advice), reply.text());
+        return number;
     }
 
     /** Its template cannot be compressed much. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.steppe.agent.dev.ApiClient;
 import dev.steppe.agent.process.AgentProcess;
 import dev.steppe.agent.variable.VariableKeys;
+import dev.steppe.effort.Effort;
 import dev.steppe.waiting.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,8 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The leader stops while users write and read without a pause at the other servers, and at a client's agent. */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("system")
+@Tag("effort")
 final class OrderlyStopTest {
-    private static final int STOP_COUNT = Integer.getInteger("steppe.stops", 3);
+    private static final int STOP_COUNT = Effort.times(1);
 
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private final AtomicInteger roundCount = new AtomicInteger();

@@ -251,6 +251,8 @@ final class StickyDiskTest {
 
     @Test
     void aSourceThatIsGoneDelaysTheStartOnlyForTheTimeout() throws Exception {
+        agents.end(server);
+        startServer("server { min_heartbeat_ttl = \"1s\" }\n"); // The grace of ten seconds stays.
         AgentProcess source = client("n1", "");
         client("n2", "disk_migration_timeout = \"1s\"");
         submit("Migrate", "a", "n1");

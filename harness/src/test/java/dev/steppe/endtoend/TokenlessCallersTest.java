@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,6 +97,17 @@ final class TokenlessCallersTest {
 
     @Test
     void onlyTheListedRoutesAdmitThem() throws Exception {
+        sendEveryRouteAs("", "operator", "server", "other-server");
+    }
+
+    /** Each refusal of a client closes the connection, so that every route costs a handshake. */
+    @Test
+    @Tag("extended")
+    void onlyPublicRoutesAdmitAClient() throws Exception {
+        sendEveryRouteAs("client", "other-client");
+    }
+
+    private void sendEveryRouteAs(String... holders) throws Exception {
         CertificateAuthority authority = CertificateAuthority.in(directory);
         for (Map.Entry<String, String> caller : CALLERS.entrySet()) {
             authority.issue(caller.getKey(), new Names(caller.getValue(), List.of("localhost", "127.0.0.1")), 1);
@@ -129,8 +141,7 @@ final class TokenlessCallersTest {
             assertTrue(paths.size() > 100);
 
             Map<String, Set<String>> wrong = new TreeMap<>();
-            for (String holder :
-                    Stream.concat(Stream.of(""), CALLERS.keySet().stream()).toList()) {
+            for (String holder : holders) {
                 HttpClient http = HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
                         .sslContext(OperatorClient.tls(directory, holder))

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.effort.Effort;
 import dev.steppe.model.config.SchedulerConfig.Algorithm;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,17 +41,19 @@ final class GpuReplayTest {
 
     @Test
     @Tag("campaign")
+    @Tag("effort")
     void fgdLeavesFewerGpusUnusedThanBinpack() throws OperatingFault, IOException {
+        int seedCount = Effort.times(2);
         double byDevices = 0;
         double packed = 0;
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= seedCount; seed++) {
             ReplayReport report = replay(Algorithm.FGD, seed, 1);
             assertEquals(List.of(), report.violations());
             assertEquals(0, report.planConflicts());
             byDevices += report.allocatedPct().get(130);
             packed += replay(Algorithm.BINPACK, seed, 1).allocatedPct().get(130);
         }
-        assertTrue(byDevices > packed + 5, "five seeds: " + byDevices + " against " + packed);
+        assertTrue(byDevices > packed + seedCount, seedCount + " seeds: " + byDevices + " against " + packed);
     }
 
     @Test

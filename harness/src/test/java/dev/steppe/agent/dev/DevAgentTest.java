@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -330,7 +329,6 @@ final class DevAgentTest {
     }
 
     @Test
-    @Tag("system")
     void rollsOutOverRegionsFromAnyOfThem() throws Exception {
         String regions = """
                 "Multiregion": {"Strategy": {"MaxParallel": 1, "OnFailure": "fail_local"}, "Regions": [
@@ -343,13 +341,15 @@ final class DevAgentTest {
         }
         assertEquals(2, west.read("/v1/job/world/allocations?region=east").size());
         assertEquals(1, west.read("/v1/job/world/allocations").size());
-        JsonNode plan = client.write(
-                "/v1/job/world/plan?region=west", ApiJobs.service("world", 0, 2, regions.formatted("unhealthy")));
+        // Without a progress deadline, the first unhealthy allocation fails the deployment.
+        String unhealthy = ApiJobs.service("world", 0, 2, regions.formatted("unhealthy"))
+                .replaceFirst("\"ProgressDeadline\": \\d+", "\"ProgressDeadline\": 0");
+        JsonNode plan = client.write("/v1/job/world/plan?region=west", unhealthy);
         assertEquals(
                 1,
                 plan.at("/Annotations/DesiredTGUpdates/app/DestructiveUpdate").asInt());
 
-        JsonNode next = client.write("/v1/jobs", ApiJobs.service("world", 0, 2, regions.formatted("unhealthy")));
+        JsonNode next = client.write("/v1/jobs", unhealthy);
         assertNotEquals("", next.path("EvalID").asText(), "the first region starts with the submission");
         // The rollback soon becomes the latest deployment.
         west.await("/v1/job/world/deployments", rows -> rows.valueStream().anyMatch(row -> isStatus(row, "failed")));

@@ -12,8 +12,7 @@ job "web" {
     update {
       max_parallel      = 2
       min_healthy_time  = "100ms"
-      healthy_deadline  = "5s"
-      progress_deadline = "10s"
+      progress_deadline = "0s"
       auto_revert       = true
     }
     task "main" {
