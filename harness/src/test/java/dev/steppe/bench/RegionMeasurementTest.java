@@ -44,6 +44,7 @@ final class RegionMeasurementTest {
     }
 
     @Test
+    @Tag("extended")
     void threeProcessesYieldEachFigure() throws Exception {
         yieldsEachFigure(forks(directory).get(0));
     }

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ final class AgentCommandTest {
 
     /** A process of its own, ended as a service manager does it. */
     @Test
+    @Tag("extended")
     void servesUntilItIsToldToEnd() throws IOException, InterruptedException {
         Process process = JavaCommand.of(SteppeMain.class)
                 .options("-Djava.io.tmpdir=" + temporary)

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +60,7 @@ final class DataDirectoryTest {
     }
 
     @Test
+    @Tag("extended")
     void usesDiskAlthoughTemporaryFilesAreInMemory() throws Exception {
         assumeTrue(Files.isDirectory(MEMORY) && DataDirectory.isInMemory(MEMORY), "no file system in memory");
         assumeTrue(!DataDirectory.isInMemory(Path.of("/var/tmp")), "no disk");

@@ -78,6 +78,7 @@ final class LoadProfilesTest {
     }
 
     @Test
+    @Tag("extended")
     void countsEachMixedJobAsWhatBecameOfIt() throws IOException {
         JsonNode document = measure("--profile mixed --nodes 9 --jobs 300 --closed 8 --durability unforced", "job");
         JsonNode mixed = document.get("mixed");

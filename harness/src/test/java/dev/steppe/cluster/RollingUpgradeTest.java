@@ -71,6 +71,7 @@ final class RollingUpgradeTest {
     }
 
     @Test
+    @Tag("extended")
     void returnsToTheReleaseWhileTheLevelIsHeld() throws Exception {
         String old = classPathOf("8c8eb837");
         try (ServerChildren servers = new ServerChildren(directory, old, PACE)) {

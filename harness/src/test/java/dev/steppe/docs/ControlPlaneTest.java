@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compiles and runs the example of a control plane, as its page says. */
@@ -19,6 +20,7 @@ final class ControlPlaneTest {
     private static final Path PROGRAM = Path.of("examples", "ControlPlane.java");
 
     @Test
+    @Tag("extended")
     void doesWhatItSays() throws Exception {
         int port = PortReservations.reserve(8); // It uses the ports from 2 to 7 after this one.
         Process program = JavaCommand.of(PROGRAM.toString())

@@ -144,6 +144,7 @@ final class LauncherTest {
     }
 
     @Test
+    @Tag("extended")
     void letsTheUserChooseTheCollector() throws Exception {
         assertTrue(print("replay", "--help").contains("azure"));
         for (String collector : List.of("Serial", "G1")) {

@@ -92,6 +92,7 @@ final class MeasurePagesTest {
     }
 
     @Test
+    @Tag("extended")
     void loadWritesCharts() throws IOException {
         JsonNode result = CommandRun.of(commands("load.md").get(0), "--json").document(0);
         assertEquals(20_000, result.path("placed").asInt());

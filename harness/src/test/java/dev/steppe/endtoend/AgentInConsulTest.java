@@ -9,6 +9,7 @@ import dev.steppe.processes.StartsProcesses;
 import dev.steppe.waiting.Eventually;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +69,7 @@ final class AgentInConsulTest {
     /** Consul has no certificate of the cluster, so it only connects where the API demands one. */
     @ParameterizedTest
     @CsvSource({"true, tcp", "false, http"})
+    @Tag("extended")
     void theChecksOfAServerWithTlsPass(boolean demandsCertificates, String kind) throws Exception {
         CommandRun.of("tls", "create", "--servers", "1", "--dir", directory).endedWith(0);
         try (ConsulAgent consul = new ConsulAgent(directory).start("");

@@ -268,6 +268,7 @@ final class AuthoritativeRegionTest {
     }
 
     @Test
+    @Tag("extended")
     void keepsCopiesWhenTheAuthoritativeRegionIsRestoredOrEmpty() throws Exception {
         start("east", AUTHORITY, ACLS);
         start("west", AUTHORITY, ACLS);
@@ -339,6 +340,7 @@ final class AuthoritativeRegionTest {
     }
 
     @Test
+    @Tag("extended")
     void anotherRegionSucceedsALostOneWhichFollowsWhenItReturns() throws Exception {
         start("east", AUTHORITY, ACLS);
         start("west", AUTHORITY, ACLS);
@@ -366,6 +368,7 @@ final class AuthoritativeRegionTest {
     }
 
     @Test
+    @Tag("extended")
     void aResetYieldsAGlobalTokenInTheAuthoritativeRegionAndALocalOneElsewhere() throws Exception {
         start("east", AUTHORITY, ACLS);
         start("west", AUTHORITY, ACLS);

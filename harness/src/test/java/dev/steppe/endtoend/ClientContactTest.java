@@ -146,6 +146,7 @@ final class ClientContactTest {
     }
 
     @Test
+    @Tag("extended")
     void nothingStopsOnTheClientWhileAServerAnswers() throws Exception {
         try (Machine machine = new Machine("original")) {
             submit("\"StopOnClientAfter\": \"4s\"", 5);

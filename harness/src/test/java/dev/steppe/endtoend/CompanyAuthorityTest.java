@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,6 +93,7 @@ final class CompanyAuthorityTest {
     }
 
     @Test
+    @Tag("extended")
     void agentAndCommandReadEveryFormOfOpenssl() throws Exception {
         shell("issue root root '%s' $authority; issue between root 'genrsa 2048' $authority; : > crl.pem"
                 .formatted(EC));

@@ -58,6 +58,7 @@ final class DistantSiteTest {
      * changed, and the task goes on; the centre then finds it again.
      */
     @Test
+    @Tag("extended")
     void aDistantClientRunsWhatTheCentrePlacesAndKeepsItWhenTheCentreIsLost() throws Exception {
         try (WideArea network = new WideArea(Duration.ofMillis(500));
                 LocalAgents agents = new LocalAgents(directory)) {
@@ -193,6 +194,7 @@ final class DistantSiteTest {
 
     /** The client knows only its proxy, which names the voters. */
     @Test
+    @Tag("extended")
     void aClientDialsTheCentreOnlyWhileItsProxyIsAway() throws Exception {
         try (WideArea network = new WideArea(Duration.ZERO);
                 LocalAgents agents = new LocalAgents(directory)) {

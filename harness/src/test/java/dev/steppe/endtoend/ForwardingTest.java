@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -202,6 +203,7 @@ final class ForwardingTest {
 
     /** A region that accepts connections and never responds hurts only the requests about itself, and these end. */
     @Test
+    @Tag("extended")
     void aSilentRegionHoldsUpOnlyRequestsAboutItself() throws Exception {
         int first = LocalAgents.firstOf(4);
         try (ServerSocket frozen = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());

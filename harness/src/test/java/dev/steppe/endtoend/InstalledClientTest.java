@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -150,6 +151,7 @@ final class InstalledClientTest {
     }
 
     @Test
+    @Tag("extended")
     void aTaskWithLostAfterIsKeptWhenTheNetworkIsCutAndRestored() throws Exception {
         String id = run("kept", """
                 "Tasks": [{"Name": "main", "Driver": "exec",

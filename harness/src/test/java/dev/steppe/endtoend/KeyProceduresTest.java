@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -250,6 +251,7 @@ final class KeyProceduresTest {
     }
 
     @Test
+    @Tag("extended")
     void readOnlyFilesAreRotatedByHandAndNoKeyInUseGoesWithoutForce() throws Exception {
         setKeys(SERVERS, "r--------", oldLine);
         startAll();
@@ -298,6 +300,7 @@ final class KeyProceduresTest {
     }
 
     @Test
+    @Tag("extended")
     void aRotationWaitsForEveryServerAndMayBeRepeatedAfterAnInterruption() throws Exception {
         for (int id : SERVERS) {
             start(id, "");

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +111,7 @@ final class LostHistoryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("extended")
     void endsAnAllocationThatWasShuttingDownInTheBackup(boolean isForgotten) throws Exception {
         AgentProcess client = startClient();
         deploy("old");

@@ -245,6 +245,7 @@ final class NodeOwnerTest {
     }
 
     @Test
+    @Tag("extended")
     void aMachineThatReachesOnlyAFollowerKeepsItsRights() throws Exception {
         List<Integer> ports = PortReservations.reservePairs(6);
         String others = ", \"2\" = \"127.0.0.1:%d\", \"3\" = \"127.0.0.1:%d\"".formatted(ports.get(3), ports.get(5));

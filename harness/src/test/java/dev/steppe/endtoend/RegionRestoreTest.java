@@ -205,6 +205,7 @@ final class RegionRestoreTest {
     }
 
     @Test
+    @Tag("extended")
     void growsFromTheLastServerAndStopsOldOnesThatReturn() throws Exception {
         Path keys = directory.resolve("keys");
         VariableKeys.create(keys);

@@ -104,6 +104,7 @@ final class RemoteLoadTest {
     }
 
     @Test
+    @Tag("extended")
     void runsTheMixedProfileInNamespacesOfItsOwn() throws Exception {
         JsonNode configuration =
                 api.read("/v1/operator/scheduler/configuration").get("SchedulerConfig");

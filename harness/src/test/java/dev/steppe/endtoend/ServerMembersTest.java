@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A region of three servers loses one after the other, seen from inside and from another region. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("system")
+@Tag("extended")
 final class ServerMembersTest {
     @TempDir
     private Path directory;

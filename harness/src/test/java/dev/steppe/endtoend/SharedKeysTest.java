@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three servers with one key file, of which one gets another key. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("system")
+@Tag("extended")
 final class SharedKeysTest {
     @TempDir
     private Path directory;

@@ -29,6 +29,7 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -227,6 +228,7 @@ final class SnapshotRoutesTest {
     }
 
     @Test
+    @Tag("extended")
     void restoresAlthoughTheLeaderEndsMeanwhile() throws Exception {
         Path keys = directory.resolve("keys");
         VariableKeys.create(keys);

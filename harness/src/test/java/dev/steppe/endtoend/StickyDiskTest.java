@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,6 +169,7 @@ final class StickyDiskTest {
     }
 
     @Test
+    @Tag("extended")
     void dataMigrateThroughRestartsOfBothClientsAndAreKeptUntilThen() throws Exception {
         AgentProcess source = client("n1", "");
         AgentProcess target = client("n2", "");
@@ -250,6 +252,7 @@ final class StickyDiskTest {
     }
 
     @Test
+    @Tag("extended")
     void aSourceThatIsGoneDelaysTheStartOnlyForTheTimeout() throws Exception {
         agents.end(server);
         startServer("server { min_heartbeat_ttl = \"1s\" }\n"); // The grace of ten seconds stays.

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * from {@code -Dsteppe.data}, else from {@code shared/data} beside the repository.
  */
 @Tag("campaign")
+@Tag("extended")
 final class PublishedAllocationTest {
     private static final Path DATA = Path.of(System.getProperty("steppe.data", "../../shared/data"), "openb");
     private static final double WORSE_AT_MOST = 0.3; // points, on one trace

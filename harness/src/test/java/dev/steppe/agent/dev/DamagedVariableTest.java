@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A rotation meets a variable that cannot be decrypted. */
 @Tag("system")
+@Tag("extended")
 final class DamagedVariableTest {
     private static final String KEYS = "/v1/operator/variables-key";
     private static final String HEALTH = "/v1/agent/health";

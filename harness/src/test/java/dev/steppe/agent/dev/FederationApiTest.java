@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("system")
+@Tag("extended")
 final class FederationApiTest {
     @Test
     void hasTheMetricsOfWhicheverServerLeads(@TempDir Path directory) throws Exception {

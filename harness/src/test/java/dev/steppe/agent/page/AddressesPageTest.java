@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The addresses have the forms that the command of Nomad 1.11 prints, which never name a region. */
 @ExtendWith(PageRig.class)
 @Tag("system")
+@Tag("extended")
 final class AddressesPageTest {
     @TempDir
     private Path directory;

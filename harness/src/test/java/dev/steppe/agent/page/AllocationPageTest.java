@@ -78,6 +78,7 @@ final class AllocationPageTest {
     }
 
     @Test
+    @Tag("extended")
     void followsTheLogAndKeepsOnlyItsTail(Page page) throws Exception {
         page.signIn(site, site.managementSecret());
         page.open(site.url(allocationPage()));

@@ -119,6 +119,7 @@ final class AttentionPageTest {
     }
 
     @Test
+    @Tag("extended")
     void foldsLaunchesAndFiltersByTheAddress(Page page) throws Exception {
         page.signIn(site, site.managementSecret());
         page.open(site.url("/ui/jobs?namespace=*"));
@@ -138,6 +139,7 @@ final class AttentionPageTest {
     }
 
     @Test
+    @Tag("extended")
     void reportsNoHealthOfWhatTheTokenMayNotRead(Page page) throws Exception {
         page.signIn(site, site.token("node { policy = \"read\" }"));
         page.open(site.url("/ui/"));

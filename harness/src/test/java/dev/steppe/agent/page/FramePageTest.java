@@ -64,6 +64,7 @@ final class FramePageTest {
     }
 
     @Test
+    @Tag("extended")
     void givesUpItsStreamWhileHiddenAndCatchesUp(Page page, Site site) throws Exception {
         page.open(site.url("/ui/rollouts?region=west"));
         page.awaitText("Across regions");
@@ -96,6 +97,7 @@ final class FramePageTest {
     }
 
     @Test
+    @Tag("extended")
     void admitsItsAgeWhileAReadOfTheViewHangs(Page page, Site site) {
         page.open(site.url("/ui/clients"));
         page.awaitText(".stats", "6 ready");
@@ -134,6 +136,7 @@ final class FramePageTest {
     }
 
     @Test
+    @Tag("extended")
     void tellsThatItIsOldAndResumesAfterARestart(Page page) throws Exception {
         page.allowFailedRequests();
         int firstPort = LocalAgents.firstOf(6);
@@ -183,6 +186,7 @@ final class FramePageTest {
 
     /** The benchmark of open pages sends these requests in a browser's place. */
     @Test
+    @Tag("extended")
     void sendsTheRequestsThatTheBenchmarkSends(Page page, Site site) throws Exception {
         for (String view : Files.readString(BENCHMARK_VIEWS).split("\n\n", -1)) {
             if (!view.startsWith("#")) {

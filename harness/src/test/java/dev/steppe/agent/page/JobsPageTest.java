@@ -45,6 +45,7 @@ final class JobsPageTest {
     }
 
     @Test
+    @Tag("extended")
     void listsTheReasonOfAStoppedAllocation(Page page, Site site) throws Exception {
         site.run(job("restless", "", ""));
         String id = site.api()
@@ -58,6 +59,7 @@ final class JobsPageTest {
     }
 
     @Test
+    @Tag("extended")
     void tellsWhyAJobIsNotPlacedAndStopsIt(Page page, Site site) throws Exception {
         String resources = "resources {\ncpu = 10000\nmemory = 70000\n}";
         String evaluation =
@@ -131,6 +133,7 @@ final class JobsPageTest {
 
     /** The submission is what nomad sends for NOMAD_VAR_ values, two variable files and two -var options. */
     @Test
+    @Tag("extended")
     void editsAJobWithValuesFromEverySource(Page page, Site site) throws Exception {
         page.allowFailedRequests();
         String file = """

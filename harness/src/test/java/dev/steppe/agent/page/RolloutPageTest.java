@@ -94,6 +94,7 @@ final class RolloutPageTest {
     }
 
     @Test
+    @Tag("extended")
     void refusesAVerbThatWasConfirmedForAnEarlierRollout(Page page, Site site) throws Exception {
         String file = PageJobs.approved("overtaken", "", "east", "west");
         site.run(file);
@@ -116,6 +117,7 @@ final class RolloutPageTest {
     }
 
     @Test
+    @Tag("extended")
     void steersThroughAnAgentThatDoesNotKnowTheRolloutId(Page page, Site site) throws Exception {
         site.run(PageJobs.approved("mixed", "", "east", "west"));
         page.open(site.url("/ui/rollouts/mixed@default"));
@@ -129,6 +131,7 @@ final class RolloutPageTest {
     }
 
     @Test
+    @Tag("extended")
     void retriesFromARegionWithoutAPartAndReleasesOnlyTheNamedRegions(Page page, Site site) throws Exception {
         site.run(PageJobs.approved("elsewhere", "", "west", "north"));
         page.allowFailedRequests(); // Region east does not have the job.
@@ -145,6 +148,7 @@ final class RolloutPageTest {
     }
 
     @Test
+    @Tag("extended")
     void promotesCanariesInAnotherRegion(Page page, Site site) throws Exception {
         String regions = "update { canary = 1 }\nmultiregion {\n region \"west\" {}\n region \"north\" {}\n}";
         site.run(PageJobs.service("canaries", 64, regions));
