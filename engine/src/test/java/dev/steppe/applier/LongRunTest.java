@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.effort.ScaledTries;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -37,7 +38,6 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.Tag;
 
 /**
  * Random events in one region whose agents work in a random order: jobs are submitted, changed and stopped, nodes fail
@@ -55,12 +55,6 @@ final class LongRunTest {
     /** Longer than any deadline, and than the delay of any follow-up. */
     private static final int QUIET_ROUNDS = 40;
 
-    @Property(tries = 1_000, seed = "20261218", shrinking = ShrinkingMode.OFF)
-    @Tag("extended")
-    void endsSoInManyLives(@ForAll long seed) {
-        endsWithWhatIsWantedOrSaysWhyNot(seed);
-    }
-
     /** A stopped allocation is first reported after its node has gone down. */
     @Example
     void endsSoAfterALateReport() {
@@ -68,6 +62,7 @@ final class LongRunTest {
     }
 
     @Property(tries = 8, seed = "20261218", shrinking = ShrinkingMode.OFF)
+    @ScaledTries
     void endsWithWhatIsWantedOrSaysWhyNot(@ForAll long seed) {
         Life life = new Life(seed);
         try (CheckedRegion region = life.region) {
@@ -85,12 +80,6 @@ final class LongRunTest {
             region.restart();
             region.settle();
         }
-    }
-
-    @Property(tries = 50, seed = "20261218", shrinking = ShrinkingMode.OFF)
-    @Tag("campaign")
-    void endsSoInMoreLives(@ForAll long seed) {
-        endsWithWhatIsWantedOrSaysWhyNot(seed);
     }
 
     /** A region and its clients. */

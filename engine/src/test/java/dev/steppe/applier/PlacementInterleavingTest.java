@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
+import dev.steppe.effort.Effort;
+import dev.steppe.effort.ScaledTries;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobVersion;
@@ -28,9 +30,9 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.Tag;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.YieldingIdleStrategy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,44 +40,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PlacementInterleavingTest {
     // The load takes about three fifths of its fleet.
     private static final int NODES_PER_JOB = 10;
-    private static final int JOB_COUNT = 200;
+    private static final int JOB_COUNT = Effort.times(20);
     private static final int COUNT_PER_JOB = 100;
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void placesASmallLoadWhateverTheOrder(boolean isSharded) {
-        placeInRandomOrder(isSharded, JOB_COUNT / 10);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    @org.junit.jupiter.api.Tag("campaign")
+    @Tag("effort")
     void placesAllOfTheLoadWhateverTheOrder(boolean isSharded) {
-        placeInRandomOrder(isSharded, JOB_COUNT);
-    }
-
-    private static void placeInRandomOrder(boolean isSharded, int jobCount) {
         SplittableRandom random = new SplittableRandom(1);
         try (CheckedRegion region = open(2, isSharded, 4_096)) {
-            placeLoad(region, jobCount, () -> region.step(random));
+            placeLoad(region, () -> region.step(random));
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @org.junit.jupiter.api.Tag("system")
-    void placesASmallLoadWithAThreadForEachPlanner(boolean isSharded) {
-        placeOnThreads(isSharded, JOB_COUNT / 10);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    @org.junit.jupiter.api.Tag("system")
+    @Tag("system")
+    @Tag("effort")
     void placesAllOfTheLoadWithAThreadForEachPlanner(boolean isSharded) {
-        placeOnThreads(isSharded, JOB_COUNT);
-    }
-
-    private static void placeOnThreads(boolean isSharded, int jobCount) {
         try (CheckedRegion region = open(2, isSharded, 4_096)) {
             AtomicReference<Throwable> failure = new AtomicReference<>();
             List<AgentRunner> runners = region.planners().stream()
@@ -83,7 +65,7 @@ final class PlacementInterleavingTest {
                     .toList();
             runners.forEach(AgentRunner::startOnThread);
             try {
-                placeLoad(region, jobCount, () -> {
+                placeLoad(region, () -> {
                     assertNull(failure.get());
                     region.settleWithoutPlanners();
                     Thread.yield();
@@ -95,6 +77,7 @@ final class PlacementInterleavingTest {
     }
 
     @Property(tries = 15, seed = "20261218")
+    @ScaledTries
     void leavesNoJobWithoutAnAnswer(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         try (CheckedRegion region = open(3, random.nextBoolean(), random.nextBoolean() ? 4_096 : 7)) {
@@ -116,26 +99,20 @@ final class PlacementInterleavingTest {
         }
     }
 
-    @Property(tries = 60, seed = "20261218")
-    @Tag("campaign")
-    void answersEveryJobInMoreSeeds(@ForAll long seed) {
-        leavesNoJobWithoutAnAnswer(seed);
-    }
-
     private static CheckedRegion open(int plannerCount, boolean isSharded, int rowsMax) {
         return new CheckedRegion(SteppedRegion.builder()
                 .planners(plannerCount)
                 .planning(config -> new PlannerConfig(isSharded ? config.shard() : Shard.WHOLE, rowsMax, 16)));
     }
 
-    private static void placeLoad(CheckedRegion region, int jobCount, Runnable step) {
+    private static void placeLoad(CheckedRegion region, Runnable step) {
         List<Node> nodes = new ArrayList<>();
-        for (int i = 0; i < jobCount * NODES_PER_JOB; i++) {
+        for (int i = 0; i < JOB_COUNT * NODES_PER_JOB; i++) {
             int unit = 1 + i % 3;
             nodes.add(EngineWorld.node("n" + i, "dc" + i % 2, new Resources(4_000 * unit, 4_096 * unit, 50_000)));
         }
         region.apply(new Command.RegisterNodes(nodes));
-        for (int i = 0; i < jobCount; i++) {
+        for (int i = 0; i < JOB_COUNT; i++) {
             region.append(new Command.SubmitJob(loadJob(i), 0, 0));
         }
         region.settleWithoutPlanners();
@@ -149,7 +126,7 @@ final class PlacementInterleavingTest {
                 region.pass(100);
             }
         } while (!open.isEmpty());
-        checkLoad(region.view(), jobCount);
+        checkLoad(region.view());
     }
 
     private static Job loadJob(int number) {
@@ -168,13 +145,13 @@ final class PlacementInterleavingTest {
     }
 
     /** Every allocation runs once. */
-    private static void checkLoad(StateView view, int jobCount) {
+    private static void checkLoad(StateView view) {
         int liveCount = 0;
-        for (int ordinal = 0; ordinal < jobCount * NODES_PER_JOB; ordinal++) {
+        for (int ordinal = 0; ordinal < JOB_COUNT * NODES_PER_JOB; ordinal++) {
             liveCount += view.liveAllocationsOn(ordinal).size();
         }
-        assertEquals(jobCount * COUNT_PER_JOB, liveCount);
-        for (int i = 0; i < jobCount; i++) {
+        assertEquals(JOB_COUNT * COUNT_PER_JOB, liveCount);
+        for (int i = 0; i < JOB_COUNT; i++) {
             Job job = loadJob(i);
             List<Allocation> rows = view.allocationsOfJob(job.key());
             assertEquals(COUNT_PER_JOB, rows.size());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.cases.CaseLine;
 import dev.steppe.command.Command;
+import dev.steppe.effort.Effort;
 import dev.steppe.feasible.StartOrder;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.JobKey;
@@ -16,10 +17,11 @@ import dev.steppe.model.volume.Volume;
 import dev.steppe.server.SteppedRegion;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Jobs that need the same ports, cores, devices and a volume are updated, stopped, preempted and moved on a full fleet,
@@ -43,8 +45,13 @@ final class ShutdownStormTest {
 
     private final CaseClients clients = new CaseClients(region);
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Effort.times(2));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2})
+    @MethodSource("seeds")
+    @Tag("effort")
     void neverRunsTwoThatExcludeEachOther(long seed) {
         Random random = new Random(seed);
         region.append(new Command.RegisterNodes(CaseRows.nodes(
@@ -73,13 +80,6 @@ final class ShutdownStormTest {
         }
         assertTrue(waitingCount > 0, "nothing ever waited");
         finish();
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
-    @Tag("campaign")
-    void keepsExclusionsInMoreSeeds(long seed) {
-        neverRunsTwoThatExcludeEachOther(seed);
     }
 
     private void disturb(Random random, int step) {

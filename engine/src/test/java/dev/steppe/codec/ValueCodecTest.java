@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.steppe.effort.Effort;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
@@ -35,8 +36,9 @@ final class ValueCodecTest {
     private final AnyRecords any = new AnyRecords(new Random(41));
 
     @Test
+    @Tag("effort")
     void readsWhatItWrote() throws MalformedBytes {
-        for (int round = 0; round < 400; round++) {
+        for (int round = 0; round < Effort.times(100); round++) {
             comesBack(JobCodecs.JOB, any.next(Job.class));
             comesBack(NodeCodecs.NODE, any.next(Node.class));
             comesBack(PlacementCodecs.HELD, any.next(Held.class));
@@ -53,20 +55,10 @@ final class ValueCodecTest {
 
     /** Damaged bytes are refused, or they are the only form of another value. */
     @Test
-    @Tag("campaign")
+    @Tag("effort")
     void readsNoBytesInTwoWays() {
-        damageValues(1_000);
-    }
-
-    @Test
-    @Tag("extended")
-    void readsNoBytesInTwoWaysInManyRounds() {
-        damageValues(20_000);
-    }
-
-    private void damageValues(int roundCount) {
         Random random = new Random(43);
-        for (int round = 0; round < roundCount; round++) {
+        for (int round = 0; round < Effort.times(100); round++) {
             staysCanonical(JobCodecs.JOB, any.next(Job.class), random);
             staysCanonical(NodeCodecs.NODE, any.next(Node.class), random);
             staysCanonical(HistoryCodecs.HISTORY, any.next(History.class), random);

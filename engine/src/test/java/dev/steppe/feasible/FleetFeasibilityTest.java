@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import dev.steppe.effort.ScaledTries;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class FleetFeasibilityTest {
@@ -34,6 +34,7 @@ final class FleetFeasibilityTest {
     private static final FeasibilityCheck ACCEPTS_ALL = (node, job, group) -> null;
 
     @Property(tries = 3)
+    @ScaledTries
     void countsCohortsLikeSingleNodesWhileTheFleetChanges(@ForAll long seed) {
         Random random = new Random(seed);
         StateStore store = new StateStore();
@@ -50,12 +51,6 @@ final class FleetFeasibilityTest {
                     report(new FeasibilityMemo(1, List.of(ACCEPTS_ALL)).of(job, group, view)),
                     report(lasting.of(job, group, view)));
         }
-    }
-
-    @Property(tries = 15)
-    @Tag("campaign")
-    void countsCohortsInMoreFleets(@ForAll long seed) {
-        countsCohortsLikeSingleNodesWhileTheFleetChanges(seed);
     }
 
     @Test

@@ -124,7 +124,7 @@ final class RequestValidatorTest {
                 .withLineage(new Lineage(times, null, "", false));
     }
 
-    @ParameterizedTest
+    @ParameterizedTest(name = "[{index}]") // The text of a long command takes seconds to build.
     @MethodSource("absurdities")
     void refusesInvalidCommandsWithAMessage(Command command, String message) {
         String refusal = refusal(command);

@@ -3,6 +3,7 @@ package dev.steppe.multiregion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.effort.ScaledTries;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.OnFailure;
 import dev.steppe.model.rollout.Deployment;
@@ -16,7 +17,6 @@ import java.util.TreeSet;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.Tag;
 
 /**
  * Random interleavings of the real state machine, federation and watcher of each region. {@link WorldChecks} checks the
@@ -26,6 +26,7 @@ final class RolloutPropertyTest {
     private static final List<String> TALK = WorldJobs.TALK_REGIONS;
 
     @Property(tries = 30, shrinking = ShrinkingMode.OFF)
+    @ScaledTries
     void neverRunsMoreThanTwoRegionsOfMaxParallelTwo(@ForAll long seed) {
         RolloutWorld world = new RolloutWorld(seed, TALK);
         String rollout = register(world, app("v1", 2, OnFailure.DEFAULT));
@@ -34,14 +35,9 @@ final class RolloutPropertyTest {
         assertAllSuccessful(world, rollout);
     }
 
-    @Property(tries = 200, shrinking = ShrinkingMode.OFF)
-    @Tag("campaign")
-    void keepsMaxParallelInMoreSeeds(@ForAll long seed) {
-        neverRunsMoreThanTwoRegionsOfMaxParallelTwo(seed);
-    }
-
     /** One to seven regions, any max_parallel, all at different speeds: many finish at once, and in any order. */
     @Property(tries = 100, shrinking = ShrinkingMode.OFF)
+    @ScaledTries
     void endsSuccessfulWhateverMaxParallelIs(@ForAll long seed) {
         Random random = new Random(seed);
         List<String> regions = new ArrayList<>();
@@ -57,6 +53,7 @@ final class RolloutPropertyTest {
     }
 
     @Property(tries = 60, shrinking = ShrinkingMode.OFF)
+    @ScaledTries
     void endsSuccessfulThroughLossRepetitionAndLeaderChanges(@ForAll long seed) {
         Random random = new Random(seed);
         RolloutWorld world = new RolloutWorld(seed, TALK);
@@ -68,6 +65,7 @@ final class RolloutPropertyTest {
 
     /** The final version of every region follows from its position in the list and the failed regions. */
     @Property(tries = 90, shrinking = ShrinkingMode.OFF)
+    @ScaledTries
     void failsTheRegionsThatThePolicyNames(@ForAll long seed) {
         Random random = new Random(seed);
         OnFailure policy = List.of(OnFailure.values()).get(random.nextInt(3));
@@ -112,6 +110,7 @@ final class RolloutPropertyTest {
 
     /** Two concurrent submissions: one wins, or both run one after the other; never a mix of regions. */
     @Property(tries = 20, shrinking = ShrinkingMode.OFF)
+    @ScaledTries
     void neverMixesTwoSubmissions(@ForAll long seed) {
         Random random = new Random(seed);
         RolloutWorld world = new RolloutWorld(seed, TALK);
@@ -133,12 +132,6 @@ final class RolloutPropertyTest {
         assertAllSuccessful(world, world.rolloutOf(isSecond ? second : first));
     }
 
-    @Property(tries = 120, shrinking = ShrinkingMode.OFF)
-    @Tag("campaign")
-    void neverMixesSubmissionsInMoreSeeds(@ForAll long seed) {
-        neverMixesTwoSubmissions(seed);
-    }
-
     /** The version as which a submission was registered; -1 if it was not. */
     private static long registeredVersion(RolloutWorld world, long token) {
         return world.responses.get(token) instanceof Effect.Registered registered ? registered.version() : -1;
@@ -146,6 +139,7 @@ final class RolloutPropertyTest {
 
     /** Another version submitted during a rollout ends it everywhere, and continues alone. */
     @Property(tries = 20, shrinking = ShrinkingMode.OFF)
+    @ScaledTries
     void replacesARolloutUnderWayByANewerOne(@ForAll long seed) {
         Random random = new Random(seed);
         RolloutWorld world = new RolloutWorld(seed, TALK);
@@ -162,14 +156,9 @@ final class RolloutPropertyTest {
                 world.statuses(first, TALK).stream().allMatch(DeploymentStatus::isTerminal), "L4: the old one is over");
     }
 
-    @Property(tries = 100, shrinking = ShrinkingMode.OFF)
-    @Tag("campaign")
-    void replacesARolloutInMoreSeeds(@ForAll long seed) {
-        replacesARolloutUnderWayByANewerOne(seed);
-    }
-
     /** The same with faults: a submission may then fail, but the final state is still consistent. */
     @Property(tries = 12, shrinking = ShrinkingMode.OFF)
+    @ScaledTries
     void leavesOneVersionEverywhereAfterTwoSubmissionsDespiteFaults(@ForAll long seed) {
         Random random = new Random(seed);
         RolloutWorld world = new RolloutWorld(seed, TALK);
@@ -189,12 +178,6 @@ final class RolloutPropertyTest {
         world.settle();
         assertAllSuccessful(world, last);
         assertReleases(world, "vC");
-    }
-
-    @Property(tries = 60, shrinking = ShrinkingMode.OFF)
-    @Tag("campaign")
-    void leavesOneVersionInMoreSeeds(@ForAll long seed) {
-        leavesOneVersionEverywhereAfterTwoSubmissionsDespiteFaults(seed);
     }
 
     private static String register(RolloutWorld world, Job job) {

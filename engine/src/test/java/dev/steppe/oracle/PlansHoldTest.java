@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.applier.PlanAnswer;
 import dev.steppe.applier.PlanCommitter;
 import dev.steppe.command.Command;
+import dev.steppe.effort.Effort;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
 import dev.steppe.planner.EngineWorld;
@@ -32,8 +33,9 @@ final class PlansHoldTest {
     private static final int STEPS = 50;
 
     @Test
+    @Tag("effort")
     void acceptsEveryPlanOnTheViewThatItWasMadeOn() {
-        run(1, 60);
+        run(1, Effort.times(60));
     }
 
     /** Regions in which somebody was wrong once: the planner, the verifier or the oracle. */
@@ -47,13 +49,6 @@ final class PlansHoldTest {
             })
     void acceptsThoseOfRegionsThatWereTrouble(long seed) {
         run(seed, 1);
-    }
-
-    /** Takes some minutes of one core. */
-    @Test
-    @Tag("extended")
-    void acceptsThoseOfAHundredThousandRegions() {
-        run(1_000_000, 100_000);
     }
 
     private static void run(long firstSeed, int count) {

@@ -12,10 +12,10 @@ import dev.steppe.state.StateView;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,8 +57,15 @@ final class RecordedReadsTest {
         }
     }
 
+    private record Digested(Object result, int digest) {}
+
+    /** {@code latest} has the previous result of each read: most do not change, and a comparison is cheap. */
     private record Region(
-            int number, List<RecordedLog.Entry> log, List<Map<String, Integer>> digests, RecordDigest digest) {
+            int number,
+            List<RecordedLog.Entry> log,
+            List<Map<String, Integer>> digests,
+            RecordDigest digest,
+            Map<String, Digested> latest) {
         /** Applies the entries from {@code from} to {@code to} as one batch. */
         void apply(EngineFsm fsm, int from, int to) {
             for (int index = from; index <= to; index++) {
@@ -72,18 +79,30 @@ final class RecordedReadsTest {
         void check(StateView view) {
             Map<String, Integer> expected = digests.get((int) view.index() - 1);
             SortedMap<String, Object> results = StateRecords.of(view);
-            TreeSet<String> names = new TreeSet<>(expected.keySet());
-            names.addAll(results.keySet());
             List<String> differences = new ArrayList<>();
-            for (String name : names) {
-                Object result = results.get(name);
+            results.forEach((name, result) -> {
                 Integer recorded = expected.get(name);
-                if (result == null || recorded == null || recorded != digest.of(result)) {
+                if (recorded == null || recorded != digestOf(name, result)) {
                     differences.add(
                             "\n" + name + (recorded == null ? " did not exist, and" : "") + " is now " + result);
                 }
+            });
+            if (!differences.isEmpty() || expected.size() != results.size()) {
+                expected.keySet().stream()
+                        .filter(name -> !results.containsKey(name))
+                        .forEach(name -> differences.add("\n" + name + " is now null"));
             }
             assertEquals(List.of(), differences, () -> "region " + number + " after entry " + view.index());
+        }
+
+        private int digestOf(String name, Object result) {
+            Digested previous = latest.get(name);
+            if (previous != null && previous.result().equals(result)) {
+                return previous.digest();
+            }
+            int value = digest.of(result);
+            latest.put(name, new Digested(result, value));
+            return value;
         }
     }
 
@@ -94,7 +113,7 @@ final class RecordedReadsTest {
             List<List<Map<String, Integer>>> digests = RecordedReads.read(readsFile);
             List<Region> regions = new ArrayList<>();
             for (int i = 0; i < logs.size(); i++) {
-                regions.add(new Region(i, logs.get(i), digests.get(i), new RecordDigest()));
+                regions.add(new Region(i, logs.get(i), digests.get(i), new RecordDigest(), new HashMap<>()));
             }
             return regions;
         }

@@ -30,7 +30,6 @@ import dev.steppe.state.StateView;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Proxy;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the end of one allocation costs in a batch job that is much larger than the fleet. */
@@ -85,7 +84,6 @@ final class LargeBatchJobTest {
     }
 
     @Test
-    @Tag("campaign")
     void endAllocatesAboutTheSameHoweverManyAreMissingOrHaveEnded() throws OperatingFault {
         try (SteppedRegion small = regionWith(500);
                 SteppedRegion large = regionWith(50_000)) {

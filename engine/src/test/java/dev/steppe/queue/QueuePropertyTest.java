@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.effort.ScaledTries;
 import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -53,7 +54,6 @@ import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.Provide;
 import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.ShrinkingMode;
-import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
@@ -85,12 +85,6 @@ final class QueuePropertyTest {
                 historiesFrom(() -> withTinyNodes(new QueueWorld())),
                 historiesFrom(() -> withTinyNodes(underQuotas()))
                         .withAction(8, independent(QueueActions.quotaChanges())));
-    }
-
-    @Provide
-    static Arbitrary<ActionChain<QueueWorld>> allHistories() {
-        return Arbitraries.frequencyOf(
-                Tuple.of(9, histories()), Tuple.of(9, historiesUnderQuotas()), Tuple.of(2, historiesOfLargeFleets()));
     }
 
     private static QueueWorld underQuotas() {
@@ -125,42 +119,21 @@ final class QueuePropertyTest {
 
     /** A planner that has seen nothing judges each waiting job, so the queue's own filters are not trusted. */
     @Property(tries = 10, seed = "1")
+    @ScaledTries
     void noJobWaitsForANodeThatNoJobAheadOfItClaims(@ForAll("histories") ActionChain<QueueWorld> history) {
         finish(history.run());
     }
 
-    @Property(tries = 80, seed = "1")
-    @Tag("campaign")
-    void noJobWaitsSoInMoreHistories(@ForAll("histories") ActionChain<QueueWorld> history) {
-        noJobWaitsForANodeThatNoJobAheadOfItClaims(history);
-    }
-
     @Property(tries = 6, seed = "1")
+    @ScaledTries
     void useNeverGrowsBeyondAQuotaAndNoJobWaitsWhileQuotaAndNodesHaveRoom(
             @ForAll("historiesUnderQuotas") ActionChain<QueueWorld> history) {
         finish(history.run());
     }
 
-    @Property(tries = 40, seed = "1")
-    @Tag("campaign")
-    void quotasHoldInMoreHistories(@ForAll("historiesUnderQuotas") ActionChain<QueueWorld> history) {
-        useNeverGrowsBeyondAQuotaAndNoJobWaitsWhileQuotaAndNodesHaveRoom(history);
-    }
-
     @Property(tries = 3, seed = "1")
+    @ScaledTries
     void bothHoldInLargeFleets(@ForAll("historiesOfLargeFleets") ActionChain<QueueWorld> history) {
-        finish(history.run());
-    }
-
-    @Property(tries = 20, seed = "2")
-    @Tag("campaign")
-    void bothHoldInMoreLargeFleets(@ForAll("historiesOfLargeFleets") ActionChain<QueueWorld> history) {
-        finish(history.run());
-    }
-
-    @Property(tries = 20_000, seed = "3")
-    @Tag("extended")
-    void bothHoldForManyHistories(@ForAll("allHistories") ActionChain<QueueWorld> history) {
         finish(history.run());
     }
 

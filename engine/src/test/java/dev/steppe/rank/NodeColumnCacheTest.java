@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.effort.ScaledTries;
 import dev.steppe.model.job.Resources;
 import dev.steppe.state.StateView;
 import dev.steppe.state.table.NodeChanges;
@@ -19,7 +20,8 @@ import org.junit.jupiter.api.Test;
 final class NodeColumnCacheTest {
     private static final Resources AMOUNT = new Resources(1, 2, 3);
 
-    @Property(tries = 40, seed = "20261225")
+    @Property(tries = 10, seed = "20261225")
+    @ScaledTries
     void equalsEveryViewWhicheverItSawBefore(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         int nodeCount = 1 + random.nextInt(600);

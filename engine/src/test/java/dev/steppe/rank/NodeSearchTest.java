@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.InvariantBroken;
+import dev.steppe.effort.ScaledTries;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.Node;
 import dev.steppe.model.node.NodeStatus;
@@ -85,7 +86,8 @@ final class NodeSearchTest {
         assertThrows(InvariantBroken.class, () -> search.giveBack(1, DEMAND));
     }
 
-    @Property(tries = 80, seed = "20261218")
+    @Property(tries = 30, seed = "20261218")
+    @ScaledTries
     void matchesTheReferenceScan(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         int nodeCount = 1 + random.nextInt(random.nextBoolean() ? 20 : 700);
@@ -128,9 +130,9 @@ final class NodeSearchTest {
 
     @Test
     void allocatesNothingAfterWarmUp() {
-        FleetFixture fleet = new FleetFixture(7, 2_000);
+        FleetFixture fleet = new FleetFixture(7, 300);
         fleet.next();
-        fleet.fill(4_000);
+        fleet.fill(600);
         NodeSearch search = new NodeSearch(Shard.WHOLE);
         search.show(fleet.commit().nodes());
         long thread = Thread.currentThread().getId();

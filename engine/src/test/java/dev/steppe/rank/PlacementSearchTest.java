@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.effort.ScaledTries;
 import dev.steppe.model.condition.Affinity;
 import dev.steppe.model.condition.Preferences;
 import dev.steppe.model.condition.Spread;
@@ -36,17 +37,20 @@ final class PlacementSearchTest {
     private static final double TOLERANCE = 3; // millionths: each term is rounded, and so is their mean
     private static final double CELL_WIDTH = 77_000; // on empty nodes; far less on full ones
 
-    @Property(tries = 150, seed = "20261218")
+    @Property(tries = 100, seed = "20261218")
+    @ScaledTries
     void findsTheBestNodeByAllTerms(@ForAll long seed) {
         search(seed, new RankWorld(), TOLERANCE);
     }
 
-    @Property(tries = 400, seed = "20261218")
+    @Property(tries = 100, seed = "20261218")
+    @ScaledTries
     void findsANearlyOptimalNodeThroughTheIndex(@ForAll long seed) {
         search(seed, new RankWorld().indexed(Shard.WHOLE), CELL_WIDTH);
     }
 
-    @Property(tries = 400, seed = "20261218")
+    @Property(tries = 100, seed = "20261218")
+    @ScaledTries
     void findsANearlyOptimalNodeIfSmallClassesAreScanned(@ForAll long seed) {
         search(seed, new RankWorld().indexedFrom(10, Shard.WHOLE), CELL_WIDTH);
     }

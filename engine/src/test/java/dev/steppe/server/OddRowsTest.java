@@ -12,6 +12,7 @@ import dev.steppe.codec.MalformedBytes;
 import dev.steppe.command.Command;
 import dev.steppe.command.CommandOutcome;
 import dev.steppe.command.CommandTypes;
+import dev.steppe.effort.Effort;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
@@ -132,14 +133,9 @@ final class OddRowsTest {
 
     @Test
     @Tag("campaign")
+    @Tag("effort")
     void noRowStopsAServer() {
-        writeOddRows(new ExtremeRecords(new Random(1), 1));
-    }
-
-    @Test
-    @Tag("extended")
-    void noRowOfAllStopsAServer() {
-        writeOddRows(new ExtremeRecords(new Random(1), Integer.MAX_VALUE));
+        writeOddRows(new ExtremeRecords(new Random(1), Effort.times(1)));
     }
 
     @Test

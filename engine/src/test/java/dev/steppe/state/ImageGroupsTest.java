@@ -15,6 +15,7 @@ import dev.steppe.model.job.Opaque;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class ImageGroupsTest {
@@ -54,6 +55,7 @@ final class ImageGroupsTest {
     }
 
     @Test
+    @Tag("campaign")
     void keepsEachJobsGroupsWhereTheNumberingBeginsAgain() throws OperatingFault {
         int count = 2 * ImageGroups.NUMBERS_MAX + 100;
         StateView state = stateOf(count, number -> child(number, "s" + (number % 2 == 0 ? number : number % 6)));

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.codec.MalformedBytes;
+import dev.steppe.effort.Effort;
 import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.config.NodePool;
 import dev.steppe.model.config.SchedulerConfig;
@@ -49,6 +50,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Uses a small state in which every member of every row has a value of its own. */
@@ -99,8 +101,9 @@ final class StateImageTest {
 
     /** Covers members that are added in future, too. */
     @Test
+    @Tag("effort")
     void keepsEveryMemberOfEveryRow() throws OperatingFault {
-        for (int seed = 0; seed < 60; seed++) {
+        for (int seed = 0; seed < Effort.times(20); seed++) {
             StateStore store = new StateStore();
             store.become(AnyState.from(new Random(seed)), 900, 9_000);
             StateView before = store.commit(900, 9_000);

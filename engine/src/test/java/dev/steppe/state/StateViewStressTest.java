@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the cases of {@link StateViewStress}. */
-@Tag("system")
+@Tag("extended")
 final class StateViewStressTest {
     @Test
     void aViewNeverShowsALaterWrite(@TempDir Path directory) throws Exception {

@@ -5,12 +5,10 @@ package dev.steppe.effort;
  * so that {@code .ci/long} repeats it with a large factor. For a jqwik property see {@link ScaledTries}.
  */
 public final class Effort {
-    private static final int FACTOR = Integer.getInteger("steppe.effort", 1);
-
     private Effort() {}
 
     /** The number of seeds or rounds in this run, if a quick run has {@code quickCount}. */
     public static int times(int quickCount) {
-        return Math.multiplyExact(quickCount, FACTOR);
+        return Math.multiplyExact(quickCount, Integer.getInteger("steppe.effort", 1));
     }
 }

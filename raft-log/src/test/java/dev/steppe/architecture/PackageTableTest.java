@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** The rules against fixture packages that break them, also where ArchUnit reads the classes of another JDK. */
 @Tag("portable")
+@Tag("check")
 final class PackageTableTest {
     private static final String ROOT = "dev.steppe.architecture.fixture";
     private static final JavaClasses CLASSES = new ClassFileImporter().importPackages(ROOT);

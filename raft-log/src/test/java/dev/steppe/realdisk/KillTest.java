@@ -2,6 +2,7 @@ package dev.steppe.realdisk;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.effort.Effort;
 import dev.steppe.processes.StartsProcesses;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @StartsProcesses
 final class KillTest {
-    private static final int CYCLES = 10;
-    private static final int EXTENDED_CYCLES = 210;
     private static final int PAYLOAD_BYTES = 1_000;
     private static final int PAUSE_MAX_NS = 40_000_000;
 
@@ -28,17 +27,9 @@ final class KillTest {
     private Path folder;
 
     @Test
-    void losesNothingOverTenDeaths() throws Exception {
-        killOverAndOver(CYCLES);
-    }
-
-    @Test
-    @Tag("extended")
-    void losesNothingOverTwoHundredDeaths() throws Exception {
-        killOverAndOver(EXTENDED_CYCLES);
-    }
-
-    private void killOverAndOver(int cycles) throws Exception {
+    @Tag("effort")
+    void losesNothingOverManyDeaths() throws Exception {
+        int cycles = Effort.times(5);
         long seed = Long.getLong("steppe.seed", System.nanoTime());
         SystemTools.print("seed " + seed);
         SplittableRandom random = new SplittableRandom(seed);
@@ -49,8 +40,8 @@ final class KillTest {
             try (ServerChild child =
                     ServerChild.start(List.of(), folder, acknowledged, directory, strategy, "load", PAYLOAD_BYTES)) {
                 // Some deaths come while the server recovers and has acknowledged nothing.
-                if (random.nextInt(5) > 0) {
-                    child.awaitAcks(1 + random.nextInt(100));
+                if (cycle % 5 != 2) {
+                    child.awaitAcks(30 + random.nextInt(100));
                 }
                 LockSupport.parkNanos(random.nextInt(PAUSE_MAX_NS)); // The random moment; nothing waits for it.
                 child.kill();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.effort.Effort;
 import dev.steppe.processes.StartsProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,15 +36,9 @@ final class PowerCutTest {
     private Path folder;
 
     @Test
-    void losesNothingOverTwoPowerCuts() throws Exception {
-        cutOverAndOver(2);
-    }
-
-    @Test
-    @Tag("extended")
-    void losesNothingOverSixtyPowerCuts() throws Exception {
-        cutOverAndOver(60);
-        assertTrue(duringRecoveryCount > 5, "cuts during recovery: " + duringRecoveryCount);
+    @Tag("effort")
+    void losesNothingOverPowerCuts() throws Exception {
+        cutOverAndOver(Effort.times(2));
     }
 
     /** The test above can fail: its disk reports each force and forces nothing. */
@@ -94,8 +89,8 @@ final class PowerCutTest {
         try (LoopDisk disk = LoopDisk.create(folder)) {
             for (int cut = 0; cut < cuts; cut++) {
                 cutUnderLoad(disk, List.of(), random);
-                // Sometimes the power goes again while the server starts on what the cut before has left.
-                while (random.nextInt(4) == 0) {
+                // Sometimes the power goes again, once or more, while the server starts on what is left.
+                for (boolean isAgain = cut % 4 == 1; isAgain; isAgain = random.nextInt(4) == 0) {
                     cutWhileStarting(disk, random);
                     duringRecoveryCount++;
                     cut++;

@@ -2,8 +2,10 @@ package dev.steppe.runtime;
 
 import dev.steppe.processes.StressCases;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -18,13 +20,8 @@ final class HandOverStressTest {
     Path directory;
 
     @Test
-    @Tag("system")
-    void passesEveryMessageWhole() throws Exception {
-        StressCases.race(StressCases.BRIEFLY, CASE_COUNT, directory);
-    }
-
-    @Test
     @Tag("extended")
+    @Timeout(value = 6, unit = TimeUnit.HOURS)
     void passesEveryMessageWholeInEveryCompilationMode() throws Exception {
         StressCases.race(StressCases.IN_EVERY_MODE, CASE_COUNT, directory);
     }

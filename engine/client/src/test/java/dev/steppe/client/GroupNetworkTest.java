@@ -29,6 +29,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -128,6 +129,7 @@ final class GroupNetworkTest {
 
     @Test
     @ExtendWith(OwnNetwork.class)
+    @Tag("extended")
     void aServiceIsRegisteredAndCheckedAtTheAddressOfItsNetwork(@TempDir Path directory) throws Exception {
         try (ClientFixture fixture = fixture(directory)) {
             String services = "'Services': [{'Provider': 'nomad', 'PortLabel': 'http', 'AddressMode': 'alloc',"
@@ -264,6 +266,7 @@ final class GroupNetworkTest {
 
     @Test
     @ExtendWith(OwnNetwork.class)
+    @Tag("extended")
     void beginsAgainAfterAnInterruptedSetupAndAfterAReboot(@TempDir Path directory) throws Exception {
         defineOwn(directory, "until [ -e go ]; do sleep 0.05; done; echo done >> calls");
         Path calls = directory.resolve("calls");
@@ -293,6 +296,7 @@ final class GroupNetworkTest {
 
     @Test
     @ExtendWith(OwnNetwork.class)
+    @Tag("extended")
     void failsWithThePluginsMessageAndIsolatesTheModeNone(@TempDir Path directory) throws Exception {
         defineOwn(directory, "echo '{\"code\": 7, \"msg\": \"no such VLAN\"}'; exit 1");
         try (ClientFixture fixture = fixture(directory)) {

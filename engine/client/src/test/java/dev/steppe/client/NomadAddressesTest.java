@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -221,6 +222,7 @@ final class NomadAddressesTest {
             named = "container.engine",
             matches = ".+",
             disabledReason = "skipped: no container engine")
+    @Tag("extended")
     void containersHaveNomadsAddresses(@TempDir Path directory) throws Exception {
         engine(
                 "-H 'Content-Type: application/json' -d '{\"Name\": \"" + NAME + "\", \"EnableIPv6\": true}'",

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.budget.Fuzzer;
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.effort.Effort;
 import dev.steppe.hcl.HclValue.Mapping;
 import dev.steppe.hcl.HclValue.Num;
 import dev.steppe.hcl.HclValue.Sequence;
@@ -140,14 +141,13 @@ final class ExpressionFuzzTest {
     }
 
     @Test
+    @Tag("effort")
     void staysWithinItsBudget() throws Exception {
-        Fuzzer.run(3_000, STEPS_MAX, fuzzer -> expression(fuzzer, 3), ExpressionFuzzTest::accepts);
-    }
-
-    @Test
-    @Tag("extended")
-    void staysWithinItsBudgetForManySeeds() throws Exception {
-        Fuzzer.run(100_000, STEPS_MAX, fuzzer -> expression(fuzzer, 4), ExpressionFuzzTest::accepts);
+        Fuzzer.run(
+                Effort.times(1_000),
+                STEPS_MAX,
+                fuzzer -> expression(fuzzer, 3 + fuzzer.below(2)),
+                ExpressionFuzzTest::accepts);
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.steppe.hcl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.steppe.effort.ScaledTries;
 import dev.steppe.hcl.Expression.Binary;
 import dev.steppe.hcl.Expression.Binding;
 import dev.steppe.hcl.Expression.Call;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.Tag;
 
 /** A random syntax tree, written as text and parsed, is the same tree. */
 final class ExpressionRoundTripTest {
@@ -35,17 +35,12 @@ final class ExpressionRoundTripTest {
     private final Random random = new Random();
 
     @Property(tries = 300)
+    @ScaledTries
     void parsesWhatWasPrinted(@ForAll long seed) throws HclFault {
         random.setSeed(seed);
         Expression tree = tree(4);
         String text = ExpressionPrinter.text(tree);
         assertEquals(withoutPlaces(tree), withoutPlaces(HclFile.parseExpression(text)), text);
-    }
-
-    @Property(tries = 2000)
-    @Tag("campaign")
-    void parsesPrintedTreesInMoreSeeds(@ForAll long seed) throws HclFault {
-        parsesWhatWasPrinted(seed);
     }
 
     private static String withoutPlaces(Expression tree) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.budget.Fuzzer;
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.effort.Effort;
 import dev.steppe.hcl.Evaluator;
 import dev.steppe.hcl.Functions;
 import java.util.stream.Collectors;
@@ -64,14 +65,9 @@ final class JobFileSizeFuzzTest {
     }
 
     @Test
+    @Tag("effort")
     void staysWithinItsBudget() throws Exception {
-        Fuzzer.run(200, STEPS_MAX, JobFileSizeFuzzTest::file, JobFileSizeFuzzTest::accepts);
-    }
-
-    @Test
-    @Tag("extended")
-    void staysWithinItsBudgetForManySeeds() throws Exception {
-        Fuzzer.run(10_000, STEPS_MAX, JobFileSizeFuzzTest::file, JobFileSizeFuzzTest::accepts);
+        Fuzzer.run(Effort.times(200), STEPS_MAX, JobFileSizeFuzzTest::file, JobFileSizeFuzzTest::accepts);
     }
 
     @Test

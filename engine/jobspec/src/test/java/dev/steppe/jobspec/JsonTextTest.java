@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingSupplier;
 
@@ -62,6 +63,7 @@ final class JsonTextTest {
     }
 
     @Test
+    @Tag("campaign")
     void indexesValuesOfEveryKindAsTheParserReadsThem() {
         String sample = """
                 {"a": [0, -1.5e+3, 2E-1, true, false, null, {}, [ ]], "": "é€😀", "b": {"a": null, "c": ""},

@@ -32,7 +32,7 @@ final class PlacementExplorationTest {
 
     /** One job fits completely, the other by half. */
     @Test
-    @Tag("campaign")
+    @Tag("extended")
     void placesTwoJobsInEveryOrder() {
         Scene scene = new Scene(2, List.of(NODES), List.of(FIRST, SECOND), List.of(), 2);
         explore("two jobs", scene, Mark.SUPERSEDED, Mark.BLOCKED_WOKEN);

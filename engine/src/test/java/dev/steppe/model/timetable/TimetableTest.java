@@ -3,6 +3,7 @@ package dev.steppe.model.timetable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.steppe.effort.Effort;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -137,13 +138,13 @@ final class TimetableTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("effort")
     void agreesWithACheckOfEveryMinute() {
         long seed = 18;
         Random random = new Random(seed);
         String[] zones = {"Europe/Amsterdam", "Australia/Lord_Howe", "America/St_Johns", "UTC"};
         String[] starts = {"2027-03-20T11:07:00Z", "2027-10-20T11:07:00Z", "2028-02-20T11:07:00Z"};
-        for (int i = 0; i < 150; i++) {
+        for (int i = 0; i < Effort.times(5); i++) {
             String cron = field(random, 0, 59) + " " + field(random, 0, 23) + " " + field(random, 1, 31) + " "
                     + (random.nextInt(4) == 0 ? field(random, 1, 12) : "*") + " " + field(random, 0, 7);
             ZoneId zone = ZoneId.of(zones[random.nextInt(zones.length)]);

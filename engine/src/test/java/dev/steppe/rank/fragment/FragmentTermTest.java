@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.effort.ScaledTries;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.DeviceAsk;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the term of the policy {@code fgd} with its definition, and with a policy without caches. */
@@ -31,7 +31,8 @@ final class FragmentTermTest {
 
     private final Map<FragmentPolicy, GroupRequestCache> shares = new HashMap<>(); // never iterated
 
-    @Property(tries = 300)
+    @Property(tries = 100)
+    @ScaledTries
     void matchesItsDefinition(@ForAll long seed) {
         DeviceRegion region = new DeviceRegion(seed);
         region.churn();
@@ -55,6 +56,7 @@ final class FragmentTermTest {
     }
 
     @Property(tries = 30)
+    @ScaledTries
     void keepsNoStaleValues(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         DeviceRegion region = new DeviceRegion(seed);
@@ -79,12 +81,6 @@ final class FragmentTermTest {
             }
             assertLikeNew(reused, proposal, groups.get(random.nextInt(groups.size())));
         }
-    }
-
-    @Property(tries = 200)
-    @Tag("campaign")
-    void keepsNoStaleValuesInMoreSeeds(@ForAll long seed) {
-        keepsNoStaleValues(seed);
     }
 
     private FragmentTerm termOf(FragmentPolicy policy, TaskGroup group) {
@@ -124,7 +120,8 @@ final class FragmentTermTest {
         }
     }
 
-    @Property(tries = 200)
+    @Property(tries = 100)
+    @ScaledTries
     void findsTheFirstOfEquallyGoodNodes(@ForAll long seed) {
         DeviceRegion region = new DeviceRegion(seed);
         region.churn();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.effort.Effort;
 import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.config.SchedulerConfig.Algorithm;
 import dev.steppe.model.job.Job;
@@ -38,13 +39,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares the loss of the chosen victims with that of all possible victims on every node of random full fleets. */
 final class PreemptionPropertyTest {
-    private static final int FLEETS = 300;
+    private static final int FLEETS = Effort.times(100);
     private static final int CORES = 4;
     private static final int CORE_MHZ = 100;
     private static final JobKey REQUESTER = JobKey.of("asker");
@@ -58,6 +60,7 @@ final class PreemptionPropertyTest {
 
     @ParameterizedTest
     @EnumSource(Algorithm.class)
+    @Tag("effort")
     void causesTheLeastLossOfTheFleet(Algorithm algorithm) {
         int evictingCount = 0;
         for (int seed = 0; seed < FLEETS; seed++) {
@@ -67,6 +70,7 @@ final class PreemptionPropertyTest {
     }
 
     @Test
+    @Tag("effort")
     void causesTheLeastLossWithWhatAnEarlierPlanHasLearnedOfTheNodes() {
         int evictingCount = 0;
         for (int seed = 0; seed < FLEETS; seed++) {

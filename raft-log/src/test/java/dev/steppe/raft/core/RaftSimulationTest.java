@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.InvariantBroken;
+import dev.steppe.effort.Effort;
 import dev.steppe.raft.quorum.Membership;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RaftSimulationTest {
-    private static final long SEEDS = Long.getLong("steppe.sim.seeds", 100);
+    private static final int SEEDS = Effort.times(12);
     private static final long RUN_NS = 6_000 * SimWorld.MS;
     private static final long CALM_NS = 3_000 * SimWorld.MS;
 
@@ -23,7 +24,7 @@ class RaftSimulationTest {
      */
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
-    @Tag("campaign")
+    @Tag("effort")
     void keepsAllInvariantsAndSettles(int voterCount) {
         Tally tally = new Tally();
         for (long seed = 1; seed <= SEEDS; seed++) {
@@ -34,19 +35,11 @@ class RaftSimulationTest {
         tally.expect("reads answered", tally.reads, 10);
         tally.expect("conflicts cut", tally.cuts, 0.25);
         tally.expect("memberships appended", tally.memberships, 1);
-        tally.expect("leadership transfers", tally.transfers, 0.1);
-        tally.expect("snapshots installed", tally.installs, 0.1);
-        tally.expect("members healed", tally.healings, 0.2);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {3, 5})
-    void keepsAllInvariantsInAFewSeeds(int voterCount) {
-        Tally tally = new Tally();
-        for (long seed = 1; seed <= 8; seed++) {
-            tally.add(worldAfter(seed, voterCount, 2));
+        if (SEEDS >= 100) { // A few worlds may lack a rare event.
+            tally.expect("leadership transfers", tally.transfers, 0.1);
+            tally.expect("snapshots installed", tally.installs, 0.1);
+            tally.expect("members healed", tally.healings, 0.2);
         }
-        assertTrue(tally.committed > 0);
     }
 
     /** Totals of all simulated worlds. */

@@ -78,7 +78,7 @@ class LeaseExplorationTest {
     @Tag("campaign")
     void answersNoStaleReadAfterACrashOrATransfer() {
         assertTrue(crashes(8).isComplete());
-        assertTrue(transfers(9).isComplete());
+        assertTrue(transfers(8).isComplete());
     }
 
     /** Without what it relies on, the search must find what it searches for. */

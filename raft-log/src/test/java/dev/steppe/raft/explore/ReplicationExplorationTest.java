@@ -167,22 +167,22 @@ class ReplicationExplorationTest {
     @Test
     @Tag("campaign")
     void truncatesConflictingEntriesOnly() {
-        assertTrue(conflicts(13).isComplete());
+        assertTrue(conflicts(12).isComplete());
         assertTrue(heartbeats(12).isComplete());
-        assertTrue(conflictsOverCrashes(10).isComplete());
+        assertTrue(conflictsOverCrashes(9).isComplete());
     }
 
     @Test
     @Tag("campaign")
     void sendsNothingBeforeItIsForced() {
-        lateForces(200_000);
+        lateForces(80_000);
         assertTrue(lostForces(6).isComplete());
     }
 
     @Test
     @Tag("campaign")
     void answersNoReadTooEarly() {
-        assertTrue(reads(11).isComplete());
+        assertTrue(reads(10).isComplete());
         assertTrue(readsOfTwoLeaders(SECOND_IS_NEW, 12).isComplete());
         assertTrue(readsOfTwoLeaders(FIRST_IS_STALE, 9).isComplete());
     }

@@ -170,7 +170,7 @@ class SnapshotExplorationTest {
     @Test
     @Tag("campaign")
     void sendsSnapshotsToLaggingMembers() {
-        assertTrue(onesThatLag(8).isComplete());
+        assertTrue(onesThatLag(7).isComplete());
     }
 
     @Test

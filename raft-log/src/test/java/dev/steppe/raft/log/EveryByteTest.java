@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.effort.Effort;
 import dev.steppe.raft.log.LogInspection.Verdict;
 import dev.steppe.raft.log.RecoveryVerdict.Damaged;
 import dev.steppe.raft.log.RecoveryVerdict.OpenLog;
@@ -67,21 +68,10 @@ final class EveryByteTest {
 
     @Test
     @Tag("extended")
-    void detectsAFlippedBitInEveryByteThatMatters() throws OperatingFault {
-        flipInEveryByte(1);
-    }
-
-    @Test
-    @Tag("extended")
     void detectsEveryFlippedBitThatMatters() throws OperatingFault {
-        flipInEveryByte(8);
-    }
-
-    private void flipInEveryByte(int bitCount) throws OperatingFault {
         for (String name : disk.names()) {
             for (int offset = 0; offset < disk.lengthBytes(name); offset++) {
-                for (int i = 0; i < bitCount; i++) {
-                    int bit = (offset + i) % 8;
+                for (int bit = 0; bit < Byte.SIZE; bit++) {
                     rotten.become(disk);
                     rotten.flipBit(name, offset, bit);
                     checkOneFlip(name, offset, bit);
@@ -94,23 +84,15 @@ final class EveryByteTest {
                 List.of(SegmentLayout.nameOf(4), SegmentLayout.nameOf(5), SegmentLayout.nameOf(6)),
                 List.copyOf(damagedCounts.keySet()),
                 damagedCounts::toString);
-        assertTrue(damagedCounts.get(SegmentLayout.nameOf(4)) > bitCount * 2_000, damagedCounts::toString);
-        assertTrue(damagedCounts.get(SegmentLayout.nameOf(5)) > bitCount * 1_500, damagedCounts::toString);
-        assertEquals(bitCount * 64, damagedCounts.get(SegmentLayout.nameOf(6)), damagedCounts::toString);
+        assertTrue(damagedCounts.get(SegmentLayout.nameOf(4)) > Byte.SIZE * 2_000, damagedCounts::toString);
+        assertTrue(damagedCounts.get(SegmentLayout.nameOf(5)) > Byte.SIZE * 1_500, damagedCounts::toString);
+        assertEquals(Byte.SIZE * 64, damagedCounts.get(SegmentLayout.nameOf(6)), damagedCounts::toString);
     }
 
     @Test
-    void detectsSomeDoubleAndTripleFlips() throws OperatingFault {
-        flipTwoOrThreeBits(3_000);
-    }
-
-    @Test
-    @Tag("campaign")
+    @Tag("effort")
     void detectsTwoOrThreeFlippedBitsOrIsQuarantined() throws OperatingFault {
-        flipTwoOrThreeBits(30_000);
-    }
-
-    private void flipTwoOrThreeBits(int roundCount) throws OperatingFault {
+        int roundCount = Effort.times(2_000);
         SplittableRandom random = new SplittableRandom(20_261_125);
         List<String> names = disk.names();
         int doubtfulCount = 0;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.directories.MemoryTempDirs;
 import dev.steppe.processes.StartsProcesses;
 import dev.steppe.raft.log.RecoveryVerdict.OpenLog;
 import dev.steppe.raft.storage.WriteStrategy;
@@ -36,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class LostLockTest {
     private static final WriteStrategy ANY = WriteStrategy.POSITIONAL;
 
-    @TempDir
+    @TempDir(factory = MemoryTempDirs.class)
     private Path parent;
 
     @Test

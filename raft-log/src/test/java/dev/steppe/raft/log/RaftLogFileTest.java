@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.directories.MemoryTempDirs;
 import dev.steppe.raft.log.RecoveryVerdict.OpenLog;
 import dev.steppe.raft.storage.WriteStrategy;
 import dev.steppe.raft.storage.file.DirectoryVerdict;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The log on real files. */
 final class RaftLogFileTest {
-    @TempDir
+    @TempDir(factory = MemoryTempDirs.class)
     private Path parent;
 
     @ParameterizedTest

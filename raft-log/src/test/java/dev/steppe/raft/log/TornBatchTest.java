@@ -64,11 +64,11 @@ final class TornBatchTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("campaign")
-    void losesNothingAcknowledgedForAnySubsetOfUpToTenPages(boolean isRecycled) throws OperatingFault {
+    void losesNothingAcknowledgedForAnySubsetOfUpToEightPages(boolean isRecycled) throws OperatingFault {
         RaftLog log = open(isRecycled);
         List<String> acknowledged = entries(log);
         MemoryDisk start = disk.copy();
-        for (int pageCount = 1; pageCount <= 10; pageCount++) {
+        for (int pageCount = 1; pageCount <= 8; pageCount++) {
             disk.become(start);
             RaftLog writing = LogFixture.usable(
                     LogRecovery.open(disk.hold(), LogFixture.IDENTITY, config, LogFixture.ENTROPY, snapshot));

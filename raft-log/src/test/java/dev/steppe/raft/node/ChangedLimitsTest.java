@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.effort.Effort;
 import dev.steppe.raft.api.ChangeWords;
 import dev.steppe.raft.api.MembershipChange;
 import dev.steppe.raft.api.ProposeVerdict;
@@ -17,9 +18,11 @@ import dev.steppe.raft.storage.memory.PowerLossModel;
 import dev.steppe.transport.memory.MemoryNetwork;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers that start with other limits than before, or than the other members. */
@@ -104,10 +107,15 @@ class ChangedLimitsTest {
         assertTrue(group.proposalRecord.count(Outcome.APPLIED) > 500);
     }
 
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Effort.times(1));
+    }
+
     /** Snapshots are frequent, so that segments of all lengths are recycled. */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2})
+    @MethodSource("seeds")
     @Tag("campaign")
+    @Tag("effort")
     void losesNothingWhenEachStartHasOtherLimits(long seed) {
         Random random = new Random(seed);
         Options options = Options.DEFAULT.with(new Snapshots(random.nextInt(1 << 20), 64 << 10, 256 << 10));
@@ -136,20 +144,6 @@ class ChangedLimitsTest {
         }
         group.agree();
         assertTrue(group.proposalRecord.count(Outcome.APPLIED) > 100, "seed " + seed);
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {3, 4})
-    @Tag("extended")
-    void losesNothingInMoreSeeds(long seed) {
-        losesNothingWhenEachStartHasOtherLimits(seed);
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {5, 6, 7, 8})
-    @Tag("extended")
-    void losesNothingInManySeeds(long seed) {
-        losesNothingWhenEachStartHasOtherLimits(seed);
     }
 
     @Test

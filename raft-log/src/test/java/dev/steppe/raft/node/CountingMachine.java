@@ -93,27 +93,21 @@ class CountingMachine implements StateMachine<Long>, RoleListener {
 
     @Override
     public SnapshotImage capture() {
-        long[] words = new long[4 + commands.size()];
-        words[0] = lastIndex;
-        words[1] = lastLogTimeMs;
-        words[2] = hash;
-        words[3] = commands.size();
-        for (int i = 0; i < commands.size(); i++) {
-            words[4 + i] = commands.get(i);
-        }
+        List<Long> words = new ArrayList<>(List.of(lastIndex, lastLogTimeMs, hash, (long) commands.size()));
+        words.addAll(commands);
         return new SnapshotImage() {
             private int writtenCount;
 
             @Override
             public boolean writeTo(SnapshotSink sink) throws OperatingFault {
-                int count = Math.min(1_024, words.length - writtenCount);
+                int count = Math.min(1_024, words.size() - writtenCount);
                 UnsafeBuffer piece = new UnsafeBuffer(new byte[count * Long.BYTES]);
                 for (int i = 0; i < count; i++) {
-                    piece.putLong(i * Long.BYTES, words[writtenCount + i]);
+                    piece.putLong(i * Long.BYTES, words.get(writtenCount + i));
                 }
                 sink.put(piece, 0, piece.capacity());
                 writtenCount += count;
-                return writtenCount == words.length;
+                return writtenCount == words.size();
             }
         };
     }

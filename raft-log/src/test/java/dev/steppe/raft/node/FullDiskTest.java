@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.effort.Effort;
 import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.api.RaftConfig;
 import dev.steppe.raft.api.ReadListener;
@@ -15,6 +16,7 @@ import dev.steppe.raft.storage.memory.RandomPowerLoss;
 import dev.steppe.runtime.SeededEntropy;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The disk has no space for the log's next segment. */
@@ -131,8 +133,9 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("effort")
     void losesNothingInAPowerCutWhileItFreesSpace() {
-        for (int seed = 100; seed < 112; seed++) {
+        for (int seed = 100; seed < 100 + Effort.times(4); seed++) {
             SeededEntropy entropy = new SeededEntropy(seed);
             InvokedGroup group = filledByItsLog(seed, RARELY, entropy.nextBelow(64 << 10));
             for (int time = 0; time < 4; time++) {

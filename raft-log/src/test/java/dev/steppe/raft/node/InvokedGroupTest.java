@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.effort.Effort;
 import dev.steppe.raft.api.ChangeWords;
 import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.api.RaftConfig;
@@ -422,25 +423,18 @@ class InvokedGroupTest {
      * Seeded cuts, lost frames, pauses, full disks, crashes and power losses under load: in the end every reported
      * result must be true.
      */
-    @ParameterizedTest
-    @ValueSource(longs = 1)
-    void keepsItsPromisesThroughFaults(long firstSeed) {
+    @Test
+    @Tag("effort")
+    void keepsItsPromisesThroughFaults() {
         long appliedCount = 0;
-        for (long seed = firstSeed; seed < firstSeed + 8; seed++) {
+        for (long seed = 1; seed <= Effort.times(8); seed++) {
             try {
                 appliedCount += appliedThroughFaults(seed);
             } catch (AssertionError failure) {
                 throw new AssertionError("seed " + seed, failure);
             }
         }
-        assertTrue(appliedCount > 500, "commands applied in all worlds: " + appliedCount);
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {9, 17, 25})
-    @Tag("campaign")
-    void keepsItsPromisesInMoreSeeds(long firstSeed) {
-        keepsItsPromisesThroughFaults(firstSeed);
+        assertTrue(appliedCount > Effort.times(500), "commands applied in all worlds: " + appliedCount);
     }
 
     private static long appliedThroughFaults(long seed) {

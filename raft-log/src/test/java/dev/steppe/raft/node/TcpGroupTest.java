@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.directories.MemoryTempDirs;
 import dev.steppe.raft.api.ChangeWords;
 import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.MembershipChange;
@@ -65,7 +66,7 @@ class TcpGroupTest {
     private int commandBytes = LENGTH;
     private final List<LinkAudit.Refusal> refusals = new CopyOnWriteArrayList<>();
 
-    @TempDir
+    @TempDir(factory = MemoryTempDirs.class)
     private Path directory;
 
     @AfterEach

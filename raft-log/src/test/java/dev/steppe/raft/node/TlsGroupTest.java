@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.directories.MemoryTempDirs;
 import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.api.RaftConfig;
@@ -47,7 +48,7 @@ class TlsGroupTest {
     private final List<TlsCredentials> credentials = new ArrayList<>();
     private final TcpLoops loops = new TcpLoops("raft-tls", SystemClocks.nano(), SeededEntropy.fromSystem(), halts);
 
-    @TempDir
+    @TempDir(factory = MemoryTempDirs.class)
     private Path directory;
 
     @AfterEach

@@ -17,6 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.effort.ScaledTries;
 import dev.steppe.raft.snapshot.IncomingSnapshot.Chunk;
 import dev.steppe.raft.storage.StorageDirectory;
 import dev.steppe.raft.storage.memory.MemoryDisk;
@@ -245,7 +246,8 @@ final class IncomingSnapshotTest {
      * changed bytes and newer snapshots; then no more faults. The newest snapshot arrives, and an invalid file never
      * gets the name of a snapshot.
      */
-    @Property(tries = 60)
+    @Property(tries = 15)
+    @ScaledTries
     void arrivesDespiteAllFaults(@ForAll long seed, @ForAll @IntRange(min = 1, max = 90_000) int chunkMaxBytes)
             throws OperatingFault {
         Random random = new Random(seed);

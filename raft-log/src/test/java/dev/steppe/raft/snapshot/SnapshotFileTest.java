@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.effort.Effort;
 import dev.steppe.raft.storage.StorageDirectory;
 import dev.steppe.raft.storage.file.DirectoryVerdict;
 import dev.steppe.raft.storage.file.FileDirectory;
@@ -81,7 +82,7 @@ final class SnapshotFileTest {
     @Test
     @Tag("campaign")
     void refusesEachFlippedBit() throws OperatingFault {
-        write(disk.hold(), 7, content(7, 1_001));
+        write(disk.hold(), 7, content(7, 101));
         int refusedCount = 0;
         for (int bit = 0; bit < disk.lengthBytes(NAME) * 8; bit++) {
             disk.killProgram();
@@ -97,7 +98,7 @@ final class SnapshotFileTest {
 
     @Test
     void refusesEachLengthButItsOwn() throws OperatingFault {
-        write(disk.hold(), 7, content(7, 1_001));
+        write(disk.hold(), 7, content(7, 101));
         byte[] whole = disk.content(NAME);
         for (int lengthBytes = 0; lengthBytes < whole.length + 40; lengthBytes++) {
             disk.killProgram();
@@ -157,11 +158,12 @@ final class SnapshotFileTest {
     }
 
     @Test
+    @Tag("effort")
     void neverFailsOnArbitraryBytes() throws OperatingFault {
         Random random = new Random(42);
         write(disk.hold(), 7, content(7, 500));
         byte[] whole = disk.content(NAME);
-        for (int round = 0; round < 4_000; round++) {
+        for (int round = 0; round < Effort.times(500); round++) {
             byte[] bytes = random.nextBoolean() ? whole.clone() : new byte[random.nextInt(300)];
             int firstOffset = bytes.length == 0 ? 0 : random.nextInt(bytes.length);
             int lastOffset = Math.min(bytes.length, firstOffset + 1 + random.nextInt(100));

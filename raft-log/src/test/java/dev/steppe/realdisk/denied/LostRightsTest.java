@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,7 @@ final class LostRightsTest {
     }
 
     @Test
+    @Tag("extended")
     void refuseAStartForAnyFileWithoutPermission() throws Exception {
         Path data = folder.resolve("data");
         try (ServerChild child = start(data)) {

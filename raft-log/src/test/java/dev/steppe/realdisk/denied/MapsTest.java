@@ -1,5 +1,6 @@
 package dev.steppe.realdisk.denied;
 
+import dev.steppe.effort.Effort;
 import dev.steppe.processes.StartsProcesses;
 import dev.steppe.realdisk.AcknowledgedEntries;
 import dev.steppe.realdisk.RecoveredDirectory;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @StartsProcesses
 final class MapsTest {
     private static final long STEP_BYTES = 96 << 10;
+    private static final int STEP_COUNT = 8;
 
     private final AcknowledgedEntries acknowledged = new AcknowledgedEntries();
 
@@ -28,24 +30,16 @@ final class MapsTest {
     private Path folder;
 
     @Test
+    @Tag("effort")
     void stopTheServerAndLoseNothing() throws Exception {
-        denyMaps(1);
-    }
-
-    @Test
-    @Tag("extended")
-    void stopTheServerAtManyMomentsAndLoseNothing() throws Exception {
-        denyMaps(8);
-    }
-
-    private void denyMaps(int times) throws Exception {
+        int times = Effort.times(1);
         SystemTools.need("prlimit");
         Path data = folder.resolve("data");
         int namedCount = 0;
         for (int time = 0; time < times; time++) {
             try (ServerChild child = start(data)) {
                 child.awaitAcks(100);
-                long limitBytes = mappedBytes(child.pid()) + time * STEP_BYTES;
+                long limitBytes = mappedBytes(child.pid()) + time % STEP_COUNT * STEP_BYTES;
                 SystemTools.run("prlimit", "--pid", Long.toString(child.pid()), "--as=" + limitBytes);
                 ExitMessages.verifyNamed(child);
                 namedCount += ExitMessages.message(child).contains("Map failed") ? 1 : 0;

@@ -6,6 +6,7 @@ import dev.steppe.agent.http.RequestRefused;
 import dev.steppe.agent.object.ApiJob;
 import dev.steppe.budget.Fuzzer;
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.effort.Effort;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -84,13 +85,12 @@ final class FilterFuzzTest {
     }
 
     @Test
+    @Tag("effort")
     void staysWithinItsBudget() throws Exception {
-        Fuzzer.run(2_000, STEPS_MAX, fuzzer -> filter(fuzzer, 2), FilterFuzzTest::accepts);
-    }
-
-    @Test
-    @Tag("extended")
-    void staysWithinItsBudgetForManySeeds() throws Exception {
-        Fuzzer.run(100_000, STEPS_MAX, fuzzer -> filter(fuzzer, 3), FilterFuzzTest::accepts);
+        Fuzzer.run(
+                Effort.times(2_000),
+                STEPS_MAX,
+                fuzzer -> filter(fuzzer, 2 + fuzzer.below(2)),
+                FilterFuzzTest::accepts);
     }
 }

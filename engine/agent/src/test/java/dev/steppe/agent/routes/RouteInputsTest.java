@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -168,13 +169,15 @@ final class RouteInputsTest {
                 sources.put(file.getFileName().toString().replace(".java", ""), Files.readString(file));
             }
         }
+        Map<String, String> handlers = new HashMap<>(); // by class, look-up only
         Set<String> unread = new TreeSet<>();
         for (Route route : table.routes()) {
             List<String> names = Stream.concat(
                             route.inputs().parameters().stream(),
                             namesToRead(route.inputs().fields()))
                     .toList();
-            String handler = names.isEmpty() ? "" : handlerOf(route, sources);
+            String handler =
+                    names.isEmpty() ? "" : handlers.computeIfAbsent(classOf(route), name -> handlerOf(name, sources));
             names.stream()
                     .filter(name -> !handler.contains('"' + name + '"'))
                     .forEach(name -> unread.add(route.method() + " " + route.path() + " " + name));
@@ -188,15 +191,20 @@ final class RouteInputsTest {
                 .flatMap(field -> Stream.concat(Stream.of(field.name()), namesToRead(field.fields())));
     }
 
-    /**
-     * The source of the class whose function answers the route, and of the helpers that it reaches in two steps,
-     * without the names in declarations and in responses.
-     */
-    private static String handlerOf(Route route, Map<String, String> sources) {
+    /** The class whose function answers the route. */
+    private static String classOf(Route route) {
         Matcher function =
                 Pattern.compile("(\\w+)\\$\\$Lambda").matcher(route.endpoint().toString());
         assertTrue(function.find(), route.path());
-        Set<String> classes = new TreeSet<>(Set.of(function.group(1)));
+        return function.group(1);
+    }
+
+    /**
+     * The source of a class and of the helpers that it reaches in two steps, without the names in declarations and in
+     * responses.
+     */
+    private static String handlerOf(String className, Map<String, String> sources) {
+        Set<String> classes = new TreeSet<>(Set.of(className));
         for (int step = 0; step < 2; step++) {
             String text = classes.stream().map(sources::get).collect(Collectors.joining());
             Set<String> words = Set.copyOf(List.of(text.split("\\W+")));

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers that run, and those that are gone, are probed in {@code ServerMembersTest}. */
+@Tag("system")
 final class ServerProbeTest {
     @Test
     void aPortThatListensWhileNothingRunsBehindItIsNotAlive() throws Exception {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.steppe.base.OperatingFault;
 import dev.steppe.command.Command;
 import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.effort.Effort;
 import dev.steppe.gateway.GatewayMessage;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
@@ -23,6 +24,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class StatusCountsTest {
@@ -92,9 +94,10 @@ final class StatusCountsTest {
     }
 
     @Test
+    @Tag("effort")
     void agreesWithACountOfAllRowsThroughPurgesCollectionsAndGaps() {
         SplittableRandom random = new SplittableRandom(1);
-        for (int step = 0; step < 600; step++) {
+        for (int step = 0; step < Effort.times(300); step++) {
             int number = random.nextInt(8);
             String id = "j" + number;
             isFollowing = step % 100 != 99;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.steppe.budget.Fuzzer;
 import dev.steppe.budget.WorkBudget;
+import dev.steppe.effort.Effort;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -98,20 +99,9 @@ final class TemplateFuzzTest {
     }
 
     @Test
+    @Tag("effort")
     void staysWithinItsBudget() throws Exception {
-        Fuzzer.run(300, STEPS_MAX, TemplateFuzzTest::template, TemplateFuzzTest::accepts);
-    }
-
-    @Test
-    @Tag("campaign")
-    void staysWithinItsBudgetForMoreSeeds() throws Exception {
-        Fuzzer.run(2_000, STEPS_MAX, TemplateFuzzTest::template, TemplateFuzzTest::accepts);
-    }
-
-    @Test
-    @Tag("extended")
-    void staysWithinItsBudgetForManySeeds() throws Exception {
-        Fuzzer.run(100_000, STEPS_MAX, TemplateFuzzTest::template, TemplateFuzzTest::accepts);
+        Fuzzer.run(Effort.times(300), STEPS_MAX, TemplateFuzzTest::template, TemplateFuzzTest::accepts);
     }
 
     @Test

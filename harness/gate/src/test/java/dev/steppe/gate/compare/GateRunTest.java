@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Decisions on simulated measurements, each of many seeds. */
@@ -48,6 +49,7 @@ final class GateRunTest {
     }
 
     @Test
+    @Tag("campaign")
     void equalBuildsPass() throws Exception {
         Map<Verdict, Integer> counts = verdicts(forks -> {});
         assertTrue(count(counts, Verdict.REGRESSION) <= SEEDS / 100, counts.toString());
@@ -55,18 +57,21 @@ final class GateRunTest {
     }
 
     @Test
+    @Tag("campaign")
     void noiseIsNeverTakenForARegression() throws Exception {
         Map<Verdict, Integer> counts = verdicts(forks -> forks.noise = 0.3);
         assertTrue(count(counts, Verdict.REGRESSION) <= SEEDS / 50, counts.toString());
     }
 
     @Test
+    @Tag("campaign")
     void findsATenthMoreTime() throws Exception {
         Map<Verdict, Integer> counts = verdicts(forks -> forks.factors.put(SimulatedForks.TIME, 1.1));
         assertTrue(count(counts, Verdict.REGRESSION) >= SEEDS * 9 / 10, counts.toString());
     }
 
     @Test
+    @Tag("campaign")
     void findsLessThroughput() throws Exception {
         Map<Verdict, Integer> slower = verdicts(forks -> {
             forks.unit = "ops/s";
@@ -81,6 +86,7 @@ final class GateRunTest {
     }
 
     @Test
+    @Tag("campaign")
     void aBusyMachineShowsOnlyLargeChanges() throws Exception {
         Map<Verdict, Integer> small = verdicts(forks -> {
             forks.factors.put(SimulatedForks.TIME, 1.15);
@@ -97,6 +103,7 @@ final class GateRunTest {
     }
 
     @Test
+    @Tag("campaign")
     void theNoiseOfABusyMachineIsNoRegression() throws Exception {
         Map<Verdict, Integer> counts = verdicts(forks -> {
             forks.noise = 0.5;
@@ -221,6 +228,7 @@ final class GateRunTest {
     }
 
     @Test
+    @Tag("campaign")
     void noisyCountsAreRarelyTakenForAChangeOrForNone() throws Exception {
         GateConfig counts = GateConfig.DEFAULT.measuring(GateConfig.Measures.COUNTS);
         for (double noise : new double[] {0.003, 0.01, 0.05}) {

@@ -1,4 +1,4 @@
-package dev.steppe.server;
+package dev.steppe.directories;
 
 import java.io.File;
 import java.io.IOException;
@@ -9,8 +9,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 /**
- * Puts each {@code @TempDir} of this module in memory, if the machine has room there. Every engine fills two segments
- * of its log when it opens, and on a disk the forces of all other tests wait for them. No test here cuts the power.
+ * Puts a {@code @TempDir} in memory, if the machine has room there. Every log fills two segments when it opens, and on
+ * a disk the forces of all other tests wait for them. A module chooses this factory in its
+ * {@code junit-platform.properties}, unless it shares its tests as a jar; then each test names it. It is not for tests
+ * of real disks, nor for tests that run a file from their directory, which a file system in memory may forbid.
  */
 public final class MemoryTempDirs implements TempDirFactory {
     private static final File MEMORY = new File("/dev/shm");

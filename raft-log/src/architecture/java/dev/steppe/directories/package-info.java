@@ -1,0 +1,2 @@
+/** Where tests keep their files. Each module compiles this package into its own tests. */
+package dev.steppe.directories;
