@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Sends every route of the OpenAPI document without a token, as each kind of caller, to a server and to a client. */
 @StartsProcesses
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("extended")
 final class TokenlessCallersTest {
     /** The holders of certificates, with their names; the empty holder shows none. */
     private static final Map<String, String> CALLERS = new TreeMap<>(Map.of(
@@ -97,17 +98,6 @@ final class TokenlessCallersTest {
 
     @Test
     void onlyTheListedRoutesAdmitThem() throws Exception {
-        sendEveryRouteAs("", "operator", "server", "other-server");
-    }
-
-    /** Each refusal of a client closes the connection, so that every route costs a handshake. */
-    @Test
-    @Tag("extended")
-    void onlyPublicRoutesAdmitAClient() throws Exception {
-        sendEveryRouteAs("client", "other-client");
-    }
-
-    private void sendEveryRouteAs(String... holders) throws Exception {
         CertificateAuthority authority = CertificateAuthority.in(directory);
         for (Map.Entry<String, String> caller : CALLERS.entrySet()) {
             authority.issue(caller.getKey(), new Names(caller.getValue(), List.of("localhost", "127.0.0.1")), 1);
@@ -141,7 +131,8 @@ final class TokenlessCallersTest {
             assertTrue(paths.size() > 100);
 
             Map<String, Set<String>> wrong = new TreeMap<>();
-            for (String holder : holders) {
+            for (String holder :
+                    Stream.concat(Stream.of(""), CALLERS.keySet().stream()).toList()) {
                 HttpClient http = HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
                         .sslContext(OperatorClient.tls(directory, holder))
