@@ -1,47 +1,84 @@
 package dev.steppe.endtoend;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.cli.SteppeMain;
 import dev.steppe.processes.JavaCommand;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 
-/** Where the program {@code steppe} is: in the package, if this build has made it, or for the classes of this build. */
+/**
+ * Where the program {@code steppe} is: in the unpacked package that {@code -Dsteppe.package=FOLDER} names, or else in a
+ * script for the classes of this build.
+ */
 public final class ProgramDirectory {
     private static final String USER_OPTIONS = "$STEPPE_JAVA_OPTIONS";
+    private static final Path LAUNCHER = Path.of("src", "dist", "bin", "steppe");
+
+    private static boolean isPackageChecked;
 
     private ProgramDirectory() {}
 
     /**
-     * Finds it.
+     * Finds it. Fails if the named package is of another build.
      *
-     * @param scratch where a program for the classes is written
+     * @param scratch where a script for the classes is written
      */
-    public static Path find(Path scratch) throws IOException, InterruptedException {
-        try (Stream<Path> packages = Files.find(
-                Path.of("target"),
-                4,
-                (path, file) -> path.endsWith(Path.of("bin", "steppe")) && file.isRegularFile())) {
-            Path built = packages.findFirst().orElse(null);
-            if (built != null) {
-                Path place = built.toAbsolutePath().getParent();
-                if (Files.exists(place.resolveSibling(Path.of("runtime", "lib", "steppe.aot")))) {
-                    return place; // The package brings its archive.
+    public static synchronized Path find(Path scratch) throws IOException {
+        String named = System.getProperty("steppe.package", "");
+        if (named.isEmpty()) {
+            return writeScript(scratch);
+        }
+        Path home = Path.of(named).toAbsolutePath();
+        if (!isPackageChecked) {
+            checkIsOfThisBuild(home);
+            isPackageChecked = true;
+        }
+        return home.resolve("bin");
+    }
+
+    /** Compares the launcher and each of Steppe's files in the jar. A new class shows in the class that uses it. */
+    static void checkIsOfThisBuild(Path home) throws IOException {
+        Path launcher = home.resolve(Path.of("bin", "steppe"));
+        Path jar = home.resolve(Path.of("lib", "steppe.jar"));
+        assertTrue(
+                Files.exists(launcher) && Files.exists(jar),
+                "-Dsteppe.package names " + home + ", which lacks bin/steppe or lib/steppe.jar");
+        String stale = "the package " + home + " is of another build: build it again, or omit -Dsteppe.package. ";
+        String script = Files.readString(launcher);
+        assertTrue(
+                Stream.of(Files.readString(LAUNCHER).split("@flags@", -1)).allMatch(script::contains),
+                stale + "It differs in bin/steppe");
+        try (ZipFile files = new ZipFile(jar.toFile())) {
+            for (ZipEntry file : Collections.list(files.entries())) {
+                if (file.getName().startsWith("dev/steppe/") && !file.isDirectory()) {
+                    assertTrue(isOnClassPath(file), stale + "It differs in " + file.getName());
                 }
-                Process archive = new ProcessBuilder(
-                                place.resolve("steppe-archive").toString())
-                        .inheritIO()
-                        .start();
-                assertEquals(0, archive.waitFor());
-                return place;
             }
         }
+    }
+
+    private static boolean isOnClassPath(ZipEntry file) throws IOException {
+        try (InputStream own = ClassLoader.getSystemResourceAsStream(file.getName())) {
+            if (own == null) {
+                return false;
+            }
+            CRC32 checksum = new CRC32();
+            checksum.update(own.readAllBytes());
+            return checksum.getValue() == file.getCrc();
+        }
+    }
+
+    private static Path writeScript(Path scratch) throws IOException {
         List<String> words = JavaCommand.of(SteppeMain.class)
                 .options("-Xms32m", USER_OPTIONS)
                 .words();
