@@ -18,6 +18,8 @@
     <steppe.main.class>dev.steppe.cli.SteppeMain</steppe.main.class>
     <!-- Most probes are HTTP requests, which would keep a processor busy while a test waits. -->
     <steppe.test.poll.max.ms>40</steppe.test.poll.max.ms>
+    <!-- Whether child JVMs get a class archive. The few children of the quick tests would not repay its making. -->
+    <steppe.test.archive>false</steppe.test.archive>
     <!-- The version that cron-utils uses. -->
     <slf4j.version>2.0.7</slf4j.version>
     <nomad-sdk.version>0.11.3.0</nomad-sdk.version>
@@ -216,6 +218,11 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <steppe.test.archive>${steppe.test.archive}</steppe.test.archive>
+          </systemPropertyVariables>
+        </configuration>
         <executions>
           <execution>
             <id>default-test</id>
@@ -320,6 +327,18 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>system</id>
+      <properties>
+        <steppe.test.archive>true</steppe.test.archive>
+      </properties>
+    </profile>
+    <profile>
+      <id>extended</id>
+      <properties>
+        <steppe.test.archive>true</steppe.test.archive>
+      </properties>
+    </profile>
     <profile>
       <!--
         mvn -Pdist package: a tar.gz and a Debian package, each with its own Java runtime, for this processor. The runtime

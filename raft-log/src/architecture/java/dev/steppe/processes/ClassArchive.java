@@ -35,7 +35,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * a changed test needs no new archive. All lies in {@code target/class-archive/KEY}, where the key is a hash of the
  * JDK and the classes. The first JVM that needs the archive makes it, while the others wait for a file lock.
  *
- * <p>An archive pays from about ten children on. A run with fewer sets {@code -Dsteppe.test.archive=false}.
+ * <p>An archive pays from about ten children on. So Maven sets {@code steppe.test.archive} to false, except for
+ * the system tests and the extended tests.
  */
 final class ClassArchive {
     private static final String TRAINING = "dev.steppe.cli.ChildTraining";
