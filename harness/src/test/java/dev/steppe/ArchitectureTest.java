@@ -8,7 +8,7 @@ final class ArchitectureTest extends ArchitectureContract {
     protected PackageTable table() {
         return PackageTable.under("dev.steppe").ofOtherModules("""
             agent.config agent.log agent.object agent.process agent.routes agent.routes.job agent.serving agent.snapshot agent.state agent.tls
-            agent.variable applier capacity client client.disk client.driver client.health
+            agent.variable applier capacity child client client.disk client.driver client.health
             client.link client.network client.setup client.provider client.session codec command connect console feasible
             fsm gate gate.compare gate.fork
             gateway hcl jobfile jobspec keyvalue metrics model.condition model.config model.job

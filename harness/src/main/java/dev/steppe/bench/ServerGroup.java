@@ -3,12 +3,12 @@ package dev.steppe.bench;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.child.ChildServer;
 import dev.steppe.transport.tcp.PortReservations;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -67,13 +67,10 @@ public final class ServerGroup implements AutoCloseable {
               }
             }
             """;
-    /** Kills a server when its input ends, which the kernel sees to when this JVM is gone. */
-    private static final String GUARD = "trap '' INT TERM HUP; read -r line; kill -9 \"$0\"";
 
     private final Path directory;
     private final int firstPort;
-    private final List<Process> servers = new ArrayList<>();
-    private final List<Process> guards = new ArrayList<>();
+    private final List<ChildServer> servers = new ArrayList<>();
 
     /** Starts nothing yet. */
     public ServerGroup(Path directory) throws OperatingFault {
@@ -120,11 +117,9 @@ public final class ServerGroup implements AutoCloseable {
                 builder.environment().put("CONSUL_HTTP_ADDR", "off");
                 builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2"); // as the launcher does
             }
-            Process process = builder.redirectErrorStream(true)
-                    .redirectOutput(home.resolve("output").toFile())
-                    .start();
-            servers.add(process);
-            guards.add(new ProcessBuilder("sh", "-c", GUARD, Long.toString(process.pid())).start());
+            ChildServer child = ChildServer.start("server " + (server + 1), builder, home.resolve("output"));
+            servers.add(child);
+            child.endWithThisJvm();
         }
     }
 
@@ -170,9 +165,8 @@ public final class ServerGroup implements AutoCloseable {
     /** Fails if a server has ended, with the last line that it printed. */
     public void check() throws OperatingFault, IOException {
         for (int server = 0; server < servers.size(); server++) {
-            if (!servers.get(server).isAlive()) {
-                throw new OperatingFault("server " + (server + 1) + " ended with code "
-                        + servers.get(server).exitValue()
+            if (servers.get(server).hasEndedByItself()) {
+                throw new OperatingFault(servers.get(server).describeEnd()
                         + ForkRunner.lastLine(home(server).resolve("output")));
             }
         }
@@ -180,16 +174,11 @@ public final class ServerGroup implements AutoCloseable {
 
     /** The processor time of the servers' processes so far. */
     public long cpuNs() {
-        return servers.stream()
-                .mapToLong(server ->
-                        server.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
-                .sum();
+        return servers.stream().mapToLong(ChildServer::processorNs).sum();
     }
 
-    /** Kills the guards first, which must not signal an id that another process has got since. */
     @Override
     public void close() {
-        Stream.concat(guards.stream(), servers.stream())
-                .forEach(process -> process.destroyForcibly().onExit().join());
+        servers.forEach(ChildServer::kill);
     }
 }

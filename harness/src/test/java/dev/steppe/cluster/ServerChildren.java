@@ -1,16 +1,12 @@
 package dev.steppe.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.child.ChildServer;
 import dev.steppe.processes.JavaCommand;
 import dev.steppe.transport.tcp.PortReservations;
 import dev.steppe.waiting.Eventually;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +16,6 @@ import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -74,14 +69,13 @@ final class ServerChildren implements AutoCloseable {
 
     /** Kills a server with SIGKILL and restarts it with {@code classPath}. */
     void replace(int member, String classPath, String... jvmOptions) throws Exception {
-        children.get(member - 1).kill();
+        children.get(member - 1).server.kill();
         children.set(member - 1, new Child(member, classPath, jvmOptions));
     }
 
     /** Sends a signal, such as {@code STOP}. */
     void signal(int member, String name) throws Exception {
-        String pid = Long.toString(children.get(member - 1).process.pid());
-        assertEquals(0, new ProcessBuilder("kill", "-" + name, pid).start().waitFor());
+        children.get(member - 1).server.signal(name);
     }
 
     /** Waits until all three have passed a hash mark that none had reached; their hashes must be equal at all marks. */
@@ -129,7 +123,7 @@ final class ServerChildren implements AutoCloseable {
 
     @Override
     public void close() {
-        children.forEach(child -> child.process.destroyForcibly().onExit().join());
+        children.forEach(child -> child.server.kill());
     }
 
     /** A condition for {@link #await}. */
@@ -140,53 +134,34 @@ final class ServerChildren implements AutoCloseable {
     void await(Condition condition, String what) throws Exception {
         Eventually.holdsOnSlowSystem(what, () -> {
             for (Child child : children) {
-                assertTrue(
-                        child.process.isAlive(),
-                        () -> "server " + child.member + " ended by itself; it said: " + child.tail);
+                child.server.checkRunning();
             }
             return condition.holds();
         });
     }
 
-    /** A server process. */
+    /** A server, and the meaning of its lines. */
     private final class Child {
         private final int member;
-        private final Process process;
-        private final Writer in;
         private final BlockingQueue<String> responses = new LinkedBlockingQueue<>();
-        private final List<String> tail = new CopyOnWriteArrayList<>();
+        private final ChildServer server;
         private volatile long lastMark;
 
         private Child(int member, String classPath, String... jvmOptions) throws IOException {
             this.member = member;
-            process = JavaCommand.of(main)
+            ProcessBuilder program = JavaCommand.of(main)
                     .options("-Xmx256m")
                     .options(commonOptions)
                     .options(jvmOptions)
                     .classPath(classPath)
                     .arguments(directory.resolve("server-" + member), member)
                     .arguments(ports)
-                    .builder()
-                    .redirectErrorStream(true)
-                    .start();
-            in = process.outputWriter(StandardCharsets.UTF_8);
-            Thread reader = new Thread(this::read, "server-" + member);
-            reader.setDaemon(true);
-            reader.start();
+                    .builder();
+            Path log = directory.resolve("server-" + member + ".err");
+            server = ChildServer.start("server " + member, program, log, this::hear);
         }
 
-        private void read() {
-            try (BufferedReader out =
-                    new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-                for (String line = out.readLine(); line != null; line = out.readLine()) {
-                    hear(line);
-                }
-            } catch (IOException e) {
-                responses.add("pipe broken: " + e);
-            }
-        }
-
-        private void hear(String line) {
+        private boolean hear(String line) {
             if (line.startsWith("ack ")) {
                 acknowledged.add(line.substring(4));
             } else if (line.startsWith("mark ")) {
@@ -198,22 +173,17 @@ final class ServerChildren implements AutoCloseable {
             } else if (RESPONSES.stream().anyMatch(line::startsWith)) {
                 responses.add(line);
             } else {
-                tail.add(line);
+                return false;
             }
+            return true;
         }
 
         private String request(String word) throws Exception {
-            in.write(word + "\n");
-            in.flush();
+            server.send(word);
             String response = responses.poll(TIMEOUT_S, TimeUnit.SECONDS);
             return response == null
-                    ? "no answer from server " + member + " to " + word + "; it said: " + tail
+                    ? "no answer from server " + member + " to " + word + "; it said: " + server.output()
                     : response;
-        }
-
-        /** Sends SIGKILL. Earlier output is still in the pipe and is read to its end. */
-        private void kill() throws InterruptedException {
-            process.destroyForcibly().waitFor();
         }
     }
 }

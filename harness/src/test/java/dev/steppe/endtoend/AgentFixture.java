@@ -1,6 +1,7 @@
 package dev.steppe.endtoend;
 
 import dev.steppe.base.OperatingFault;
+import dev.steppe.child.ChildServer;
 import dev.steppe.cli.SteppeMain;
 import dev.steppe.processes.JavaCommand;
 import dev.steppe.transport.tcp.PortReservations;
@@ -82,7 +83,8 @@ final class AgentFixture implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("STEPPE_JAVA_OPTIONS", HEAP);
         builder.environment().put("CONSUL_HTTP_ADDR", "off"); // Only a file may name a Consul.
-        RunningAgent agent = new RunningAgent(builder, Files.createTempFile(directory, name + "-", ".err"));
+        Path log = Files.createTempFile(directory, name + "-", ".err");
+        RunningAgent agent = new RunningAgent(ChildServer.start("the agent " + name, builder, log, line -> false));
         agents.add(agent);
         return agent;
     }

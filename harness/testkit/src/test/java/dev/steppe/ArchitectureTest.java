@@ -17,6 +17,7 @@ final class ArchitectureTest extends ArchitectureContract {
             """).packages("""
             check.driver     | IO |
             check.scheduling | IO |
+            child            | IO |
             fault            | IO |
             check            | IO | fault
             workload         | IO | fault

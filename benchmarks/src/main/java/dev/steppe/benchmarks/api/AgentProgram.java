@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Converts the name of a program that {@link ServerProcess} will start; rejects one that does not exist. */
+/** Converts the name of a program that {@link MeasuredAgent} will start; rejects one that does not exist. */
 final class AgentProgram implements ITypeConverter<Path> {
     static final String DESCRIPTION =
             "A steppe.jar, the launcher steppe of a package, or nomad. Repeat the option to compare programs.";

@@ -90,7 +90,7 @@ public final class CatalogMain extends BenchmarkProgram {
         private final List<Double> turnsMs = new ArrayList<>();
         private final SortedMap<String, Usage> byThread = new TreeMap<>();
 
-        Side(ServerProcess process) throws IOException {
+        Side(MeasuredAgent process) throws IOException {
             agent = process.api();
             meter = process.meter();
         }
@@ -98,8 +98,8 @@ public final class CatalogMain extends BenchmarkProgram {
 
     @Override
     protected void measure() throws IOException, InterruptedException, OperatingFault {
-        try (ServerProcess left = ServerProcess.withNodes(program, nodeCount);
-                ServerProcess right = ServerProcess.withNodes(program, nodeCount);
+        try (MeasuredAgent left = MeasuredAgent.withNodes(program, nodeCount);
+                MeasuredAgent right = MeasuredAgent.withNodes(program, nodeCount);
                 HeldConnections readers = new HeldConnections(right.api().address())) {
             Side empty = new Side(left);
             Side full = new Side(right);

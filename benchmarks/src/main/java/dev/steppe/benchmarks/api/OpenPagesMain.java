@@ -65,7 +65,7 @@ public final class OpenPagesMain extends BenchmarkProgram {
     @Override
     protected void measure() throws IOException, InterruptedException, OperatingFault {
         List<Pair> pairs = new ArrayList<>();
-        try (ServerProcess server = ServerProcess.withNodes(program, nodeCount)) {
+        try (MeasuredAgent server = MeasuredAgent.withNodes(program, nodeCount)) {
             SubmissionLoop loop = new SubmissionLoop(server.api().address(), SubmissionKind.META);
             for (int number = 0; number <= pairCount; number++) {
                 boolean arePagesFirst = number % 2 == 0;
@@ -99,7 +99,7 @@ public final class OpenPagesMain extends BenchmarkProgram {
                 without[pairCount / 2], unit, ratios[pairCount / 2], ratios[0], ratios[pairCount - 1]);
     }
 
-    private Turn turn(ServerProcess server, SubmissionLoop loop, int openCount)
+    private Turn turn(MeasuredAgent server, SubmissionLoop loop, int openCount)
             throws IOException, InterruptedException, OperatingFault {
         AgentClient api = server.api();
         collect(api);

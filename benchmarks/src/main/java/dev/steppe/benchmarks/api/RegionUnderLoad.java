@@ -41,7 +41,7 @@ final class RegionUnderLoad implements AutoCloseable {
 
     /** Returns when a server leads. */
     void start() throws Exception {
-        group.start(ServerProcess.command(program), program.endsWith("nomad"));
+        group.start(MeasuredAgent.command(program), program.endsWith("nomad"));
         findLeader();
     }
 
@@ -73,7 +73,7 @@ final class RegionUnderLoad implements AutoCloseable {
 
     private ProcessBuilder command(Path client, String line) {
         ProcessBuilder builder =
-                new ProcessBuilder(ServerProcess.command(client, (line + " --address " + address).split(" ", -1)));
+                new ProcessBuilder(MeasuredAgent.command(client, (line + " --address " + address).split(" ", -1)));
         builder.environment().keySet().removeIf(name -> name.startsWith("NOMAD_"));
         return builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);
     }
@@ -161,7 +161,7 @@ final class RegionUnderLoad implements AutoCloseable {
     }
 
     ProcessorMeter leaderMeter() throws IOException {
-        return ServerProcess.meterOf(group.pidAt(address));
+        return MeasuredAgent.meterOf(group.pidAt(address));
     }
 
     @Override

@@ -121,7 +121,7 @@ public final class SubmissionsMain extends BenchmarkProgram {
         return (long) (windowSeconds * 1e9);
     }
 
-    private SubmissionLoop loop(ServerProcess server) throws IOException, InterruptedException, OperatingFault {
+    private SubmissionLoop loop(MeasuredAgent server) throws IOException, InterruptedException, OperatingFault {
         if (kind == SubmissionKind.DISPATCH) {
             server.api().put("/v1/jobs", SubmissionKind.parent());
         }
@@ -129,13 +129,13 @@ public final class SubmissionsMain extends BenchmarkProgram {
     }
 
     private List<Figure> latency(Path program) throws IOException, InterruptedException, OperatingFault {
-        try (ServerProcess server = ServerProcess.withoutNodes(program)) {
+        try (MeasuredAgent server = MeasuredAgent.withoutNodes(program)) {
             return timed(server, loop(server), 1);
         }
     }
 
     private List<Figure> rate(Path program) throws IOException, InterruptedException, OperatingFault {
-        try (ServerProcess server = ServerProcess.withoutNodes(program)) {
+        try (MeasuredAgent server = MeasuredAgent.withoutNodes(program)) {
             SubmissionLoop loop = loop(server);
             SubmissionLoop.Result warmUp = loop.run(RATE_CONNECTIONS, Integer.MAX_VALUE, windowNs());
             return Stream.concat(
@@ -145,7 +145,7 @@ public final class SubmissionsMain extends BenchmarkProgram {
         }
     }
 
-    private List<Figure> timed(ServerProcess server, SubmissionLoop loop, int connectionCount) throws IOException {
+    private List<Figure> timed(MeasuredAgent server, SubmissionLoop loop, int connectionCount) throws IOException {
         long processorNs = server.processorNs();
         SubmissionLoop.Result result = loop.run(connectionCount, Integer.MAX_VALUE, windowNs());
         return List.of(
@@ -158,7 +158,7 @@ public final class SubmissionsMain extends BenchmarkProgram {
     }
 
     private List<Figure> cost(Path program) throws IOException, InterruptedException, OperatingFault {
-        try (ServerProcess server = ServerProcess.withNodes(program, nodeCount)) {
+        try (MeasuredAgent server = MeasuredAgent.withNodes(program, nodeCount)) {
             ProcessorMeter meter = server.meter();
             SubmissionLoop loop = loop(server);
             runToEnd(server, loop);
@@ -176,7 +176,7 @@ public final class SubmissionsMain extends BenchmarkProgram {
     }
 
     /** Submits jobs, and returns the index after which no allocation has changed for a while. */
-    private long runToEnd(ServerProcess server, SubmissionLoop loop)
+    private long runToEnd(MeasuredAgent server, SubmissionLoop loop)
             throws IOException, InterruptedException, OperatingFault {
         loop.run(Math.min(COST_CONNECTIONS, jobCount), jobCount, Long.MAX_VALUE);
         long index = -1;

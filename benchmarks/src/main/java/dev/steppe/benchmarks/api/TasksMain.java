@@ -94,7 +94,7 @@ public final class TasksMain extends BenchmarkProgram {
     }
 
     private void rate(Path program) throws IOException, InterruptedException, OperatingFault {
-        try (ServerProcess agent = ServerProcess.withClient(program)) {
+        try (MeasuredAgent agent = MeasuredAgent.withClient(program)) {
             awaitNode(agent.api());
             Thread.sleep(SETTLE_MS);
             double[] rates = new double[jobCount];
@@ -113,8 +113,8 @@ public final class TasksMain extends BenchmarkProgram {
     }
 
     private void memory(Path program) throws IOException, InterruptedException, OperatingFault {
-        try (ServerProcess server = ServerProcess.withoutNodes(program);
-                ServerProcess client = ServerProcess.clientOf(server, program)) {
+        try (MeasuredAgent server = MeasuredAgent.withoutNodes(program);
+                MeasuredAgent client = MeasuredAgent.clientOf(server, program)) {
             awaitNode(server.api());
             server.api().put("/v1/jobs", job("sleep", "service", "/bin/sleep", '"' + SLEEP_S + '"'));
             try {

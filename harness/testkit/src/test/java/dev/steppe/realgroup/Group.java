@@ -1,5 +1,6 @@
 package dev.steppe.realgroup;
 
+import dev.steppe.child.ChildServer;
 import dev.steppe.fault.FaultProxy;
 import dev.steppe.realgroup.MemberProcess.Response;
 import dev.steppe.realgroup.member.Flaw;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #request} is thread-safe; everything else belongs to the thread that injects faults.
  */
 final class Group implements AutoCloseable {
-    private static final long TIMEOUT_S = 60;
     private static final long STATUS_MS = 500;
 
     private final Path directory;
@@ -174,15 +174,11 @@ final class Group implements AutoCloseable {
                 arguments.add(other + "=" + proxy(id, other).address());
             }
         }
-        members.set(id, new MemberProcess(id, arguments));
+        members.set(id, new MemberProcess(id, arguments, directory.resolve("member-" + id + ".err")));
     }
 
-    private void admit(int id) throws InterruptedException {
-        int port = member(id).awaitPort(TIMEOUT_S);
-        if (port == 0) {
-            throw new AssertionError(
-                    "member " + id + " did not come up; it said: " + member(id).tail());
-        }
+    private void admit(int id) throws IOException {
+        int port = member(id).awaitPort();
         for (int other : ids()) {
             if (other != id) {
                 proxy(other, id).retarget("127.0.0.1:" + port);
@@ -191,12 +187,12 @@ final class Group implements AutoCloseable {
     }
 
     /** Sends SIGKILL. */
-    void kill(int id) throws InterruptedException {
-        member(id).kill();
+    void kill(int id) {
+        member(id).server().kill();
     }
 
     /** Sends SIGKILL and deletes the member's data. */
-    void wipe(int id) throws IOException, InterruptedException {
+    void wipe(int id) throws IOException {
         kill(id);
         try (Stream<Path> files = Files.walk(directoryOf(id))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -211,7 +207,7 @@ final class Group implements AutoCloseable {
 
     /** Sends SIGSTOP. A shell resumes the process also if this process ends, so that it can end as well. */
     void pause(int id) throws IOException {
-        String pid = Long.toString(member(id).pid());
+        String pid = Long.toString(member(id).server().pid());
         holds.put(
                 id,
                 new ProcessBuilder("/bin/sh", "-c", "kill -STOP $0 && echo held; read end; kill -CONT $0", pid)
@@ -276,9 +272,9 @@ final class Group implements AutoCloseable {
     /** Members that ended without being killed, with their last output; empty if there are none. */
     String endedByItself() {
         for (int id : ids()) {
-            if (member(id).endedByItself()) {
-                return "member " + id + " ended by itself; it said: "
-                        + member(id).tail();
+            ChildServer server = member(id).server();
+            if (server.hasEndedByItself()) {
+                return server.describeEnd() + "; it said: " + server.output();
             }
         }
         return "";
@@ -289,7 +285,7 @@ final class Group implements AutoCloseable {
         try {
             for (int id : ids()) {
                 if (member(id) != null) {
-                    member(id).kill();
+                    member(id).server().kill();
                 }
                 resume(id);
             }

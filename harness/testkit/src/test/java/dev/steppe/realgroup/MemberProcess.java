@@ -1,35 +1,23 @@
 package dev.steppe.realgroup;
 
+import dev.steppe.child.ChildServer;
 import dev.steppe.processes.JavaCommand;
 import dev.steppe.realgroup.member.MemberMain;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.Writer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
-/** Controls a member process. Thread-safe; a thread of its own reads the responses. */
+/** The requests to a member's process, and its responses. Thread-safe. */
 final class MemberProcess {
-    private static final int TAIL_LINES = 60;
+    private static final String READY = "ready ";
     private static final String GONE = "gone";
 
-    private final int memberId;
-    private final Process process;
-    private final Writer in;
     private final Map<Long, BlockingQueue<Response>> waiting = new ConcurrentHashMap<>();
-    private final Deque<String> tail = new ArrayDeque<>();
-    private final CountDownLatch ready = new CountDownLatch(1);
-    private volatile int port;
+    private final ChildServer server;
     private volatile boolean isOver;
-    private volatile boolean isStruck;
 
     /** The response to a request; {@code gone} if the process ended first. */
     record Response(long request, List<String> words) {
@@ -43,57 +31,29 @@ final class MemberProcess {
     }
 
     /** Starts {@link MemberMain} with these arguments. */
-    MemberProcess(int memberId, List<String> arguments) throws IOException {
-        this.memberId = memberId;
-        process = JavaCommand.of(MemberMain.class)
+    MemberProcess(int memberId, List<String> arguments, Path log) throws IOException {
+        ProcessBuilder program = JavaCommand.of(MemberMain.class)
                 .options("-Xmx128m", "-XX:+PerfDisableSharedMem")
                 .arguments(arguments)
-                .builder()
-                .redirectErrorStream(true)
-                .start();
-        in = process.outputWriter(StandardCharsets.UTF_8);
-        Thread reader = new Thread(this::read, "member-" + memberId);
-        reader.setDaemon(true);
-        reader.start();
+                .builder();
+        server = ChildServer.start("member " + memberId, program, log, this::hear);
+        server.atEndOfOutput(() -> {
+            isOver = true;
+            List.copyOf(waiting.keySet()).forEach(this::tellGone);
+        });
     }
 
-    private void read() {
-        try (BufferedReader out =
-                new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-            for (String line = out.readLine(); line != null; line = out.readLine()) {
-                hear(line);
-            }
-        } catch (IOException e) {
-            keep("the pipe broke: " + e);
+    private boolean hear(String line) {
+        if (line.startsWith(READY) || !line.endsWith(MemberMain.END_OF_LINE.stripTrailing())) {
+            return false; // Also output of the JVM, or a response truncated by a kill.
         }
-        isOver = true;
-        List.copyOf(waiting.keySet()).forEach(this::tellGone);
-        ready.countDown();
-    }
-
-    private void hear(String line) {
         List<String> words = List.of(line.split(" ", -1));
-        if (!words.get(words.size() - 1).equals(MemberMain.END_OF_LINE.strip())) {
-            keep(line); // Output of the JVM, or a response truncated by a kill.
-        } else if (words.get(0).equals("ready")) {
-            port = Integer.parseInt(words.get(1));
-            ready.countDown();
-        } else {
-            long request = Long.parseLong(words.get(0));
-            BlockingQueue<Response> mailbox = waiting.remove(request);
-            if (mailbox != null) {
-                mailbox.add(new Response(request, words.subList(1, words.size() - 1)));
-            }
+        long request = Long.parseLong(words.get(0));
+        BlockingQueue<Response> mailbox = waiting.remove(request);
+        if (mailbox != null) {
+            mailbox.add(new Response(request, words.subList(1, words.size() - 1)));
         }
-    }
-
-    private void keep(String line) {
-        synchronized (tail) {
-            tail.add(line);
-            if (tail.size() > TAIL_LINES) {
-                tail.remove();
-            }
-        }
+        return true;
     }
 
     private void tellGone(long request) {
@@ -107,10 +67,7 @@ final class MemberProcess {
     void request(long request, String words, BlockingQueue<Response> mailbox) {
         waiting.put(request, mailbox);
         try {
-            synchronized (in) {
-                in.write(request + " " + words + "\n");
-                in.flush();
-            }
+            server.send(request + " " + words);
         } catch (IOException broken) {
             tellGone(request);
         }
@@ -119,34 +76,11 @@ final class MemberProcess {
         }
     }
 
-    /** The member's port; 0 if it ended or took too long. */
-    int awaitPort(long timeoutS) throws InterruptedException {
-        return ready.await(timeoutS, TimeUnit.SECONDS) ? port : 0;
+    int awaitPort() throws IOException {
+        return Integer.parseInt(server.awaitReady(READY).split(" ", -1)[1]);
     }
 
-    long pid() {
-        return process.pid();
-    }
-
-    int memberId() {
-        return memberId;
-    }
-
-    /** Sends SIGKILL. Earlier output is still read. */
-    void kill() throws InterruptedException {
-        isStruck = true;
-        process.destroyForcibly().waitFor();
-    }
-
-    /** Whether it ended without being killed. */
-    boolean endedByItself() {
-        return !isStruck && !process.isAlive();
-    }
-
-    /** Its last output apart from responses. */
-    String tail() {
-        synchronized (tail) {
-            return String.join("\n", tail);
-        }
+    ChildServer server() {
+        return server;
     }
 }

@@ -4,6 +4,7 @@ import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
 import dev.steppe.agent.remote.AgentClient;
 import dev.steppe.base.OperatingFault;
+import dev.steppe.child.ChildServer;
 import dev.steppe.meter.ProcessorMeter;
 import dev.steppe.transport.tcp.PortReservations;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
@@ -24,7 +25,7 @@ import javax.management.remote.JMXServiceURL;
  * An agent of Steppe or Nomad in a process of its own, on loopback, with an empty directory that goes with it. A
  * program is a {@code steppe.jar}, the launcher {@code steppe} of a package, or {@code nomad}.
  */
-final class ServerProcess implements AutoCloseable {
+final class MeasuredAgent implements AutoCloseable {
     /** Those that the launcher gives an agent. */
     private static final String JVM_FLAGS = "-XX:+UseG1GC -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800"
             + " -XX:FreqInlineSize=100 -Xms32m -XX:+UseTransparentHugePages";
@@ -78,15 +79,12 @@ final class ServerProcess implements AutoCloseable {
             disable_update_check = true
             """;
 
-    private static final long START_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(90);
-    private static final long POLL_MS = 50;
-
     private final Path directory;
     private final int port;
-    private final Process process;
+    private final ChildServer child;
     private final AgentClient api;
 
-    private ServerProcess(Path directory, int port, List<String> command) throws IOException, OperatingFault {
+    private MeasuredAgent(Path directory, int port, List<String> command) throws IOException, OperatingFault {
         this.directory = directory;
         this.port = port;
         api = AgentClient.of("http://127.0.0.1:" + port, "", "");
@@ -94,23 +92,21 @@ final class ServerProcess implements AutoCloseable {
         if (!command.get(0).endsWith("nomad")) {
             builder.environment().put("CONSUL_HTTP_ADDR", "off");
         }
-        process = builder.redirectErrorStream(true)
-                .redirectOutput(directory.resolve("log").toFile())
-                .start();
+        child = ChildServer.start("the agent", builder, directory.resolve("log"));
     }
 
     /** The only server of a region without nodes; returns when it leads. */
-    static ServerProcess withoutNodes(Path program) throws IOException, InterruptedException, OperatingFault {
+    static MeasuredAgent withoutNodes(Path program) throws IOException, InterruptedException, OperatingFault {
         return leading(configured(program, server(program)));
     }
 
     /** The only server of a region, which is also its only client. */
-    static ServerProcess withClient(Path program) throws IOException, InterruptedException, OperatingFault {
+    static MeasuredAgent withClient(Path program) throws IOException, InterruptedException, OperatingFault {
         return leading(configured(program, server(program) + client(program, "")));
     }
 
     /** An agent that is only a client; returns at once. */
-    static ServerProcess clientOf(ServerProcess server, Path program)
+    static MeasuredAgent clientOf(MeasuredAgent server, Path program)
             throws IOException, InterruptedException, OperatingFault {
         return configured(program, client(program, "\"127.0.0.1:" + (server.port + 1) + "\""));
     }
@@ -123,7 +119,7 @@ final class ServerProcess implements AutoCloseable {
         return CLIENT.formatted(servers, program.endsWith("nomad") ? NOMAD_CLIENT : "");
     }
 
-    private static ServerProcess configured(Path program, String roles)
+    private static MeasuredAgent configured(Path program, String roles)
             throws IOException, InterruptedException, OperatingFault {
         Path directory = Files.createTempDirectory("steppe-agent");
         for (Path entered : List.of(directory, Files.createDirectory(directory.resolve("data")))) {
@@ -141,17 +137,17 @@ final class ServerProcess implements AutoCloseable {
                 """, directory.resolve("data"), port, port + 1, port + 2);
         Path config = Files.writeString(
                 directory.resolve("agent.hcl"), settings + roles + (program.endsWith("nomad") ? NOMAD_AGENT : ""));
-        return new ServerProcess(directory, port, command(program, "agent", "--config", config.toString()));
+        return new MeasuredAgent(directory, port, command(program, "agent", "--config", config.toString()));
     }
 
     /** A development agent of Steppe, whose simulated nodes run each allocation to its end. */
-    static ServerProcess withNodes(Path program, int nodeCount)
+    static MeasuredAgent withNodes(Path program, int nodeCount)
             throws IOException, InterruptedException, OperatingFault {
         Path directory = Files.createTempDirectory("steppe-submissions");
         int port = PortReservations.reserve(3);
         List<String> command = command(program, "agent", "--dev", "--no-client", "--nodes=" + nodeCount);
         command.addAll(List.of("--http=" + port, "--dir=" + directory.resolve("data")));
-        return leading(new ServerProcess(directory, port, command));
+        return leading(new MeasuredAgent(directory, port, command));
     }
 
     static List<String> command(Path program, String... arguments) {
@@ -166,32 +162,24 @@ final class ServerProcess implements AutoCloseable {
         return command;
     }
 
-    private static ServerProcess leading(ServerProcess server)
-            throws IOException, InterruptedException, OperatingFault {
+    private static MeasuredAgent leading(MeasuredAgent server) throws IOException {
         try {
-            server.awaitLeader();
+            server.child.awaitReady(server::leader);
             return server;
-        } catch (IOException | InterruptedException fault) {
+        } catch (IOException fault) {
             server.close();
             throw fault;
         }
     }
 
-    private void awaitLeader() throws IOException, InterruptedException, OperatingFault {
-        long startNs = System.nanoTime();
-        while (!hasLeader()) {
-            if (!process.isAlive() || System.nanoTime() - startNs > START_TIMEOUT_NS) {
-                throw new IOException("the server did not start: " + Files.readString(directory.resolve("log")));
-            }
-            Thread.sleep(POLL_MS);
-        }
-    }
-
-    private boolean hasLeader() throws InterruptedException {
+    private Optional<String> leader() {
         try {
-            return api.text("/v1/status/leader").contains(":");
+            return Optional.of(api.text("/v1/status/leader")).filter(address -> address.contains(":"));
         } catch (OperatingFault notYet) {
-            return false;
+            return Optional.empty();
+        } catch (InterruptedException interrupt) {
+            Thread.currentThread().interrupt(); // Ends the wait.
+            return Optional.empty();
         }
     }
 
@@ -200,7 +188,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     long pid() {
-        return process.pid();
+        return child.pid();
     }
 
     ProcessorMeter meter() throws IOException {
@@ -230,7 +218,7 @@ final class ServerProcess implements AutoCloseable {
     List<ProcessHandle> processes() {
         Stream<ProcessHandle> detached =
                 ProcessHandle.allProcesses().filter(other -> commandLine(other).contains(directory.toString()));
-        return Stream.concat(process.descendants(), detached).distinct().toList();
+        return Stream.concat(child.handle().descendants(), detached).distinct().toList();
     }
 
     private static String commandLine(ProcessHandle process) {
@@ -238,8 +226,10 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** Processor time of all threads so far, those of compiler and collector included. */
-    long processorNs() {
-        return process.info().totalCpuDuration().orElseThrow().toNanos();
+    long processorNs() throws IOException {
+        long processorNs = child.processorNs();
+        child.checkRunning();
+        return processorNs;
     }
 
     /** Clients mount the secrets of tasks, and Nomad their shared directory as well. */
@@ -260,8 +250,8 @@ final class ServerProcess implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        List<ProcessHandle> helpers = process.descendants().toList();
-        process.destroyForcibly().onExit().join();
+        List<ProcessHandle> helpers = child.handle().descendants().toList();
+        child.kill();
         helpers.forEach(ProcessHandle::destroyForcibly);
         unmount();
         try (Stream<Path> files = Files.walk(directory)) {
