@@ -302,14 +302,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>campaigns</id>
-      <properties>
-        <!-- The peers keep the optimizing compiler: one that is slow to respond loses its leader. -->
-        <steppe.test.jvm>-XX:+UseSerialGC</steppe.test.jvm>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -10,9 +10,11 @@ import dev.steppe.server.ServerWorld;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("system")
 final class SubmissionLoopTest {
     @Test
     void countsOnlyJobsThatTheServerHasAccepted(@TempDir Path directory) throws Exception {

@@ -6,7 +6,7 @@ import dev.steppe.benchmarks.fixture.Printed;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("campaign")
+@Tag("system")
 final class HistoryMainTest {
     @Test
     void weighsAllocations() {
@@ -14,6 +14,7 @@ final class HistoryMainTest {
     }
 
     @Test
+    @Tag("extended")
     void findsEndedAllocationsInHistory() {
         assertPrints("1,000 live, 3,000 archived, ", "churn", "1000", "3000", "0", "2000");
         assertPrints("1,000 live, 0 archived, ", "churn", "1000", "0", "0");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("campaign")
+@Tag("system")
 final class OpenLogWorldTest {
     private static final int SEGMENT_MIB = 128;
     private static final int WARM_BATCHES = 1_875;

@@ -22,8 +22,8 @@ final class ComparedGroupTest {
     private Path directory;
 
     @ParameterizedTest
-    @EnumSource(names = {"STEPPE", "STEPPE_1", "AERON", "SOFA", "MICRORAFT"})
-    @Tag("campaign")
+    @EnumSource(names = {"STEPPE", "STEPPE_1"})
+    @Tag("system")
     void commitsEveryCommand(ComparedGroup kind) throws OperatingFault, IOException {
         ClosedLoop client = new ClosedLoop(GroupProcess.COMMAND_BYTES);
         try (GroupUnderLoad group = kind.open(directory, client)) {
@@ -34,9 +34,11 @@ final class ComparedGroupTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"STEPPE", "STEPPE_1"})
     @Tag("extended")
-    void commitsInEveryConfiguration(ComparedGroup group) throws OperatingFault, IOException {
+    void commitsWithPeersAndInOtherConfigurations(ComparedGroup group) throws OperatingFault, IOException {
         commitsEveryCommand(group);
     }
 }

@@ -4,28 +4,33 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.benchmarks.fixture.Printed;
+import dev.steppe.effort.Effort;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("campaign")
 final class PlacementTablesTest {
     /** A change that is meant to plan differently records new figures, and must pack as well. */
-    @Test
-    void makesTheRecordedPlans() {
-        List<String> lines = rows(Printed.by(new PlansMain(), "4", "40"));
+    private static final List<String> RECORDED_PLANS = List.of(
+            "| 0 | 10382 | 3014 | 174 | 3402500113 |",
+            "| 1 | 6815 | 1938 | 15 | 1902277944 |",
+            "| 2 | 11382 | 2886 | 1110 | 2463839774 |",
+            "| 3 | 10124 | 1328 | 43 | 3520227441 |");
 
-        assertEquals(
-                List.of(
-                        "| 0 | 10382 | 3014 | 174 | 3402500113 |",
-                        "| 1 | 6815 | 1938 | 15 | 1902277944 |",
-                        "| 2 | 11382 | 2886 | 1110 | 2463839774 |",
-                        "| 3 | 10124 | 1328 | 43 | 3520227441 |"),
-                lines.subList(2, lines.size()));
+    /** One seed; more with more effort. */
+    @Test
+    @Tag("campaign")
+    @Tag("effort")
+    void makesTheRecordedPlans() {
+        int seedCount = Math.min(Effort.times(1), RECORDED_PLANS.size());
+        List<String> lines = rows(Printed.by(new PlansMain(), Integer.toString(seedCount), "40"));
+
+        assertEquals(RECORDED_PLANS.subList(0, seedCount), lines.subList(2, lines.size()));
     }
 
     @Test
+    @Tag("extended")
     void packsAlmostAsWellAsAnExactBestFit() {
         String text = Printed.by(new PackingMain(), "1000");
         List<double[]> figures = rows(text).stream()

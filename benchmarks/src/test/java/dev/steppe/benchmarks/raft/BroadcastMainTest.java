@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Tag("campaign")
+@Tag("system")
 final class BroadcastMainTest {
     @Test
     @Timeout(120)
