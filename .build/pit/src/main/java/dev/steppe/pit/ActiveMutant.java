@@ -12,7 +12,7 @@ import org.pitest.mutationtest.environment.EnvironmentResetPlugin;
 import org.pitest.mutationtest.environment.ResetEnvironment;
 import org.pitest.mutationtest.execute.CatchNewClassLoadersTransformer;
 
-/** Knows which mutant PIT has put into this JVM, and takes it out before a mutant of another class goes in. */
+/** Knows which mutant PIT has put into this JVM, and takes it out before the next mutant goes in. */
 public final class ActiveMutant implements EnvironmentResetPlugin {
     private static volatile @Nullable Mutant active;
 
@@ -21,15 +21,19 @@ public final class ActiveMutant implements EnvironmentResetPlugin {
         return ActiveMutant::replaceBy;
     }
 
+    /**
+     * The JVM refuses to redefine some records a second time. The exception then ends this JVM before the next mutant has
+     * begun, and PIT goes on in a new JVM.
+     */
     private static void replaceBy(Mutant next) {
         Mutant former = active;
         if (former == null) {
             // Loading JUnit must not count towards a test's time-out, which PIT takes for a kill.
             next.getDetails().getTestsInOrder().stream().limit(1).forEach(QuickTests::warmUp);
-        } else if (!classOf(former).equals(classOf(next))) {
+        } else {
             define(former, originalBytes(former));
         }
-        active = next;
+        active = next.getDetails().getTestsInOrder().isEmpty() ? null : next;
     }
 
     /**
@@ -41,7 +45,11 @@ public final class ActiveMutant implements EnvironmentResetPlugin {
         if (mutant == null) {
             return false;
         }
-        define(mutant, originalBytes(mutant));
+        try {
+            define(mutant, originalBytes(mutant));
+        } catch (UnsupportedOperationException e) {
+            return false; // Such a record; the test passed while PIT measured coverage.
+        }
         boolean isFailing = fails.getAsBoolean();
         if (isFailing) {
             define(mutant, mutant.getBytes());
