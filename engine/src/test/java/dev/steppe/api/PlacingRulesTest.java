@@ -13,10 +13,15 @@ import dev.steppe.model.config.SchedulerConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Resources;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.GroupNeeds;
+import dev.steppe.model.job.need.NetworkAsk;
+import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Assignment;
 import dev.steppe.model.placement.PlannedWork;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -27,6 +32,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PlacingRulesTest {
     private static final Job LICENSED =
             Job.of("licensed", TaskGroup.of("g", 2, Task.of("run", "exec", 10, 10).withLimit("nuke", 1)));
+
+    /** Fills two nodes, but not if the largest jobs come first. */
+    private static final List<Job> TIGHT = jobs(400, 400, 300, 300, 300, 300);
 
     /** Enough for a few allocations. */
     private static Planning.Builder searching(int nodeCount) {
@@ -98,6 +106,39 @@ final class PlacingRulesTest {
     }
 
     @Test
+    void searchesForATightArrangementOnlyOnTheNodesThatStay() {
+        List<Node> nodes = new ArrayList<>(nodes(2));
+        nodes.add(Node.of("large", "dc1", new Resources(3_000, 3_000, 100_000)));
+        Planning planning =
+                Planning.builder(nodes).leaving(List.of("large")).effort(1).build();
+        assertTrue(planning.place(TIGHT).isComplete());
+    }
+
+    @Test
+    void searchesForRoomForTheMoreImportantJobFirst() {
+        List<Job> jobs = new ArrayList<>(TIGHT);
+        jobs.add(job("low", 1, 250).withPriority(10));
+        assertEquals(
+                Set.of(JobKey.of("low")),
+                searching(2).build().place(jobs).failures().keySet());
+    }
+
+    @Test
+    void searchesWithinWhatACheckOfNeighboursAllows() {
+        Set<Job> friends = Set.of(TIGHT.get(0), TIGHT.get(3), TIGHT.get(4));
+        Planning planning = Planning.builder(nodes(3))
+                .neighbourCheck((node, job, group, others) -> {
+                    boolean meetsFirst = job.equals(TIGHT.get(0))
+                            || others.stream().anyMatch(other -> other.job().equals(TIGHT.get(0)));
+                    boolean areFriends =
+                            friends.contains(job) && others.stream().allMatch(other -> friends.contains(other.job()));
+                    return meetsFirst && !areFriends ? "j0 runs only beside its friends" : null;
+                })
+                .build();
+        assertEquals(2, planning.place(TIGHT).usedNodeCount());
+    }
+
+    @Test
     void evictsNoRunningWork() {
         Planning.Builder full = searching(1).running(on(job("low", 1, 600).withPriority(10), 0));
         assertEquals("[]", placed(full, job("urgent", 1, 600).withPriority(90)));
@@ -134,5 +175,21 @@ final class PlacingRulesTest {
         assertEquals(
                 "the leaving node n7 is unknown; list it among the nodes",
                 refusal(searching(1).leaving(List.of("n7"))));
+    }
+
+    @Test
+    void takesThePortsOfRunningWorkAsTheyAreGiven() {
+        NetworkAsk anyPort = new NetworkAsk("", List.of(new NetworkAsk.Port("http", 0, 0, "", false)));
+        Job web = Job.of(
+                "web",
+                job("web", 2, 10).groups().get(0).toBuilder()
+                        .needs(new GroupNeeds(anyPort, List.of(), false, false))
+                        .build());
+        List<Assignment> placed = searching(1).build().place(List.of(web)).assignments();
+        assertEquals("[]", placed(searching(1).running(placed), web));
+
+        Assignment first = placed.get(0);
+        List<Assignment> clashing = List.of(first, placed.get(1).withHeld(first.held()));
+        assertTrue(refusal(searching(1).running(clashing)).contains("is not free"));
     }
 }

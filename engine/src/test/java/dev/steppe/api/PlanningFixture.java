@@ -52,6 +52,7 @@ final class PlanningFixture {
 
     /** The same job with an affinity for the rack. */
     static Job preferring(String rack, Job job) {
-        return job.withGroups(List.of(job.groups().get(0).withAffinity(new Constraint("${meta.rack}", "=", rack), 100)));
+        Constraint inRack = new Constraint("${meta.rack}", "=", rack);
+        return job.withGroups(List.of(job.groups().get(0).withAffinity(inRack, 100)));
     }
 }

@@ -31,6 +31,7 @@ import dev.steppe.model.node.Node;
 import dev.steppe.model.placement.Assignment;
 import dev.steppe.model.placement.MovePlan;
 import dev.steppe.model.placement.RebalanceGoal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,8 +39,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which allocations each goal of a rebalancing moves, and which must stay. */
 final class RebalanceGoalsTest {
@@ -88,6 +89,10 @@ final class RebalanceGoalsTest {
         return PAIR.toBuilder().allAtOnce(true).onMemberLoss(onLoss).build();
     }
 
+    private static Job inRack(String rack, Job job) {
+        return job.withConstraints(List.of(new Constraint("${meta.rack}", "=", rack)));
+    }
+
     /** The number of moves for even, compact, room and repair, each of which needs one. Both nodes have the volume. */
     private static List<Integer> moveCountsOf(Job pair) {
         Equipment withVolume = Equipment.PLAIN.toBuilder()
@@ -123,23 +128,23 @@ final class RebalanceGoalsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"cpu", "memory", "disk", "mbit"})
-    void evenMovesTheWorkThatUsesTheNamedResource(String measure) {
+    @CsvSource({"cpu, 86.0", "memory, 66.0", "disk, 41.8", "mbit, 20.0"})
+    void evenMovesTheWorkThatUsesTheNamedResource(String measure, String usedPercent) {
         Task small = Task.of("run", "exec", 10, 10);
         List<Assignment> running = Stream.of(
                         job("cpu", 2, 400),
-                        Job.of("memory", TaskGroup.of("g", 2, Task.of("run", "exec", 10, 400))),
+                        Job.of("memory", TaskGroup.of("g", 2, Task.of("run", "exec", 10, 300))),
                         Job.of(
                                 "disk",
                                 TaskGroup.of("g", 2, small).toBuilder()
-                                        .diskMb(40_000)
+                                        .diskMb(20_000)
                                         .build()),
-                        Job.of("mbit", TaskGroup.of("g", 2, small.withAmount("mbit", 400))))
+                        Job.of("mbit", TaskGroup.of("g", 2, small.withAmount("mbit", 100))))
                 .flatMap(job -> on(job, 0, 0).stream())
                 .toList();
-        assertEquals(
-                "[" + measure + ".g[0]: n0 -> n1]",
-                moves(Planning.of(nodes(2), running), RebalanceGoal.even(measure), 1));
+        MovePlan plan = Planning.of(nodes(2), running).rebalance(RebalanceGoal.even(measure), 1);
+        assertEquals("[" + measure + ".g[0]: n0 -> n1]", plan.moves().toString());
+        assertTrue(plan.summary().contains("0.0 % to " + usedPercent + " % before"), plan::summary);
     }
 
     @Test
@@ -197,9 +202,16 @@ final class RebalanceGoalsTest {
     }
 
     @Test
+    void compactMovesNothingFromANodeOnWhichOtherWorkMustStay() {
+        List<Job> jobs = List.of(job("web", 1, 10), job("work", 1, 600).withType(JobType.BATCH), job("db", 1, 600));
+        assertEquals("[]", moves(Planning.of(nodes(2), on(jobs, 0, 0, 1)), RebalanceGoal.compact(), 9));
+    }
+
+    @Test
     void compactCountsANodeWithOnlySystemJobsAsEmpty() {
         Job agent = job("agent", 1, 10).withType(JobType.SYSTEM);
-        Planning planning = Planning.of(nodes(3), on(List.of(agent, agent, agent, PAIR, job("web", 1, 10)), 0, 1, 2, 0, 1));
+        Planning planning =
+                Planning.of(nodes(3), on(List.of(agent, agent, agent, PAIR, job("web", 1, 10)), 0, 1, 2, 0, 1));
         assertEquals(
                 "1 move; nodes in use: 2 before, 1 after",
                 planning.rebalance(RebalanceGoal.compact(), 9).toString());
@@ -207,13 +219,22 @@ final class RebalanceGoalsTest {
 
     @Test
     void repairMovesWhatAConstraintOrACheckRefuses() {
-        Job strayed = PAIR.withConstraints(List.of(new Constraint("${meta.rack}", "=", "r1")));
-        assertEquals("[pair.g[0]: n0 -> n1]", moves(Planning.of(nodes(2), on(strayed, 0, 1)), RebalanceGoal.repair(), 9));
+        Job strayed = inRack("r1", PAIR);
+        assertEquals(
+                "[pair.g[0]: n0 -> n1]", moves(Planning.of(nodes(2), on(strayed, 0, 1)), RebalanceGoal.repair(), 9));
         Planning checked = Planning.builder(nodes(2))
                 .running(on(jobs(10, 10), 0, 0))
                 .neighbourCheck((node, job, group, others) -> others.isEmpty() ? null : "not alone")
                 .build();
         assertEquals("[j1.g[0]: n0 -> n1]", moves(checked, RebalanceGoal.repair(), 9));
+    }
+
+    @Test
+    void repairUsesTheRoomThatAnotherRepairFrees() {
+        List<Job> jobs = List.of(inRack("r2", job("a", 1, 600)), inRack("r1", job("b", 1, 600)));
+        assertEquals(
+                "[a.g[0]: n1 -> n2, b.g[0]: n0 -> n1]",
+                moves(Planning.of(nodes(3), on(jobs, 1, 0)), RebalanceGoal.repair(), 9));
     }
 
     @Test
@@ -230,12 +251,35 @@ final class RebalanceGoalsTest {
     }
 
     @Test
+    void repairKeepsToTheAllowedMoves() {
+        MovePlan plan = Planning.builder(nodes(2))
+                .running(on(PAIR, 0, 0))
+                .leaving(List.of("n0"))
+                .build()
+                .rebalance(RebalanceGoal.repair(), 1);
+        assertEquals("[pair.g[1]: n0 -> n1]", plan.moves().toString());
+        assertTrue(plan.summary().endsWith("allow more moves to go on"), plan::summary);
+    }
+
+    @Test
     void roomIsMadeOnlyForTheAllocationsThatTheJobLacks() {
         Job big = job("big", 2, 1_000);
         Planning planning = Planning.of(nodes(3), on(List.of(big, job("a", 1, 100), job("b", 1, 100)), 0, 1, 2));
         assertEquals(
                 "1 move; room for 1 of the 1 allocations that job default/big lacks",
                 planning.rebalance(RebalanceGoal.roomFor(big), 9).toString());
+    }
+
+    /** The allocation that frees most is not needed once the other two have left. */
+    @Test
+    void roomMovesNothingThatMayStay() {
+        Job halves = Job.of("halves", TaskGroup.of("g", 2, Task.of("run", "exec", 50, 50)));
+        List<Assignment> running = new ArrayList<>(on(halves, 0, 0));
+        running.addAll(on(List.of(job("most", 1, 100), job("work", 1, 500).withType(JobType.BATCH)), 0, 1));
+        Job big = Job.of("big", TaskGroup.of("g", 1, Task.of("run", "exec", 900, 990)));
+        assertEquals(
+                "[halves.g[0]: n0 -> n1, halves.g[1]: n0 -> n1]",
+                moves(Planning.of(nodes(2), running), RebalanceGoal.roomFor(big), 9));
     }
 
     @Test
@@ -247,17 +291,6 @@ final class RebalanceGoalsTest {
         assertEquals(
                 "room for 0 of the 1 allocations that job default/big lacks; allow more moves to go on", cut.summary());
         assertTrue(planning.rebalance(goal, 2).isComplete());
-    }
-
-    @Test
-    void repairKeepsToTheAllowedMoves() {
-        MovePlan plan = Planning.builder(nodes(2))
-                .running(on(PAIR, 0, 0))
-                .leaving(List.of("n0"))
-                .build()
-                .rebalance(RebalanceGoal.repair(), 1);
-        assertEquals("[pair.g[1]: n0 -> n1]", plan.moves().toString());
-        assertTrue(plan.summary().endsWith("allow more moves to go on"), plan::summary);
     }
 
     @Test

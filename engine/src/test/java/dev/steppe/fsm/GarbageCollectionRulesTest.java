@@ -161,6 +161,15 @@ final class GarbageCollectionRulesTest {
     }
 
     @Test
+    void keepsAnOldJobWhoseAllocationHasEndedAfterTheCutoff() {
+        JobVersion job = put(job(false).withType(JobType.BATCH), true);
+        Allocation ended = failed(null, List.of());
+        store.tx().putAllocation(ended);
+        assertEquals(true, rules(ended.modifyIndex()).isCollectable(job));
+        assertEquals(false, rules(ended.modifyIndex() - 1).isCollectable(job));
+    }
+
+    @Test
     void keepsRowsYoungerThanTheCutoff() {
         JobVersion job = put(job(true), true);
         long last = job.indexes().jobModifyIndex();

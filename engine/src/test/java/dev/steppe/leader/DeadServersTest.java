@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Which servers the leader removes. */
 final class DeadServersTest {
-    private static final long LONG_MS = DeadServers.GONE_MS;
+    private static final long LONG_MS = 10 * 60_000;
 
     private final DeadServers dead = new DeadServers();
 

@@ -14,8 +14,10 @@ import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.condition.Constraint;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.NetworkAsk;
+import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.placement.Allocation.ClientStatus;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.model.placement.Plan;
@@ -155,6 +157,25 @@ final class EvictionsTest {
         assertEquals(0, fleet.live("gang").size());
         fleet.end(fleet.live("urgent").get(0), ClientStatus.COMPLETE);
         assertEquals(3, fleet.runningCount("gang"));
+    }
+
+    @Test
+    void gangIsAsImportantAsItsMostImportantMember() {
+        fleet.nodes(2, 8, 0);
+        TaskGroup member = SteppedFleet.group("g", 1, 8).withUpdate(Update.DEFAULT.withCanary(1, false));
+        fleet.submit(gang(Job.of("gang", member)).withPriority(20));
+        fleet.submit(gang(Job.of("gang", member.toBuilder().diskMb(500).build())).withPriority(81));
+        assertEquals(2, fleet.live("gang").size());
+
+        fleet.submit(batch("urgent", 90, 1, 8));
+
+        assertEquals(List.of(), fleet.evicted());
+        assertEquals(
+                List.of(Evaluation.Trigger.JOB_REGISTER, Evaluation.Trigger.QUEUED_ALLOCS),
+                fleet.view().evaluationsOfJob(JobKey.of("urgent")).stream()
+                        .map(Evaluation::trigger)
+                        .toList(),
+                "the job waits for capacity, and has no plan that apply refused");
     }
 
     @Test

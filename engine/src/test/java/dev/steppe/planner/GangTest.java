@@ -242,6 +242,42 @@ final class GangTest {
     }
 
     @Test
+    void restartLeavesADisconnectedMemberThatMustNotBeReplaced() {
+        Job job = SteppedFleet.awaited(training(JobType.SERVICE, MemberLoss.RESTART), /* isReplaced= */ false);
+        List<Allocation> members = start(job, 4);
+        fleet.setStatus(NodeStatus.DISCONNECTED, members.get(1).nodeId());
+        fleet.end(members.get(0), ClientStatus.FAILED);
+        assertEquals(
+                List.of(members.get(1).id()),
+                fleet.live("gang").stream().map(Allocation::id).toList());
+    }
+
+    @Test
+    void restartAfterALostNodeCostsNoAttempt() {
+        List<Allocation> members = start(training(JobType.SERVICE, MemberLoss.RESTART), 4);
+        takeDown(members.get(1));
+        assertRunsAnew(members);
+        fleet.live("gang")
+                .forEach(row -> assertEquals(List.of(), row.history().tracker().attempts()));
+    }
+
+    @Test
+    void failedMemberDoesNotDelayTheUpdateOfTheOthers() {
+        Job job = each(training(JobType.SERVICE, MemberLoss.REPLACE), group -> group.withUpdate(Update.NONE));
+        List<Allocation> members = start(job, 3);
+        fleet.end(members.get(0), ClientStatus.FAILED);
+
+        fleet.submit(job.withGroups(List.of(
+                job.groups().get(0), job.groups().get(1).toBuilder().diskMb(500).build())));
+
+        assertEquals(
+                List.of(1L, 1L),
+                fleet.live("gang").stream()
+                        .map(row -> row.origin().jobVersion())
+                        .toList());
+    }
+
+    @Test
     void finishedMembersAndOtherCountsRestartNothing() {
         Job job = training(JobType.BATCH, MemberLoss.RESTART);
         List<Allocation> members = start(job, 4);

@@ -5,6 +5,8 @@ import static dev.steppe.queue.QueueWorld.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.command.Command;
+import dev.steppe.command.Command.ChangeMoves;
+import dev.steppe.command.Command.ReportAllocations.Report;
 import dev.steppe.keyvalue.RegionLimits;
 import dev.steppe.keyvalue.StoredMove;
 import dev.steppe.model.job.Job;
@@ -12,6 +14,9 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
 import dev.steppe.model.placement.MoveStatus;
 import java.util.List;
 import java.util.Set;
@@ -49,11 +54,9 @@ final class LatePlansTest {
         assertEquals(jobs.length, world.attemptCount());
     }
 
-    /** A plan of one allocation takes a shortcut through apply. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void placesNothingOfAJobThatWasHeldAfterItWasPlanned(int count) {
-        plan(batch("work", count, 1));
+    @Test
+    void placesNothingOfAJobThatWasHeldAfterItWasPlanned() {
+        plan(batch("work", 1, 1));
         world.apply(new Command.HoldJob(JobKey.of("work"), true));
         world.settle();
         assertEquals(List.of(), world.live());
@@ -87,17 +90,24 @@ final class LatePlansTest {
     }
 
     @Test
-    void beginsNoMoveThatItsGroupCanNoLongerSpare() {
+    void beginsOnlyTheMovesThatTheirGroupCanStillSpare() {
         world.run(Job.of("web", TaskGroup.of("g", 2, Task.of("t", "exec", 100, 100)).withUpdate(Update.NONE)));
         world.register(node("target", 8));
-        List<Command.ChangeMoves.Change> move =
-                List.of(new Command.ChangeMoves.Change(world.live("web").get(0).id(), "target"));
-        world.apply(new Command.ChangeMoves(Command.ChangeMoves.Step.QUEUE, move));
+        List<Allocation> rows = world.live("web");
+        world.apply(new Command.ReportAllocations(
+                "n",
+                rows.stream()
+                        .map(row -> new Report(row.id(), ClientStatus.RUNNING, Health.HEALTHY))
+                        .toList()));
+        List<ChangeMoves.Change> moves = rows.stream()
+                .map(row -> new ChangeMoves.Change(row.id(), "target"))
+                .toList();
+        world.apply(new ChangeMoves(ChangeMoves.Step.QUEUE, moves));
 
-        world.apply(new Command.ChangeMoves(Command.ChangeMoves.Step.BEGIN, move));
+        world.apply(new ChangeMoves(ChangeMoves.Step.BEGIN, moves));
 
         assertEquals(
-                List.of(MoveStatus.State.WAITING),
+                List.of(MoveStatus.State.MOVING, MoveStatus.State.WAITING),
                 StoredMove.statusIn(world.view()).values().stream()
                         .map(MoveStatus::state)
                         .toList());

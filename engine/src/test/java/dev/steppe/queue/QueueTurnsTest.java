@@ -2,16 +2,24 @@ package dev.steppe.queue;
 
 import static dev.steppe.queue.QueueWorld.batch;
 import static dev.steppe.queue.QueueWorld.in;
+import static dev.steppe.queue.QueueWorld.limited;
 import static dev.steppe.queue.QueueWorld.node;
 import static dev.steppe.queue.QueueWorld.withGpus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.command.Command;
 import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.Quota;
 import dev.steppe.model.config.ReservationConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.quota.QuotaLimit;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -33,6 +41,10 @@ final class QueueTurnsTest {
 
     private void weigh(String namespace, int weight) {
         world.write(QueueSettings.WEIGHTS.put(namespace, weight, Command.ANY_INDEX));
+    }
+
+    private static Job gang(int count, double cores) {
+        return batch("gang", count, cores).toBuilder().allAtOnce(true).build();
     }
 
     /** How many of so many jobs of the namespace a reserve one of as many nodes, which the namespace b has filled. */
@@ -88,6 +100,17 @@ final class QueueTurnsTest {
         world.settle();
 
         assertEquals(Map.of(), world.reservations());
+    }
+
+    @Test
+    void anUpdateCountsOnTheAllocationThatItReplaces() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.register(node("n", 4));
+        Job small = batch("web", 1, 2).withType(JobType.SERVICE).withPriority(90);
+        Job grown = batch("web", 1, 4).withType(JobType.SERVICE).withPriority(90);
+        world.run(small, batch("first", 1, 1), grown, batch("lower", 1, 1));
+        assertEquals(Map.of("n", "web"), world.reservations());
+        assertEquals(Set.of("web", "first"), world.running());
     }
 
     @Test
@@ -149,5 +172,77 @@ final class QueueTurnsTest {
         world.run(in("a", batch("older", 1, 2)), batch("younger", 1, 2));
         world.finish("first");
         assertEquals(Set.of("long", "younger"), world.running());
+    }
+
+    @Test
+    void memoryCountsInAShareButNotThatOfANodeThatIsDown() {
+        weigh("b", 1);
+        world.register(Node.of("down", "dc1", new Resources(100, 1_000_000, 100_000)));
+        world.apply(new Command.SetNodeStatus(List.of("down"), NodeStatus.DOWN));
+        world.register(Node.of("n", "dc1", new Resources(8_000, 8_000, 100_000)));
+        Job memory = Job.batch("memory", TaskGroup.of("g", 1, Task.of("t", "exec", 1_000, 7_000)));
+        world.run(in("a", memory), in("b", batch("cores", 1, 5)), batch("first", 1, 2));
+        world.run(in("a", batch("older", 1, 2)), in("b", batch("younger", 1, 2)));
+        world.finish("first");
+        assertEquals(Set.of("memory", "cores", "younger"), world.running());
+    }
+
+    @Test
+    void aGangTakesItsTurnWhole() {
+        weigh("b", 1);
+        world.register(node("full", 1));
+        world.run(in("b", batch("older", 5, 1)), gang(4, 1));
+        world.register(node("n", 4));
+        world.settle();
+        assertEquals(4, world.live("gang").size());
+    }
+
+    @Test
+    void aGangReservesForAllItsMembersEvenBeyondItsShare() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        weigh("a", 1);
+        world.register(node("n", 4));
+        world.run(batch("small", 9, 1), in("a", gang(4, 1)));
+        IntStream.range(0, 3).forEach(i -> world.finish("small"));
+        assertEquals(1, world.live("small").size());
+    }
+
+    @Test
+    void aGangHoldsNoNodeWhileItsQuotaHasRoomForOnlyAPart() {
+        world.reserve(ReservationConfig.BY_PRIORITY);
+        world.write(Quota.TABLE.put("q", Quota.of(QuotaLimit.of(0, 300)), Command.ANY_INDEX));
+        world.write(Quota.ASSIGNMENTS.put("default", "q", Command.ANY_INDEX));
+        world.register(node("n", 20));
+        world.run(batch("first", 2, 1), gang(3, 2).withPriority(70), batch("lower", 1, 1));
+        assertEquals(Set.of("first"), world.running());
+        assertEquals(Map.of(), world.reservations());
+        assertEquals(
+                List.of(Resources.cores(1).memoryMib(100).cpuMhz()),
+                QueueReport.of(world.view(), null).demand().stream()
+                        .map(demand -> demand.shape().resources().cpuMhz())
+                        .toList(),
+                "more nodes would not help the gang");
+    }
+
+    @Test
+    void theNodesOfAGangAreBackfilledUntilTheLastOfThemIsFree() {
+        world.reserve(new ReservationConfig(0, false));
+        world.register(node("a", 2));
+        world.run(limited(batch("short", 1, 1), 5 * MINUTE_MS));
+        world.register(node("b", 2));
+        world.run(limited(batch("long", 1, 2), 60 * MINUTE_MS), gang(2, 2));
+        world.run(limited(batch("too-long", 1, 1), 61 * MINUTE_MS), limited(batch("backfill", 1, 1), 59 * MINUTE_MS));
+        assertEquals(Set.of("short", "long", "backfill"), world.running());
+    }
+
+    @Test
+    void aJobAheadDoesNotWidenTheWindowForBackfill() {
+        world.reserve(new ReservationConfig(0, false));
+        world.register(node("n", 4));
+        world.run(limited(batch("first", 1, 1), 10 * MINUTE_MS), batch("large", 1, 4));
+        world.run(limited(batch("urgent", 1, 1), 60 * MINUTE_MS).withPriority(90));
+        world.pass(ReservationTracker.REVIEW_MS);
+        world.run(limited(batch("late", 1, 1), 30 * MINUTE_MS));
+        assertEquals(Set.of("first", "urgent"), world.running());
     }
 }

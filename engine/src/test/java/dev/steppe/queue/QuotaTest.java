@@ -97,8 +97,10 @@ final class QuotaTest {
                 .get(0)
                 .withConstraints(List.of(new Constraint("${node.unique.id}", Constraint.Operator.EQUAL, "b")));
         world.run(batch("running", 1, 1), choosy.withGroups(List.of(onB)), batch("later", 1, 1));
+        int attemptCount = world.attemptCount();
         world.finish("running");
         assertEquals(Set.of("choosy"), world.running());
+        assertEquals(attemptCount + 1, world.attemptCount(), "the later job is not planned");
     }
 
     @Test

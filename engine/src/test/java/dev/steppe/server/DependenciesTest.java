@@ -13,6 +13,7 @@ import dev.steppe.api.EngineAnswer;
 import dev.steppe.api.EngineConfig;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Lineage;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.placement.JobState;
@@ -184,5 +185,13 @@ final class DependenciesTest {
         manual.complete("first");
 
         assertEquals(List.of(), engine.view().allocations(stranger.key()));
+    }
+
+    @Test
+    void refusesToAwaitAPeriodicJob() {
+        Lineage.Periodic hourly = new Lineage.Periodic(true, List.of("0 * * * *"), false, "UTC");
+        manual.submit(job("hourly").withLineage(new Lineage(hourly, null, "", false)));
+        assertTrue(manual.refusal(engine.submit(job("second").afterEndOf("hourly")))
+                .contains("does not run to an end"));
     }
 }

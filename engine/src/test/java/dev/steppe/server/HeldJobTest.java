@@ -93,7 +93,8 @@ final class HeldJobTest {
 
     @Test
     void refusesToHoldASystemJobOrAJobThatIsBeingDeployed() {
-        manual.submit(service("agent", 1, task()).withType(JobType.SYSTEM), Job.of("work", TaskGroup.of("g", 1, task())));
+        manual.submit(service("agent", 1, task()).withType(JobType.SYSTEM));
+        manual.submit(Job.of("work", TaskGroup.of("g", 1, task())));
         assertTrue(manual.refusal(engine.hold(JobKey.of("agent"))).contains("for service and batch jobs"));
         assertTrue(manual.refusal(engine.hold(WORK)).endsWith("pause the deployment instead"));
     }

@@ -16,6 +16,8 @@ import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.job.need.GroupNeeds;
+import dev.steppe.model.job.need.NetworkAsk;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.placement.Allocation;
@@ -143,6 +145,23 @@ final class MoveTurnsTest {
         manual.start("slow");
 
         assertEquals("moving moving waiting moving moving", states());
+    }
+
+    @Test
+    void waitsUntilAnEarlierMoveHasFreedAPortOfItsTarget() {
+        NetworkAsk port = new NetworkAsk("", List.of(new NetworkAsk.Port("http", 80, 0, "", false)));
+        TaskGroup listening = TaskGroup.of("g", 1, task()).toBuilder()
+                .needs(new GroupNeeds(port, List.of(), false, false))
+                .build();
+        adopt(Job.of("leaving", listening), "b");
+        adopt(Job.of("arriving", listening), "a");
+        rebalance(move("leaving", 0, "c"), move("arriving", 0, "b"));
+        assertEquals("moving waiting", states());
+
+        manual.report(engine.view().stoppingOn("b"), AllocationReport::complete);
+
+        assertEquals("moving moving", states());
+        assertEquals(List.of("b"), manual.nodesOf("arriving"));
     }
 
     @Test

@@ -16,6 +16,7 @@ import dev.steppe.model.job.NamedAmounts;
 import dev.steppe.model.job.Task;
 import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
 import dev.steppe.model.placement.JobState;
 import dev.steppe.model.placement.QueueStatus;
 import java.util.List;
@@ -127,6 +128,32 @@ final class RegionLimitsTest {
 
         assertEquals(
                 NamedAmounts.of("nuke", 3), manual.live("web").get(0).held().limits());
+    }
+
+    @Test
+    void wakesASuccessorThatLacksOnlyANodeWhileTheLimitIsUsedUp() {
+        manual.submit(service("web", 1, holding(3)), batch("filler", 2, Task.of("run", "exec", 7_000, 100)));
+        manual.submit(service("web", 1, holding(3).toBuilder().cpuMhz(2_000).build()));
+        assertEquals(0, manual.live("web").get(0).origin().jobVersion());
+
+        manual.complete("filler");
+
+        assertEquals(1, manual.live("web").get(0).origin().jobVersion());
+    }
+
+    @Test
+    void letsASuccessorWaitForItsPredecessorHoweverLongThatTakes() {
+        manual.submit(service("web", 1, holding(3)));
+        manual.start("web");
+        AllocationId predecessor = manual.live("web").get(0).id();
+        manual.must(engine.move(predecessor));
+
+        manual.pass(3_600_000);
+        manual.register(node("c")); // The view shows the time of its last entry.
+
+        assertEquals(
+                List.of(predecessor),
+                engine.view().startsAfter(manual.live("web").get(0).id()));
     }
 
     @Test

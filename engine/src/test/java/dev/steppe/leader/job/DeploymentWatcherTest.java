@@ -261,6 +261,14 @@ final class DeploymentWatcherTest {
     }
 
     @Test
+    void failsNoRegionThatItFindsStalledWhereThereIsAWatcher() {
+        watcher.start(store.view(), 0, proposals::add);
+        publish(blocked(1, 600_000), 700_000);
+        watcher.onTime(800_000, proposals::add);
+        assertFalse(taken().contains(failure(1, StatusReason.STALL, "")));
+    }
+
+    @Test
     void failsARegionThatLosesItsHealthWhileItWaitsForOthers() {
         watcher.start(store.view(), 0, proposals::add);
         publish(withGroup(blocked(1, 900_000), group(600_000, 700_000, 2, 0)), 100_000);

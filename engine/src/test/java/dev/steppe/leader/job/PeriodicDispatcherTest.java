@@ -54,6 +54,16 @@ final class PeriodicDispatcherTest {
     }
 
     @Test
+    void namesTheFirstOfTheLaunchesThatItSkips() {
+        dispatcher.start(world.view());
+        submit(true, false, 0);
+        List<Long> missedMs = new ArrayList<>();
+        dispatcher.onTime(MINUTE_MS, due -> missedMs.add(due.firstMissedMs()));
+        dispatcher.onTime(10 * MINUTE_MS, due -> missedMs.add(due.firstMissedMs()));
+        assertEquals(List.of(0L, 3 * MINUTE_MS), missedMs);
+    }
+
+    @Test
     void doesNotStartOneBesideAnotherIfThatIsProhibited() {
         dispatcher.start(world.view());
         submit(true, true, 0);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.steppe.command.Command;
 import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Resources;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.node.Drains;
@@ -95,6 +96,17 @@ final class NodeDrainerTest {
         }
         drainer.start(store.commit(index, 0), 0, proposals::add);
         assertEquals(List.of(new AllocationId(1, 1)), ((Command.MarkAllocations) proposals.get(0)).ids());
+    }
+
+    @Test
+    void leavesTheSystemJobsThatADrainIgnores() {
+        Job agent = StateSamples.job("agent", 1, 1).withType(JobType.SYSTEM);
+        store.tx().putLevel(1);
+        drain(DrainSpec.atOnce().ignoringSystemJobs());
+        store.tx().putJob(JobFixture.row(agent, 0));
+        store.tx().putAllocation(StateSamples.allocation(new AllocationId(1, 1), agent, 0, "n1", 1));
+        drainer.start(store.commit(index, 0), 0, proposals::add);
+        assertEquals(List.of(new Command.FinishDrain(List.of("n1"))), proposals);
     }
 
     private void drain(DrainSpec spec) {

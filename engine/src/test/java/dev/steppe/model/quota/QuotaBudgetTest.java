@@ -1,9 +1,15 @@
 package dev.steppe.model.quota;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.placement.Held;
+import dev.steppe.model.placement.QuotaShortage;
 import dev.steppe.model.placement.Usage;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -32,6 +38,25 @@ class QuotaBudgetTest {
         assertFalse(budget.mayEvictFor(device("nvidia/gpu/a100")));
         assertTrue(budget.mayEvictFor(device(FPGA)));
         assertTrue(budget.mayEvictFor(cores(0)));
+    }
+
+    @Test
+    void limitsReservedCores() {
+        assertEquals(new QuotaShortage("q", "cores exhausted (2 needed > 1 limit)"), full.shortage(cores(1)));
+        assertNull(full.shortage(cores(0)));
+    }
+
+    @Test
+    void allowsNothingOfALimitOfMinusOne() {
+        QuotaBudget budget = new QuotaBudget("q", QuotaLimit.of(0, -1), Usage.NONE);
+        assertEquals(new QuotaShortage("q", "memory exhausted (100 needed > 0 limit)"), budget.shortage(cores(0)));
+    }
+
+    @Test
+    void countsAFractionOfADeviceAsThatFraction() {
+        Held.Device quarter = new Held.Device("t", GPU, List.of("gpu0"), 250);
+        Usage each = Usage.of(Resources.NONE, Held.NONE.withParts(List.of(), List.of(), List.of(quarter)));
+        assertEquals(4, new QuotaBudget("q", LIMIT, Usage.NONE).fittingCount(each, 9));
     }
 
     private static Usage cores(int count) {
