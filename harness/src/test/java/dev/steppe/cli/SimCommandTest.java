@@ -109,6 +109,28 @@ class SimCommandTest {
     }
 
     @Test
+    void replaysAScene(@TempDir Path folder) throws IOException {
+        Path scene =
+                Files.writeString(folder.resolve("kill.scene"), "world raft\nat 0 kill {\"restart\":{}}\nend 100\n");
+        assertEquals(0, run("sim", "--scene", scene.toString(), "--json"), err::toString);
+        JsonNode document = new ObjectMapper().readTree(out.toString());
+        assertEquals("raft", document.get("world").asText());
+        assertEquals(scene.toString(), document.get("sceneFile").asText());
+        assertEquals(1, document.at("/coverage/process-killed").asInt());
+    }
+
+    @Test
+    void rejectsABadSceneWithItsLine(@TempDir Path folder) throws IOException {
+        Path scene = Files.writeString(folder.resolve("bad.scene"), "world raft\n\nat 0 kill\nend 100\n");
+        assertEquals(64, run("sim", "--scene", scene.toString()));
+        assertTrue(err.toString().contains(scene + ", line 3: restart must be given"), err::toString);
+        assertEquals(64, run("sim", "--scene", scene.toString(), "--seed", "1"));
+        assertTrue(err.toString().contains("omit --seed"), err::toString);
+        assertEquals(64, run("sim", "--scene", folder.toString()));
+        assertTrue(err.toString().contains("cannot read " + folder), err::toString);
+    }
+
+    @Test
     void exitsWith64WithoutTheMutant() {
         assertEquals(64, run("sim", "--world", "raft", "--seed", "1", "--mutant", "no-such-mistake"));
         assertTrue(err.toString().contains("no-such-mistake") || err.toString().contains("no jar of mutants"));

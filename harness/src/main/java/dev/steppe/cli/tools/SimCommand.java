@@ -5,6 +5,7 @@ import dev.steppe.console.OutputOptions;
 import dev.steppe.console.Range;
 import dev.steppe.jobspec.Jackson;
 import dev.steppe.sim.MutantLoader;
+import dev.steppe.sim.SceneFormat;
 import dev.steppe.sim.Simulation;
 import dev.steppe.sim.engine.EngineSimulation;
 import dev.steppe.sim.region.RegionSimulation;
@@ -14,7 +15,9 @@ import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.text.ParseException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,9 +32,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
-/** {@code steppe sim}: runs deterministic simulations with faults, one for each seed. */
+/** {@code steppe sim}: runs deterministic simulations with faults, one for each seed, or replays a scene. */
 @Command(
         name = "sim",
         description = "Runs deterministic simulations of the production code with faults, and checks every event.",
@@ -63,6 +67,24 @@ public final class SimCommand implements Callable<Integer> {
                 case ENGINE -> EngineSimulation.run(firstSeed, seeds, safetyNs, lines, narrator);
             };
         }
+
+        private Map<String, Object> replay(String scene, @Nullable PrintWriter lines, Consumer<String> narrator)
+                throws ParseException {
+            return switch (this) {
+                case RAFT -> Simulation.replay(scene, lines, narrator);
+                case REGION -> RegionSimulation.replay(scene, lines, narrator);
+                case ENGINE -> EngineSimulation.replay(scene, lines, narrator);
+            };
+        }
+
+        /** The world of regions also has scenes of replication. */
+        private static World of(String scene) throws ParseException {
+            return switch (SceneFormat.worldOf(scene, List.of("raft", "engine", "region", "replication"))) {
+                case "raft" -> RAFT;
+                case "engine" -> ENGINE;
+                default -> REGION;
+            };
+        }
     }
 
     /** The nodes and jobs of the world {@link World#ENGINE}. */
@@ -72,6 +94,8 @@ public final class SimCommand implements Callable<Integer> {
     }
 
     private static final long SEEDS_FOR_MUTANT = 1_000;
+    private static final List<String> OPTIONS_OF_SEEDS =
+            List.of("--world", "--workload", "--seed", "--seeds", "--seconds", "--write-scene");
 
     @Spec
     private CommandSpec spec;
@@ -82,7 +106,7 @@ public final class SimCommand implements Callable<Integer> {
     @Mixin
     private SeedOption seed = new SeedOption(null);
 
-    @Option(names = "--world", required = true, paramLabel = "WORD", description = "What to simulate.")
+    @Option(names = "--world", paramLabel = "WORD", description = "What to simulate. Required without --scene.")
     private World world = World.RAFT;
 
     @Option(
@@ -118,36 +142,102 @@ public final class SimCommand implements Callable<Integer> {
     @Option(names = "--trace", paramLabel = "FILE", description = "A file that receives a line for each event.")
     private @Nullable Path traceFile;
 
+    @Option(names = "--scene", paramLabel = "FILE", description = "Replay this scene instead of seeds.")
+    private @Nullable Path sceneFile;
+
+    @Option(
+            names = "--write-scene",
+            paramLabel = "FILE",
+            description = "A file that receives the scene to which the first failed seed shrinks.")
+    private @Nullable Path shrunkFile;
+
     @Override
     public Integer call() throws IOException {
-        if (workload != null && world != World.ENGINE) {
-            throw new ParameterException(
-                    spec.commandLine(), "only --world engine has a --workload; omit it for " + name());
-        }
-        long firstSeed = seed.choose();
+        checkOptions();
         Map<?, ?> tree;
         if (traceFile == null) {
-            tree = play(firstSeed, null);
+            tree = play(null);
         } else {
             OutputStream file = Console.outputs(spec).toFile(traceFile);
             try (PrintWriter lines = new PrintWriter(new OutputStreamWriter(file, StandardCharsets.UTF_8))) {
-                tree = play(firstSeed, lines);
+                tree = play(lines);
             }
         }
         List<?> failed = (List<?>) part(tree, "failedSeeds");
         output.print(() -> document(tree), out -> print(out, tree));
-        for (Object outcome : failed) {
-            Map<?, ?> failure = (Map<?, ?>) outcome;
-            if (failure.get("steps") instanceof List<?> steps) {
-                output.inform("a short run that violates " + failure.get("invariant") + ":");
-                steps.forEach(step -> output.inform("  " + step));
-            }
-            output.inform("replay: " + replayLine(failure));
+        failed.forEach(failure -> explain((Map<?, ?>) failure));
+        Map<?, ?> first = failed.isEmpty() ? Map.of() : (Map<?, ?>) failed.get(0);
+        if (shrunkFile != null && first.get("scene") instanceof String scene) {
+            Files.writeString(shrunkFile, scene);
+            output.inform("replay the scene: java -jar steppe.jar sim --scene " + shrunkFile + mutantOption());
         }
         return failed.isEmpty() ? 0 : Console.ERROR_EXIT_CODE;
     }
 
-    private Map<?, ?> play(long firstSeed, @Nullable PrintWriter lines) throws IOException {
+    private void checkOptions() {
+        ParseResult given = spec.commandLine().getParseResult();
+        for (String option : OPTIONS_OF_SEEDS) {
+            if (sceneFile != null && given.hasMatchedOption(option)) {
+                throw new ParameterException(spec.commandLine(), "a scene determines its whole run; omit " + option);
+            }
+        }
+        if (sceneFile == null && !given.hasMatchedOption("--world")) {
+            throw new ParameterException(spec.commandLine(), "name a --world to simulate, or a --scene to replay");
+        }
+        if (workload != null && world != World.ENGINE) {
+            throw new ParameterException(
+                    spec.commandLine(), "only --world engine has a --workload; omit it for " + name());
+        }
+    }
+
+    private void explain(Map<?, ?> failure) {
+        if (failure.get("steps") instanceof List<?> steps) {
+            String run = sceneFile == null ? "a short run" : "the run";
+            output.inform(run + " that violates " + failure.get("invariant") + ":");
+            steps.forEach(step -> output.inform("  " + step));
+        }
+        if (failure.get("scene") instanceof String scene) {
+            output.inform("a short scene, for --scene:");
+            scene.lines().forEach(line -> output.inform("  " + line));
+        }
+        if (sceneFile == null) {
+            output.inform("replay: " + replayLine(failure));
+        }
+    }
+
+    private Map<?, ?> play(@Nullable PrintWriter lines) throws IOException {
+        try {
+            return sceneFile == null ? playSeeds(seed.choose(), lines) : replay(read(sceneFile), lines);
+        } catch (MutantLoader.NoSuchMutant refusal) {
+            throw new ParameterException(spec.commandLine(), String.valueOf(refusal.getMessage()), refusal);
+        } catch (ParseException mistake) {
+            String place = sceneFile + ", line " + mistake.getErrorOffset();
+            throw new ParameterException(spec.commandLine(), place + ": " + mistake.getMessage(), mistake);
+        }
+    }
+
+    private String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException fault) {
+            throw new ParameterException(
+                    spec.commandLine(), "--scene: cannot read " + file + ": name a readable file in UTF-8", fault);
+        }
+    }
+
+    private Map<?, ?> replay(String scene, @Nullable PrintWriter lines)
+            throws IOException, MutantLoader.NoSuchMutant, ParseException {
+        world = World.of(scene);
+        if (mutant == null) {
+            return world.replay(scene, lines, output::inform);
+        }
+        try (MutantLoader loader = MutantLoader.open(mutantsJar(), mutant)) {
+            return loader.replay(world.simulation, scene, lines, output::inform);
+        }
+    }
+
+    private Map<?, ?> playSeeds(long firstSeed, @Nullable PrintWriter lines)
+            throws IOException, MutantLoader.NoSuchMutant {
         long safetyNs = (long) (seconds() * TimeUnit.SECONDS.toNanos(1));
         if (mutant == null) {
             return isMixed()
@@ -157,8 +247,6 @@ public final class SimCommand implements Callable<Integer> {
         try (MutantLoader loader = MutantLoader.open(mutantsJar(), mutant)) {
             Class<?> simulation = isMixed() ? EngineSimulation.Mixed.class : world.simulation;
             return loader.run(simulation, firstSeed, seedCount(), safetyNs, lines, output::inform);
-        } catch (MutantLoader.NoSuchMutant refusal) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(refusal.getMessage()), refusal);
         }
     }
 
@@ -200,7 +288,9 @@ public final class SimCommand implements Callable<Integer> {
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("schema", "steppe/sim/v1");
         document.put("world", name());
-        if (world == World.ENGINE) {
+        if (sceneFile != null) {
+            document.put("sceneFile", sceneFile.toString());
+        } else if (world == World.ENGINE) {
             document.put("workload", workloadName());
         }
         tree.forEach((key, value) -> document.put(String.valueOf(key), value));
@@ -212,8 +302,10 @@ public final class SimCommand implements Callable<Integer> {
     }
 
     private void print(PrintWriter out, Map<?, ?> tree) {
-        out.println("world " + name() + ", " + tree.get("seeds") + " seeds from " + tree.get("firstSeed") + ": "
-                + ((List<?>) part(tree, "failedSeeds")).size() + " failed");
+        String played =
+                sceneFile == null ? tree.get("seeds") + " seeds from " + tree.get("firstSeed") : "scene " + sceneFile;
+        int failedCount = ((List<?>) part(tree, "failedSeeds")).size();
+        out.println("world " + name() + ", " + played + ": " + failedCount + " failed");
         out.println(tree.get("events") + " events, " + tree.get("simulatedHours") + " simulated hours in "
                 + tree.get("elapsedMs") + " ms, trace " + tree.get("traceHash"));
         ((Map<?, ?>) part(tree, "coverage")).forEach((mark, count) -> out.println("  " + mark + " " + count));
@@ -226,6 +318,10 @@ public final class SimCommand implements Callable<Integer> {
     private String replayLine(Map<?, ?> failed) {
         return "java -jar steppe.jar sim --world " + name() + " --seed " + failed.get("seed") + " --seconds "
                 + seconds() + (world == World.ENGINE ? " --workload " + workloadName() : "")
-                + (mutant == null ? "" : " --mutant " + mutant);
+                + mutantOption();
+    }
+
+    private String mutantOption() {
+        return mutant == null ? "" : " --mutant " + mutant;
     }
 }

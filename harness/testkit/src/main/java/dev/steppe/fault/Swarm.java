@@ -29,8 +29,12 @@ public record Swarm(
         Operation operation) {
     private static final int NETWORK_CAPACITY_BYTES = 1 << 20;
 
-    /** Takes copies. */
+    /** Takes copies, and rejects a group without voters or without time. */
     public Swarm {
+        boolean isPaced = pace.heartbeatMs() > 0 && pace.turnNs() > 0 && pace.forceNs() > 0;
+        if (voterCount < 1 || operation.spareCount() < 0 || !isPaced) {
+            throw new IllegalArgumentException("a group needs a voter, and each time of its pace must be positive");
+        }
         nemeses = List.copyOf(nemeses);
     }
 

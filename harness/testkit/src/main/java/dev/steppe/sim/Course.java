@@ -5,80 +5,138 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what happens at each point of a run that could go in more than one way: the fate of a message, the health of
- * an allocation, the next action of the operator. Choice 0 is what happens on a calm day. A run follows from its
- * deviations from that, so that it can be repeated with fewer of them, and small sets of deviations can be tried one
- * after the other.
+ * The steps of one run, which are either drawn and recorded, or given by a {@link Scene}. A {@link Script} plays the
+ * actions among them.
  *
- * <p>Points are counted within their stream, such as one direction of a link: leaving a deviation out moves few others.
+ * <p>The course also decides how the world reacts at each point that could go in more than one way, such as the fate of
+ * a message. The first choice is what happens on a calm day, and every other is a {@link Scene.Reaction}. Points are
+ * counted within their stream, such as one direction of a link, so leaving a step out moves few others.
  */
 public final class Course {
-    /** A point that a run has reached. */
-    public record Point(String name, int choiceCount) {}
+    /** A point that a replay has reached, with the words for its choices. */
+    public record Point(String name, List<String> choices) {}
 
     private static final int PERMILLE = 1_000;
+    private static final List<Boolean> NO_OR_YES = List.of(false, true);
 
+    private final long seed;
     private final @Nullable SeededRandom random;
-    private final SortedMap<String, Integer> deviations;
+    private final List<Scene.Step> steps;
+    private final Map<String, String> reactions = new HashMap<>(); // look-up only, never iterated
     private final Map<String, int[]> counts = new HashMap<>(); // look-up only, never iterated
     private final List<Point> reached = new ArrayList<>();
     private boolean isCalm = true;
 
-    private Course(@Nullable SeededRandom random, SortedMap<String, Integer> deviations) {
+    private Course(long seed, @Nullable SeededRandom random, List<Scene.Step> steps) {
+        this.seed = seed;
         this.random = random;
-        this.deviations = deviations;
+        this.steps = new ArrayList<>(steps);
+        for (Scene.Step step : steps) {
+            if (step instanceof Scene.Reaction reaction) {
+                reactions.put(reaction.point(), reaction.choice());
+            }
+        }
     }
 
-    /** Draws and records the deviations. */
+    /** Draws and records the steps. */
     public static Course random(long seed) {
-        return new Course(new SeededRandom(seed), new TreeMap<>());
+        return new Course(seed, new SeededRandom(seed), List.of());
     }
 
-    /** Deviates at these points only. */
-    public static Course of(SortedMap<String, Integer> deviations) {
-        return new Course(null, new TreeMap<>(deviations));
+    /** Has these steps only. */
+    public static Course of(List<Scene.Step> steps) {
+        return new Course(0, null, steps);
     }
 
-    /** The deviations by the names of their points. */
-    public SortedMap<String, Integer> deviations() {
-        return deviations;
+    /** Whether generators draw the steps. */
+    public boolean isDrawn() {
+        return random != null;
     }
 
-    /** Every point so far, in order. */
+    /** The seed of a course that is drawn. */
+    public long seed() {
+        return seed;
+    }
+
+    /** For the generators of a course that is drawn. */
+    public SeededRandom random() {
+        return Objects.requireNonNull(random, "a replay has no generators");
+    }
+
+    /** The given steps, or those drawn so far. */
+    public List<Scene.Step> steps() {
+        return steps;
+    }
+
+    /** Every point of a replay so far, in order. */
     public List<Point> reached() {
         return reached;
     }
 
-    /** Whether nothing deviates from now on; so it is at first. */
+    /** Whether the world reacts calmly from now on; so it does at first. */
     public void calm(boolean newCalm) {
         isCalm = newCalm;
     }
 
-    /** A number from 0 to {@code choiceCount - 1}; all are equally likely. */
-    public int draw(String stream, int choiceCount) {
-        return choose(stream, PERMILLE * (choiceCount - 1) / choiceCount, choiceCount);
+    /** For generators: a number below {@code count}, and all are equally likely. It is not recorded. */
+    public int roll(int count) {
+        return roll(evenPermille(count), count);
     }
 
-    /** A number from 0 to {@code choiceCount - 1}, which is above 0 in {@code permille} of a thousand cases. */
-    public int choose(String stream, int permille, int choiceCount) {
-        if (isCalm || choiceCount < 2) {
+    /** For generators: a number below {@code count}, above 0 in {@code permille} of a thousand cases; 0 in a replay. */
+    public int roll(int permille, int count) {
+        return random != null && count > 1 && random.hits(permille) ? 1 + random.below(count - 1) : 0;
+    }
+
+    /** A reaction: all choices are equally likely. */
+    public <T> T draw(String stream, List<T> choices) {
+        return choose(stream, evenPermille(choices.size()), choices);
+    }
+
+    /** A reaction: a number below {@code count}, and all are equally likely. */
+    public int draw(String stream, int count) {
+        return choose(stream, evenPermille(count), count);
+    }
+
+    /** A reaction that happens in {@code permille} of a thousand cases. */
+    public boolean happens(String stream, int permille) {
+        return choose(stream, permille, NO_OR_YES);
+    }
+
+    /** A reaction: another than the first choice in {@code permille} of a thousand cases. */
+    public <T> T choose(String stream, int permille, List<T> choices) {
+        return choices.get(position(stream, permille, choices));
+    }
+
+    /** A reaction: a number below {@code count}, which is above 0 in {@code permille} of a thousand cases. */
+    public int choose(String stream, int permille, int count) {
+        return position(stream, permille, IntStream.range(0, count).boxed().toList());
+    }
+
+    private static int evenPermille(int count) {
+        return PERMILLE * (count - 1) / count;
+    }
+
+    private int position(String stream, int permille, List<?> choices) {
+        if (isCalm || choices.size() < 2) {
             return 0;
         }
         int number = ++counts.computeIfAbsent(stream, unused -> new int[1])[0];
         if (random == null) {
-            String name = stream + " " + number;
-            reached.add(new Point(name, choiceCount));
-            return Math.min(choiceCount - 1, deviations.getOrDefault(name, 0));
+            Point point = new Point(
+                    stream + " " + number, choices.stream().map(SceneJson::word).toList());
+            reached.add(point);
+            return Math.max(0, point.choices().indexOf(reactions.getOrDefault(point.name(), "")));
         }
-        int choice = random.hits(permille) ? 1 + random.below(choiceCount - 1) : 0;
-        if (choice > 0) {
-            deviations.put(stream + " " + number, choice);
+        int position = roll(permille, choices.size());
+        if (position > 0) {
+            steps.add(new Scene.Reaction(stream + " " + number, SceneJson.word(choices.get(position))));
         }
-        return choice;
+        return position;
     }
 }

@@ -1,333 +1,275 @@
 package dev.steppe.sim;
 
 import dev.steppe.fault.CoverageMark;
-import dev.steppe.fault.Nemesis;
 import dev.steppe.fault.PartitionShape;
-import dev.steppe.fault.SeededRandom;
-import dev.steppe.raft.core.RaftCore;
 import dev.steppe.raft.storage.memory.MemoryDisk.AfterFailedForce;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
-/** Injects the enabled faults into a simulation at random times. {@link FaultBudget} limits disk faults. */
-final class FaultInjector {
-    private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
+/** Executes {@link Fault}s. {@link FaultBudget} limits disk faults. */
+record FaultInjector(RaftWorld world) {
+    private static final int PAGE_BYTES = 4_096;
 
-    private final RaftWorld world;
-    private final SeededRandom random;
-    private final List<Nemesis> drawn = new ArrayList<>();
-
-    FaultInjector(RaftWorld world) {
-        this(world, world.random.split());
-    }
-
-    FaultInjector(RaftWorld world, SeededRandom random) {
-        this.world = world;
-        this.random = random;
-        for (Nemesis nemesis : world.swarm.nemeses()) {
-            for (int i = 0; i < nemesis.weight(); i++) {
-                drawn.add(nemesis);
-            }
+    void inject(Fault fault) {
+        if (fault instanceof Fault.Kill kill) {
+            ifUp(kill.member(), member -> kill(member, kill.restart()));
+        } else if (fault instanceof Fault.PowerLoss loss) {
+            ifUp(loss.member(), member -> losePower(member, loss.restart()));
+        } else if (fault instanceof Fault.Blackout blackout) {
+            loseAllPower(blackout);
+        } else if (fault instanceof Fault.Pause pause) {
+            ifUp(pause.member(), member -> pause(member, pause.durationMs()));
+        } else if (fault instanceof Fault.Suspend suspension) {
+            ifUp(suspension.member(), member -> suspend(member, suspension));
+        } else if (fault instanceof Fault.Stall stall) {
+            ifUp(stall.member(), member -> stall(member, stall));
+        } else if (fault instanceof Fault.JumpClock jump) {
+            ifUp(jump.member(), member -> jump(member, jump.byMs()));
+        } else if (fault instanceof Fault.Partition partition) {
+            partition(partition);
+        } else if (fault instanceof Fault.Isolate isolation) {
+            world.find(isolation.member()).ifPresent(member -> world.isolate(member, isolation.durationMs()));
+        } else if (fault instanceof Fault.Clog clog) {
+            clog(clog);
+        } else if (fault instanceof Fault.Sever sever) {
+            sever(sever);
+        } else if (fault instanceof Fault.FlipFrames) {
+            world.corruption.begin();
+        } else {
+            injectIntoDisk(fault);
         }
     }
 
-    /** Schedules the first fault; each fault schedules the next. */
-    void start() {
-        if (!drawn.isEmpty()) {
-            world.events.at(world.nowNs() + 1 + random.entropy().nextBelow(2 * world.swarm.nemesisGapNs()), this::next);
+    private void injectIntoDisk(Fault fault) {
+        if (fault instanceof Fault.CrashAtDisk crash) {
+            ifUp(crash.member(), member -> member.crashAt(member.disk.stepCount() + crash.stepCount()));
+        } else if (fault instanceof Fault.FailForce failure) {
+            ifUp(failure.member(), member -> failForce(member, failure));
+        } else if (fault instanceof Fault.FillDisk fill) {
+            ifUp(fill.member(), member -> fill(member, fill));
+        } else if (fault instanceof Fault.SlowDisk slow) {
+            ifUp(slow.member(), member -> slow(member, slow.durationMs()));
+        } else if (fault instanceof Fault.LyingDisk lie) {
+            damage(lie.member(), member -> lie(member, lie.stepCount()));
+        } else if (fault instanceof Fault.Rot rot) {
+            damage(rot.member(), member -> rot(member, rot));
+        } else if (fault instanceof Fault.RotUnderfoot rot) {
+            damage(rot.member(), member -> rotUnderfoot(member, rot));
+        } else if (fault instanceof Fault.Misdirect misdirection) {
+            damage(misdirection.member(), member -> misdirect(member, misdirection));
+        } else {
+            Fault.Wipe wipe = (Fault.Wipe) fault;
+            ifUp(wipe.member(), member -> wipe(member, wipe.restart()));
         }
     }
 
-    private void next() {
-        List<SimMember> alive = world.members.stream().filter(SimMember::isUp).toList();
-        if (!alive.isEmpty()) {
-            Nemesis nemesis = random.of(drawn);
-            SimMember victim = victim(alive);
-            if (world.settings.times().isSuspended()) {
-                suspend(victim);
-            } else {
-                strike(nemesis, victim);
-            }
-        }
-        start();
+    private void ifUp(int number, Consumer<SimMember> fault) {
+        world.find(number).filter(SimMember::isUp).ifPresent(fault);
     }
 
-    /** Keeps deposing leaders that go on running and accepting commands, so that their logs are truncated. */
-    void isolateLeaders() {
-        long heartbeatMs = world.swarm.pace().heartbeatMs();
-        long gapMs = random.between(10 * heartbeatMs, 60 * heartbeatMs);
-        world.events.at(world.nowNs() + TimeUnit.MILLISECONDS.toNanos(gapMs), () -> {
-            for (SimMember member : world.running()) {
-                if (member.node().inspection().core().role() == RaftCore.Role.LEADER) {
-                    world.isolate(member, random.between(10 * heartbeatMs, 30 * heartbeatMs));
-                }
+    private void damage(int number, Consumer<SimMember> fault) {
+        ifUp(number, member -> {
+            if (world.faultBudget.mayDamage(member)) {
+                world.checker.tainted(member.id);
+                fault.accept(member);
             }
-            isolateLeaders();
         });
     }
 
-    /** Often a leader, whose state is the most interesting. */
-    private SimMember victim(List<SimMember> alive) {
-        List<SimMember> leading = alive.stream()
-                .filter(member -> member.node().inspection().core().role() == RaftCore.Role.LEADER)
-                .toList();
-        return leading.isEmpty() || random.hits(500) ? random.of(alive) : random.of(leading);
+    private long inNs(long delayMs) {
+        return world.nowNs() + TimeUnit.MILLISECONDS.toNanos(delayMs);
     }
 
-    void strike(Nemesis nemesis, SimMember member) {
-        switch (nemesis) {
-            case KILL -> kill(member);
-            case POWER_LOSS -> losePower(member);
-            case POWER_LOSS_EVERYWHERE -> loseAllPower();
-            case CRASH_AT_DISK_STEP -> member.crashAt(member.disk.stepCount() + random.below(20));
-            case FAILED_FORCE -> failForce(member);
-            case FULL_DISK -> fill(member);
-            case SLOW_DISK -> slow(member);
-            case LYING_DISK -> lie(member);
-            case ROT -> rot(member, false);
-            case MISDIRECTED_WRITE -> rot(member, true);
-            case PARTITION -> partition(member);
-            case CLOG -> clog();
-            case SEVER -> sever();
-            case PAUSE -> pause(member);
-            case STALL -> stall(member);
-            case ROT_UNDERFOOT -> rotUnderfoot(member);
-            case FLIPPED_FRAMES -> world.corruption.begin();
-            case CLOCK_JUMP -> jump(member);
-            case WIPE -> wipe(member);
-        }
-    }
-
-    private void kill(SimMember member) {
+    private void kill(SimMember member, Fault.Restart restart) {
         world.coverage.met(CoverageMark.PROCESS_KILLED);
         world.kill(member);
-        reopen(member);
+        reopen(member, restart);
     }
 
-    private void losePower(SimMember member) {
+    private void losePower(SimMember member, Fault.Restart restart) {
         if (world.checker.isTainted(member.id) && !world.checker.isRedundant(member.id)) {
-            kill(member);
+            kill(member, restart);
             return;
         }
         world.losePower(member, world.drawFate());
-        reopen(member);
+        reopen(member, restart);
     }
 
-    private void loseAllPower() {
+    private void loseAllPower(Fault.Blackout blackout) {
         boolean isSpared = world.members.stream().anyMatch(member -> world.checker.isTainted(member.id));
-        if (isSpared) {
-            return;
-        }
-        world.coverage.met(CoverageMark.POWER_LOST_EVERYWHERE);
-        for (SimMember member : world.members) {
-            if (member.isUp()) {
-                world.losePower(member, world.drawFate());
-                reopen(member);
-            }
+        if (!isSpared) {
+            world.coverage.met(CoverageMark.POWER_LOST_EVERYWHERE);
+            blackout.losses().forEach(this::inject);
         }
     }
 
-    private void reopen(SimMember member) {
-        long atNs = world.nowNs() + 1 + random.skewed(3 * SECOND_NS);
-        world.events.at(atNs, () -> {
-            if (!member.isUp() && random.hits(100)) {
-                member.crashAt(member.disk.stepCount() + random.below(6));
+    private void reopen(SimMember member, Fault.Restart restart) {
+        world.events.at(1 + inNs(Math.max(0, restart.afterMs())), () -> {
+            if (!member.isUp() && restart.crashStep() > 0) {
+                member.crashAt(member.disk.stepCount() + restart.crashStep() - 1);
             }
             world.open(member);
         });
     }
 
-    private void failForce(SimMember member) {
+    private static void failForce(SimMember member, Fault.FailForce failure) {
         member.expectsFault = true;
         member.disk.failAt(
-                member.disk.stepCount() + random.below(10),
-                random.hits(500) ? AfterFailedForce.KEPT : AfterFailedForce.REVERTED);
+                member.disk.stepCount() + failure.stepCount(),
+                failure.keepsPages() ? AfterFailedForce.KEPT : AfterFailedForce.REVERTED);
     }
 
-    private void fill(SimMember member) {
+    private void fill(SimMember member, Fault.FillDisk fill) {
         world.tell(member, "has a full disk");
         world.coverage.met(CoverageMark.DISK_FULL);
         long usedBytes =
                 member.disk.names().stream().mapToLong(member.disk::lengthBytes).sum();
-        member.disk.limitTo(Math.min(member.spaceBytes, usedBytes + random.skewed(128 << 10)));
-        world.events.at(world.nowNs() + 1 + random.skewed(8 * SECOND_NS), () -> {
+        member.disk.limitTo(Math.min(member.spaceBytes, usedBytes + fill.freeBytes()));
+        world.events.at(inNs(fill.durationMs()), () -> {
             world.tell(member, "has space again");
             member.disk.limitTo(member.spaceBytes);
         });
     }
 
-    private void slow(SimMember member) {
+    private void slow(SimMember member, long durationMs) {
         world.tell(member, "has a disk that hangs");
         world.coverage.met(CoverageMark.DISK_SLOW);
-        long longestNs = random.hits(100) ? 60 * SECOND_NS : 3 * SECOND_NS;
-        member.diskStalledUntilNs = world.nowNs() + random.skewed(longestNs);
+        member.diskStalledUntilNs = inNs(durationMs);
     }
 
-    private void lie(SimMember member) {
-        if (world.faultBudget.mayDamage(member)) {
-            world.tell(member, "has a disk that lies");
-            world.coverage.met(CoverageMark.DISK_LIED);
-            world.checker.tainted(member.id);
-            member.hasLied = true;
-            member.disk.lieAt(member.disk.stepCount() + random.below(10));
-        }
+    private void lie(SimMember member, int stepCount) {
+        world.tell(member, "has a disk that lies");
+        world.coverage.met(CoverageMark.DISK_LIED);
+        member.hasLied = true;
+        member.disk.lieAt(member.disk.stepCount() + stepCount);
     }
 
-    /** Kills the member and damages its disk. */
-    private void rot(SimMember member, boolean isMisdirected) {
-        if (!world.faultBudget.mayDamage(member)) {
-            return;
-        }
-        world.checker.tainted(member.id);
-        if (random.hits(500)) {
-            world.kill(member);
-        } else {
+    private void stop(SimMember member, boolean losesPower) {
+        if (losesPower) {
             world.losePower(member, world.drawFate());
-        }
-        String name = random.of(member.disk.names());
-        int lengthBytes = member.disk.lengthBytes(name);
-        if (isMisdirected) {
-            misdirect(member, name, lengthBytes);
         } else {
-            world.coverage.met(CoverageMark.ROT);
-            int offset = random.hits(500) ? random.below(lengthBytes) : random.below(Math.min(8_192, lengthBytes));
-            world.tell(member, "rots at " + offset + " of " + name);
-            member.disk.flipBit(name, offset, random.below(8));
+            world.kill(member);
         }
-        reopen(member);
     }
 
-    /** Damages written data of a member that keeps running and may or may not read it again. */
-    private void rotUnderfoot(SimMember member) {
-        List<String> segments = member.disk.names().stream()
-                .filter(name -> name.startsWith("segments/"))
-                .toList();
-        if (segments.isEmpty() || !world.faultBudget.mayDamage(member)) {
-            return;
-        }
-        String name = random.of(segments);
-        int offset = random.below(random.hits(700) ? 8_192 : member.disk.lengthBytes(name));
-        world.tell(member, "rots underfoot at " + offset + " of " + name);
-        world.coverage.met(CoverageMark.ROT_UNDERFOOT);
-        world.checker.tainted(member.id);
+    private void rot(SimMember member, Fault.Rot rot) {
+        stop(member, rot.losesPower());
+        flip(member, rot.file(), rot.bitOffset(), CoverageMark.ROT);
+        reopen(member, rot.restart());
+    }
+
+    /** The member may or may not read the data again. */
+    private void rotUnderfoot(SimMember member, Fault.RotUnderfoot rot) {
         member.expectsFault = true;
-        member.disk.flipBit(name, offset, random.below(8));
+        flip(member, rot.file(), rot.bitOffset(), CoverageMark.ROT_UNDERFOOT);
     }
 
-    private void misdirect(SimMember member, String name, int lengthBytes) {
-        int pageBytes = Math.min(4_096, lengthBytes);
-        int pageCount = lengthBytes / pageBytes;
-        int from = random.below(Math.min(pageCount, 16));
-        int to = random.below(Math.min(pageCount, 16));
-        world.coverage.met(CoverageMark.MISDIRECTED);
-        world.tell(member, "has page " + from + " of " + name + " at " + to + " too");
-        byte[] content = member.disk.content(name);
-        System.arraycopy(content, from * pageBytes, content, to * pageBytes, pageBytes);
-        member.disk.putFile(name, content);
+    private void flip(SimMember member, String file, int bitOffset, CoverageMark mark) {
+        int offset = bitOffset / Byte.SIZE;
+        if (bitOffset >= 0 && offset < lengthBytes(member, file)) {
+            world.coverage.met(mark);
+            world.tell(member, "rots at " + offset + " of " + file);
+            member.disk.flipBit(file, offset, bitOffset % Byte.SIZE);
+        }
     }
 
-    private void jump(SimMember member) {
+    private void misdirect(SimMember member, Fault.Misdirect write) {
+        stop(member, write.losesPower());
+        int from = write.fromPage();
+        int to = write.toPage();
+        if (Math.min(from, to) >= 0 && Math.max(from, to) < lengthBytes(member, write.file()) / PAGE_BYTES) {
+            world.coverage.met(CoverageMark.MISDIRECTED);
+            world.tell(member, "has page " + from + " of " + write.file() + " at " + to + " too");
+            byte[] content = member.disk.content(write.file());
+            System.arraycopy(content, from * PAGE_BYTES, content, to * PAGE_BYTES, PAGE_BYTES);
+            member.disk.putFile(write.file(), content);
+        }
+        reopen(member, write.restart());
+    }
+
+    private static int lengthBytes(SimMember member, String file) {
+        return member.disk.names().contains(file) ? member.disk.lengthBytes(file) : 0;
+    }
+
+    private void jump(SimMember member, long byMs) {
         world.coverage.met(CoverageMark.CLOCK_JUMPED);
-        long byNs = random.skewed(600 * SECOND_NS);
-        world.tell(member, "has its clock ahead by " + byNs + " ns");
-        member.clock.jump(byNs);
+        world.tell(member, "has its clock ahead by " + byMs + " ms");
+        member.clock.jump(TimeUnit.MILLISECONDS.toNanos(byMs));
         member.wake(world.nowNs());
     }
 
-    private void wipe(SimMember member) {
+    private void wipe(SimMember member, Fault.Restart restart) {
         if (world.faultBudget.mayWipe(member)) {
             world.wipe(member);
             member.isLost =
                     world.faultBudget.inPlay().stream().anyMatch(membership -> membership.ordinalOf(member.id) >= 0);
-            reopen(member);
+            reopen(member, restart);
         }
     }
 
-    private void partition(SimMember member) {
-        int count = world.members.size();
-        if (count < 2) {
-            return;
-        }
-        PartitionShape shape = random.of(List.of(PartitionShape.values()));
-        world.tell("partition " + shape);
-        world.coverage.met(shape.mark());
-        long lengthNs = SECOND_NS / 20 + random.skewed(5 * SECOND_NS);
-        for (PartitionShape.Step step : shape.script(count, member.id - 1, lengthNs, random)) {
-            world.events.at(
-                    world.nowNs() + step.afterNs(),
-                    () -> world.cut(step.fromOrdinal(), step.toOrdinal(), step.isCut()));
-        }
-    }
-
-    private void clog() {
-        int[] pair = pair();
-        if (pair != null) {
-            world.tell("clog " + pair[0] + " to " + pair[1]);
-            world.coverage.met(CoverageMark.CLOGGED);
-            long untilNs = world.nowNs() + random.skewed(5 * SECOND_NS);
-            world.packets.clog(RaftWorld.identity(pair[0]), RaftWorld.identity(pair[1]), untilNs);
-        }
-    }
-
-    private void sever() {
-        int[] pair = pair();
-        if (pair != null) {
-            world.tell("sever " + pair[0] + " and " + pair[1]);
-            world.coverage.met(CoverageMark.SEVERED);
-            world.network.sever(RaftWorld.identity(pair[0]), RaftWorld.identity(pair[1]));
-        }
-    }
-
-    private int @Nullable [] pair() {
-        int count = world.members.size();
-        if (count < 2) {
-            return null;
-        }
-        int first = random.below(count);
-        int second = (first + 1 + random.below(count - 1)) % count;
-        return new int[] {first + 1, second + 1};
-    }
-
-    /**
-     * The machine's monotonic clock stops as well. Its connections end, and are restored some time after it resumes.
-     */
-    private void suspend(SimMember member) {
-        world.tell(member, "is suspended, and its clock with it");
-        world.coverage.met(CoverageMark.SUSPENDED);
-        long lengthNs = random.between(SECOND_NS / 2, 4 * SECOND_NS);
-        member.clock.stop();
-        breakOff(member, lengthNs + random.below((int) SECOND_NS));
-        standStill(member, lengthNs);
-    }
-
-    private void breakOff(SimMember member, long lengthNs) {
-        for (SimMember other : world.members) {
-            if (other != member) {
-                world.cut(other.id - 1, member.id - 1, true);
-                world.events.at(world.nowNs() + lengthNs, () -> world.cut(other.id - 1, member.id - 1, false));
+    private void partition(Fault.Partition partition) {
+        world.tell("partition " + partition.shape());
+        world.coverage.met(partition.shape().mark(), partition.cuts().isEmpty() ? 0 : 1);
+        for (PartitionShape.Step cut : partition.cuts()) {
+            if (isLink(cut.fromOrdinal() + 1, cut.toOrdinal() + 1)) {
+                long atNs = world.nowNs() + cut.afterNs();
+                world.events.at(atNs, () -> world.cut(cut.fromOrdinal(), cut.toOrdinal(), cut.isCut()));
             }
         }
     }
 
-    private void stall(SimMember member) {
-        SimMember.Slot slot = random.of(member.slots);
-        world.tell(member, "has a thread that hangs: " + slot.agent.roleName());
-        world.coverage.met(CoverageMark.STALLED);
-        slot.readyNs = Math.max(slot.readyNs, world.nowNs() + random.skewed(3 * SECOND_NS));
-        slot.setAwake(true);
+    private void clog(Fault.Clog clog) {
+        if (isLink(clog.from(), clog.to())) {
+            world.tell("clog " + clog.from() + " to " + clog.to());
+            world.coverage.met(CoverageMark.CLOGGED);
+            world.packets.clog(RaftWorld.identity(clog.from()), RaftWorld.identity(clog.to()), inNs(clog.durationMs()));
+        }
     }
 
-    private void pause(SimMember member) {
+    private void sever(Fault.Sever sever) {
+        if (isLink(sever.from(), sever.to())) {
+            world.tell("sever " + sever.from() + " and " + sever.to());
+            world.coverage.met(CoverageMark.SEVERED);
+            world.network.sever(RaftWorld.identity(sever.from()), RaftWorld.identity(sever.to()));
+        }
+    }
+
+    private boolean isLink(int from, int to) {
+        return from != to && Math.min(from, to) >= 1 && Math.max(from, to) <= world.members.size();
+    }
+
+    private void suspend(SimMember member, Fault.Suspend suspension) {
+        world.tell(member, "is suspended, and its clock with it");
+        world.coverage.met(CoverageMark.SUSPENDED);
+        member.clock.stop();
+        for (SimMember other : world.members) {
+            if (other != member) {
+                world.cut(other.id - 1, member.id - 1, true);
+                world.events.at(inNs(suspension.unreachableMs()), () -> world.cut(other.id - 1, member.id - 1, false));
+            }
+        }
+        standStill(member, suspension.durationMs());
+    }
+
+    private void stall(SimMember member, Fault.Stall stall) {
+        for (SimMember.Slot slot : member.slots) {
+            if (slot.agent.roleName().equals(stall.role())) {
+                world.tell(member, "has a thread that hangs for " + stall.durationMs() + " ms: " + stall.role());
+                world.coverage.met(CoverageMark.STALLED);
+                slot.readyNs = Math.max(slot.readyNs, inNs(stall.durationMs()));
+                slot.setAwake(true);
+            }
+        }
+    }
+
+    private void pause(SimMember member, long durationMs) {
         world.tell(member, "stands still");
         world.coverage.met(CoverageMark.PAUSED);
-        long longestNs = random.hits(100) ? 60 * SECOND_NS : 4 * SECOND_NS;
-        standStill(member, 1 + random.skewed(longestNs));
+        standStill(member, durationMs);
     }
 
-    private void standStill(SimMember member, long lengthNs) {
-        member.pausedUntilNs = world.nowNs() + lengthNs;
+    private void standStill(SimMember member, long durationMs) {
+        member.pausedUntilNs = inNs(durationMs);
         world.events.at(member.pausedUntilNs, () -> {
             if (!member.isPaused(world.nowNs())) {
                 member.clock.goOn();

@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.text.ParseException;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -85,11 +86,31 @@ public final class MutantLoader extends ClassLoader implements AutoCloseable {
                     .getMethod("run", long.class, long.class, long.class, PrintWriter.class, Consumer.class)
                     .invoke(null, firstSeed, seedCount, safetyNs, lines, narrator);
             return (Map<?, ?>) tree;
-        } catch (InvocationTargetException thrown) {
-            throw new IllegalStateException("the world of the mutant broke: " + thrown.getCause(), thrown);
-        } catch (ReflectiveOperationException missing) {
-            throw new IllegalStateException("the simulation is not in its own program", missing);
+        } catch (ReflectiveOperationException thrown) {
+            throw broken(thrown);
         }
+    }
+
+    /** Replays a scene with the bug; the class has a static method {@code replay} like {@link Simulation#replay}. */
+    public Map<?, ?> replay(Class<?> simulation, String scene, @Nullable PrintWriter lines, Consumer<String> narrator)
+            throws ParseException {
+        try {
+            Object tree = loadClass(simulation.getName())
+                    .getMethod("replay", String.class, PrintWriter.class, Consumer.class)
+                    .invoke(null, scene, lines, narrator);
+            return (Map<?, ?>) tree;
+        } catch (ReflectiveOperationException thrown) {
+            if (thrown.getCause() instanceof ParseException mistake) {
+                throw mistake;
+            }
+            throw broken(thrown);
+        }
+    }
+
+    private static IllegalStateException broken(ReflectiveOperationException thrown) {
+        return thrown instanceof InvocationTargetException
+                ? new IllegalStateException("the world of the mutant broke: " + thrown.getCause(), thrown)
+                : new IllegalStateException("the simulation is not in its own program", thrown);
     }
 
     /** The jar or the mutant does not exist. */

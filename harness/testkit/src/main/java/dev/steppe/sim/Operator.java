@@ -1,8 +1,6 @@
 package dev.steppe.sim;
 
 import dev.steppe.fault.CoverageMark;
-import dev.steppe.fault.SeededRandom;
-import dev.steppe.fault.Swarm;
 import dev.steppe.raft.api.ChangeListener;
 import dev.steppe.raft.api.MembershipChange;
 import dev.steppe.raft.api.MembershipChange.AddLearner;
@@ -10,65 +8,49 @@ import dev.steppe.raft.api.MembershipChange.Demote;
 import dev.steppe.raft.api.MembershipChange.Promote;
 import dev.steppe.raft.api.MembershipChange.Remove;
 import dev.steppe.raft.api.ProposeVerdict;
-import dev.steppe.raft.api.RaftStatus.Role;
 import dev.steppe.raft.quorum.Membership;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated operator, who requests membership changes and leadership transfers at random times from members that
- * consider themselves leader. Never requests a change that would leave the group without an intact majority. Removed
- * servers keep running and sending messages until they rejoin, with their old data or an empty disk.
+ * A simulated operator, who requests membership changes and leadership transfers. Never requests a change that would
+ * leave the group without an intact majority. Removed servers keep running and sending messages until they rejoin, with
+ * their old data or an empty disk.
  */
 final class Operator {
-    private static final int VOTERS_MAX = 5;
-    private static final int LEARNERS_MAX = 3;
-
     private final RaftWorld world;
-    private final Swarm.Operation operation;
-    private final SeededRandom random;
 
     Operator(RaftWorld world) {
         this.world = world;
-        operation = world.swarm.operation();
-        random = world.random.split();
     }
 
-    /** Schedules the first request; each request schedules the next. */
-    void start() {
-        world.events.at(world.nowNs() + 1 + random.entropy().nextBelow(2 * operation.requestGapNs()), () -> {
-            SimMember target = target();
-            if (target != null) {
-                request(target);
-                target.wakeConsensus(world.nowNs());
-            }
-            start();
-        });
-    }
-
-    private @Nullable SimMember target() {
-        List<SimMember> able = world.running().stream()
-                .filter(member -> !world.faultBudget.isRequested(member))
+    /** The machines that are in no membership that may still apply. */
+    static List<SimMember> outsiders(RaftWorld world, Membership now) {
+        return world.members.stream()
+                .filter(member -> now.ordinalOf(member.id) < 0)
+                .filter(member ->
+                        world.faultBudget.inPlay().stream().allMatch(membership -> membership.ordinalOf(member.id) < 0))
                 .toList();
-        List<SimMember> leading = able.stream()
-                .filter(member -> member.node().status().role() == Role.LEADER)
-                .toList();
-        if (!leading.isEmpty()) {
-            return random.of(leading);
-        }
-        return able.isEmpty() || !random.hits(50) ? null : random.of(able);
     }
 
-    private void request(SimMember target) {
-        Membership now = target.membership();
-        if (now == null) {
+    /** Does nothing unless the recipient runs and has no other change to decide. */
+    void request(Request request) {
+        SimMember target = world.find(request.member())
+                .filter(member -> world.running().contains(member) && !world.faultBudget.isRequested(member))
+                .orElse(null);
+        Membership now = target == null ? null : target.membership();
+        if (target == null || now == null) {
             return;
         }
-        if (random.hits(operation.transferPermille())) {
-            transfer(target, now);
-            return;
+        if (request instanceof Request.Transfer transfer) {
+            transfer(target, transfer);
+        } else {
+            change(target, now, changeOf(request, now));
         }
-        MembershipChange change = draw(now);
+        target.wakeConsensus(world.nowNs());
+    }
+
+    private void change(SimMember target, Membership now, @Nullable MembershipChange change) {
         Membership next = change == null ? null : next(now, change);
         if (change != null && next != null && world.faultBudget.mayBecome(next)) {
             world.tell(target, "is asked for " + change);
@@ -79,61 +61,51 @@ final class Operator {
         }
     }
 
-    private void transfer(SimMember requested, Membership now) {
-        int targetId = random.hits(300)
-                ? 0
-                : now.voters().get(random.below(now.voterCount())).memberId();
+    private void transfer(SimMember requested, Request.Transfer transfer) {
+        int targetId = transfer.successor();
         world.tell(requested, "is asked to hand over to " + targetId);
         ProposeVerdict verdict = requested.node().transferLeadership(targetId, new Transfer());
-        if (verdict == ProposeVerdict.ACCEPTED && targetId != 0 && random.hits(150)) {
-            SimMember target = world.member(targetId);
-            if (target != requested && target.isUp()) {
-                world.coverage.met(CoverageMark.TRANSFER_TARGET_DIED);
-                world.kill(target);
-                world.reopenLater(target);
-            }
+        if (verdict == ProposeVerdict.ACCEPTED && targetId != 0 && transfer.killsSuccessor()) {
+            world.find(targetId)
+                    .filter(target -> target != requested && target.isUp())
+                    .ifPresent(target -> {
+                        world.coverage.met(CoverageMark.TRANSFER_TARGET_DIED);
+                        world.kill(target);
+                        world.reopenLater(target);
+                    });
         }
     }
 
-    private @Nullable MembershipChange draw(Membership now) {
-        int dice = random.below(10);
-        boolean isFull = now.voterCount() >= Math.max(VOTERS_MAX, world.swarm.voterCount());
-        if (dice < 4 && !now.learners().isEmpty() && !isFull) {
-            return new Promote(random.of(now.learners()).memberId());
+    /** Null if the request does not suit the membership. */
+    private @Nullable MembershipChange changeOf(Request request, Membership now) {
+        if (request instanceof Request.AddLearner addition) {
+            return newcomer(addition, now);
+        } else if (request instanceof Request.Promote promotion) {
+            return contains(now.learners(), promotion.server()) ? new Promote(promotion.server()) : null;
+        } else if (request instanceof Request.Demote demotion) {
+            return isSpareVoter(now, demotion.server()) ? new Demote(demotion.server()) : null;
         }
-        if (dice < 7 && now.learners().size() < LEARNERS_MAX) {
-            return newcomer(now);
-        }
-        boolean isOfVoters = now.learners().isEmpty() || random.hits(700);
-        int memberId = victim(isOfVoters ? now.voters() : now.learners());
-        if (isOfVoters && now.voterCount() == 1) {
+        int server = ((Request.Remove) request).server();
+        return contains(now.learners(), server) || isSpareVoter(now, server) ? new Remove(server) : null;
+    }
+
+    private static boolean isSpareVoter(Membership now, int memberId) {
+        return now.voterCount() > 1 && contains(now.voters(), memberId);
+    }
+
+    private static boolean contains(List<Membership.Server> servers, int memberId) {
+        return servers.stream().anyMatch(server -> server.memberId() == memberId);
+    }
+
+    /** Starts the server if necessary; null if it cannot join. */
+    private @Nullable MembershipChange newcomer(Request.AddLearner addition, Membership now) {
+        if (outsiders(world, now).stream().noneMatch(member -> member.id == addition.server())) {
             return null;
         }
-        return isOfVoters && random.hits(400) ? new Demote(memberId) : new Remove(memberId);
-    }
-
-    /** Often a server with a damaged disk. */
-    private int victim(List<Membership.Server> servers) {
-        List<Membership.Server> unsound = servers.stream()
-                .filter(server -> !world.faultBudget.isSound(server.memberId()))
-                .toList();
-        return random.of(unsound.isEmpty() || random.hits(300) ? servers : unsound)
-                .memberId();
-    }
-
-    /** A server outside the group, started if necessary; null if none can join. */
-    private @Nullable MembershipChange newcomer(Membership now) {
-        List<SimMember> outside = world.members.stream()
-                .filter(member -> now.ordinalOf(member.id) < 0)
-                .filter(member ->
-                        world.faultBudget.inPlay().stream().allMatch(membership -> membership.ordinalOf(member.id) < 0))
-                .toList();
-        if (outside.isEmpty()) {
-            return null;
-        }
-        SimMember server = random.of(outside);
+        SimMember server = world.member(addition.server());
         boolean isFirstTime = server.membership() == null;
-        boolean isWiped = !isFirstTime && (server.isLost || !world.faultBudget.isSound(server.id) || random.hits(500));
+        boolean isWiped =
+                !isFirstTime && (server.isLost || !world.faultBudget.isSound(server.id) || addition.isWiped());
         if (isWiped && !world.faultBudget.mayWipe(server)) {
             return null;
         }
@@ -149,7 +121,7 @@ final class Operator {
         }
         // An unspecified directory is only safe while the server has never had another one: messages from that one may
         // still be in flight.
-        long directoryId = random.hits(200) && !server.wasWiped ? 0 : server.directoryId();
+        long directoryId = addition.omitsDirectory() && !server.wasWiped ? 0 : server.directoryId();
         if (!isFirstTime) {
             world.coverage.met(isWiped ? CoverageMark.CAME_BACK_EMPTY : CoverageMark.CAME_BACK);
         }

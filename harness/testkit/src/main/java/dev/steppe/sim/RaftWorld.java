@@ -10,6 +10,7 @@ import dev.steppe.fault.SeededRandom;
 import dev.steppe.fault.Swarm;
 import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.RaftConfig;
+import dev.steppe.raft.core.RaftCore;
 import dev.steppe.raft.log.QuarantineReason;
 import dev.steppe.raft.node.NodeInspection;
 import dev.steppe.raft.node.NodeWorld;
@@ -25,7 +26,9 @@ import dev.steppe.transport.PeerRole;
 import dev.steppe.transport.memory.MemoryNetwork;
 import dev.steppe.transport.memory.PacketModel;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -160,6 +163,23 @@ final class RaftWorld {
 
     SimMember member(int id) {
         return members.get(id - 1);
+    }
+
+    /** The member with a number as in a {@link Fault}, if there is one. */
+    Optional<SimMember> find(int number) {
+        if (number != Fault.LEADER) {
+            return members.stream().filter(member -> member.id == number).findFirst();
+        }
+        return members.stream()
+                .filter(member ->
+                        member.isUp() && member.node().inspection().core().role() == RaftCore.Role.LEADER)
+                .max(Comparator.comparingLong(
+                        member -> member.node().inspection().core().term()));
+    }
+
+    /** The number for a {@link Fault}: that of the leader survives a change of who wins the elections. */
+    int numberOf(SimMember member) {
+        return find(Fault.LEADER).filter(leader -> leader.id == member.id).isPresent() ? Fault.LEADER : member.id;
     }
 
     long nowNs() {

@@ -9,7 +9,6 @@ import dev.steppe.fault.SeededRandom;
  */
 final class RandomAddresses {
     private static final long SALT = 0xADD_7355L;
-    private static final int MOVING_PERMILLE = 250;
     private static final int MOVE_PERMILLE = 400;
 
     private final SeededRandom random;
@@ -22,9 +21,8 @@ final class RandomAddresses {
     }
 
     /** The addresses for the run with that seed. */
-    static RandomAddresses of(long seed) {
-        SeededRandom random = new SeededRandom(seed ^ SALT);
-        return new RandomAddresses(random, random.hits(MOVING_PERMILLE));
+    static RandomAddresses of(long seed, boolean areMoving) {
+        return new RandomAddresses(new SeededRandom(seed ^ SALT), areMoving);
     }
 
     /** Addresses never change. */

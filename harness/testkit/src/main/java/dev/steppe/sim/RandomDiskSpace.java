@@ -10,7 +10,6 @@ import dev.steppe.raft.api.RaftConfig.Limits;
  */
 final class RandomDiskSpace {
     private static final long SALT = 0xD15C_0L;
-    private static final int SMALL_PERMILLE = 160;
     private static final int SEGMENT_COUNT = 7;
     private static final int SNAPSHOT_COUNT = 4;
     private static final int SESSION_BYTES = 64;
@@ -25,9 +24,8 @@ final class RandomDiskSpace {
     }
 
     /** The disk sizes for the run with that seed. */
-    static RandomDiskSpace of(long seed) {
-        SeededRandom random = new SeededRandom(seed ^ SALT);
-        return new RandomDiskSpace(random, random.hits(SMALL_PERMILLE));
+    static RandomDiskSpace of(long seed, boolean isSmall) {
+        return new RandomDiskSpace(new SeededRandom(seed ^ SALT), isSmall);
     }
 
     /** Disks are never full. */

@@ -14,7 +14,6 @@ final class RandomLimits {
     static final int LONG_FACTOR = 16;
 
     private static final long SALT = 0x11_3175L;
-    private static final int CHANGING_PERMILLE = 250;
     private static final int LONG_COMMAND_SHARE = 16;
     private static final List<Limits> DRAWN = List.of(
             Limits.TINY,
@@ -33,9 +32,8 @@ final class RandomLimits {
     }
 
     /** The limits for the run with that seed. */
-    static RandomLimits of(long seed) {
-        SeededRandom random = new SeededRandom(seed ^ SALT);
-        return new RandomLimits(random, random.hits(CHANGING_PERMILLE), Limits.TINY);
+    static RandomLimits of(long seed, boolean areChanging) {
+        return new RandomLimits(new SeededRandom(seed ^ SALT), areChanging, Limits.TINY);
     }
 
     /** All servers use {@code limits}. */

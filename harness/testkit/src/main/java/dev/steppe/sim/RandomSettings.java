@@ -13,16 +13,6 @@ record RandomSettings(
         RandomAddresses addresses,
         RandomDiskSpace space,
         boolean isSpeculative) {
-    /** The settings for the run with that seed. */
-    static RandomSettings of(long seed) {
-        return new RandomSettings(
-                RandomLimits.of(seed),
-                RandomTimeouts.of(seed),
-                RandomAddresses.of(seed),
-                RandomDiskSpace.of(seed),
-                Math.floorMod(seed, 3) == 1);
-    }
-
     /** All servers always have the same settings and sufficient disk space. */
     static RandomSettings unchanging() {
         return unchanging(RaftConfig.Limits.TINY);

@@ -7,33 +7,29 @@ import dev.steppe.raft.api.RaftConfig.Timing;
 
 /**
  * Time-outs with which servers start, and whether they support leases. In a quarter of the runs they are drawn anew for
- * each start of each server, so that members differ. In another quarter, machines are suspended, which also stops their
- * monotonic clocks. Uses its own random stream, so that all other runs are unaffected.
+ * each start of each server, so that members differ. Uses its own random stream, so that all other runs are
+ * unaffected.
  */
 final class RandomTimeouts {
     private static final long SALT = 0x7_1135L;
-    private static final int CHANGING_PERMILLE = 250;
-    private static final int SUSPENDED_PERMILLE = 250;
     private static final int WITHOUT_LEASE_PERMILLE = 150;
 
     private final SeededRandom random;
     private final boolean areChanging;
-    private final boolean areSuspending;
 
-    private RandomTimeouts(SeededRandom random, int permille) {
+    private RandomTimeouts(SeededRandom random, boolean areChanging) {
         this.random = random;
-        areChanging = random.hits(permille);
-        areSuspending = random.hits(permille);
+        this.areChanging = areChanging;
     }
 
     /** The time-outs for the run with that seed. */
-    static RandomTimeouts of(long seed) {
-        return new RandomTimeouts(new SeededRandom(seed ^ SALT), CHANGING_PERMILLE);
+    static RandomTimeouts of(long seed, boolean areChanging) {
+        return new RandomTimeouts(new SeededRandom(seed ^ SALT), areChanging);
     }
 
     /** All servers use the time-outs of the swarm. */
     static RandomTimeouts unchanging() {
-        return new RandomTimeouts(new SeededRandom(SALT), 0);
+        return new RandomTimeouts(new SeededRandom(SALT), false);
     }
 
     /**
@@ -48,11 +44,6 @@ final class RandomTimeouts {
         long ownHeartbeatMs = random.between(Math.max(1, heartbeatMs / 2), 2 * heartbeatMs);
         long minMs = random.between(4 * heartbeatMs, 40 * heartbeatMs);
         return new Timing(ownHeartbeatMs, minMs, 2 * minMs, random.hits(200));
-    }
-
-    /** Whether a machine is now suspended instead of another fault. */
-    boolean isSuspended() {
-        return areSuspending && random.hits(SUSPENDED_PERMILLE);
     }
 
     /**

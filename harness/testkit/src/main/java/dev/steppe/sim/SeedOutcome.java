@@ -6,9 +6,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of one seed.
+ * The result of one run.
  *
- * @param seed the seed
  * @param failure the broken rule; null if there is none
  * @param traceHash hash of all events
  * @param eventCount number of events
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param coverage how often each mark occurred, by label
  */
 public record SeedOutcome(
-        long seed,
         @Nullable Failure failure,
         long traceHash,
         long eventCount,
@@ -33,12 +31,13 @@ public record SeedOutcome(
      * @param invariant ID of the rule in {@code engine/docs/internals/checks.md}
      * @param detail a message with the numbers
      * @param atEvent number of the event after which it was detected
-     * @param steps a short run that breaks the same rule, one line for each step; empty if none was searched for
+     * @param steps a report of the run, or of a shorter one that breaks the same rule; some worlds have none
+     * @param scene the text of that shorter run; empty if none was searched for
      */
-    public record Failure(String invariant, String detail, long atEvent, List<String> steps) {
-        /** Without a shorter run. */
+    public record Failure(String invariant, String detail, long atEvent, List<String> steps, String scene) {
+        /** Without a report. */
         public Failure(String invariant, String detail, long atEvent) {
-            this(invariant, detail, atEvent, List.of());
+            this(invariant, detail, atEvent, List.of(), "");
         }
 
         /** Takes an ordered copy. */

@@ -1,81 +1,120 @@
 package dev.steppe.sim;
 
+import dev.steppe.sim.SeedOutcome.Failure;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /**
- * Makes a failing run short: leaves out deviations, in ever smaller parts, as long as the run still fails (Zeller and
- * Hildebrandt, Simplifying and Isolating Failure-Inducing Input). Then tries smaller choices where they are a size.
+ * Makes a failing scene short, as long as it violates the same rule. It leaves out steps, in ever smaller parts (Zeller
+ * and Hildebrandt, Simplifying and Isolating Failure-Inducing Input). It also gives the fields of the setup their
+ * defaults, and shortens the pauses between the steps.
+ *
+ * <p>The effort is limited in runs and events, not in time, so that a seed shrinks to the same scene on every machine.
  */
-public final class Shrinker {
-    private final int runsMax;
-    private final Predicate<SortedMap<String, Integer>> fails;
-    private SortedMap<String, Integer> shortest;
+final class Shrinker<S extends Record> {
+    private static final int RUNS_MAX = 300;
+    /** About a minute of a processor. */
+    private static final long EVENTS_MAX = 30_000_000;
+
+    private static final List<Long> PAUSES_MS = List.of(500L, 3_000L);
+
+    private final World<S> world;
+    private final String rule;
+    private Scene<S> shortest;
+    private Failure failure;
     private int runCount;
+    private long eventCount;
 
-    private Shrinker(SortedMap<String, Integer> deviations, int runsMax, Predicate<SortedMap<String, Integer>> fails) {
-        this.shortest = deviations;
-        this.runsMax = runsMax;
-        this.fails = fails;
+    private Shrinker(World<S> world, Scene<S> scene, Failure failure) {
+        this.world = world;
+        this.failure = failure;
+        rule = failure.invariant();
+        shortest = scene;
     }
 
-    /**
-     * The fewest deviations that were found to fail in {@code runsMax} runs.
-     *
-     * @param sizePoints names of the points whose choice is a size, such as the number of regions
-     * @param fails whether the run with these deviations breaks the same rule
-     */
-    public static SortedMap<String, Integer> shrink(
-            SortedMap<String, Integer> deviations,
-            List<String> sizePoints,
-            int runsMax,
-            Predicate<SortedMap<String, Integer>> fails) {
-        Shrinker shrinker = new Shrinker(deviations, runsMax, fails);
-        int sizeBefore;
+    /** The {@code failure} of {@code scene}, with the text and the report of the shortest scene that was found. */
+    static <S extends Record> Failure shrink(World<S> world, Scene<S> scene, Failure failure) {
+        Shrinker<S> shrinker = new Shrinker<>(world, scene, failure);
+        Scene<S> before;
         do {
-            sizeBefore = shrinker.shortest.size();
-            for (int partSize = Math.max(1, sizeBefore / 2); partSize > 0; partSize /= 2) {
-                shrinker.leaveOut(partSize);
-            }
-            sizePoints.forEach(shrinker::reduce);
-        } while (shrinker.shortest.size() < sizeBefore && shrinker.runCount < runsMax);
-        return shrinker.shortest;
+            before = shrinker.shortest;
+            shrinker.simplifySetup();
+            shrinker.leaveOutSteps();
+            shrinker.shortenPauses();
+        } while (!shrinker.shortest.equals(before));
+        String text = "# violates " + failure.invariant() + "\n" + world.format().write(shrinker.shortest);
+        return new Failure(failure.invariant(), failure.detail(), failure.atEvent(), shrinker.failure.steps(), text);
     }
 
-    private boolean isShorter(SortedMap<String, Integer> candidate) {
-        if (runCount >= runsMax) {
+    /** Keeps the candidate if it violates the rule. */
+    private boolean adopt(Scene<S> candidate) {
+        boolean isSpent = runCount >= RUNS_MAX || eventCount >= EVENTS_MAX;
+        if (isSpent || candidate.equals(shortest) || !world.format().isValid(candidate)) {
             return false;
         }
         runCount++;
-        boolean isFailing = fails.test(candidate);
-        if (isFailing) {
-            shortest = candidate;
+        SeedOutcome outcome;
+        try {
+            outcome = world.play(candidate);
+        } catch (RuntimeException otherFailure) {
+            return false; // It must not take the place of the report on the violation.
         }
-        return isFailing;
+        eventCount += outcome.eventCount();
+        Failure other = outcome.failure();
+        if (other == null || !other.invariant().equals(rule)) {
+            return false;
+        }
+        shortest = candidate;
+        failure = other;
+        return true;
     }
 
-    private void leaveOut(int partSize) {
-        List<String> names = new ArrayList<>(shortest.keySet());
-        for (int from = 0; from < names.size(); from += partSize) {
-            TreeMap<String, Integer> candidate = new TreeMap<>(shortest);
-            names.subList(from, Math.min(names.size(), from + partSize)).forEach(candidate::remove);
-            if (candidate.size() < shortest.size()) {
-                isShorter(candidate);
+    private void simplifySetup() {
+        for (S smaller : world.smallerSetups(shortest.setup())) {
+            if (adopt(new Scene<>(smaller, shortest.faultsMs(), shortest.steps()))) {
+                break;
+            }
+        }
+        for (String field : world.format().specialFields(shortest.setup())) {
+            S plainer = world.format().withDefault(shortest.setup(), field);
+            adopt(new Scene<>(plainer, shortest.faultsMs(), shortest.steps()));
+        }
+    }
+
+    /** From the end, since later steps depend on earlier ones. */
+    private void leaveOutSteps() {
+        for (int partSize = Math.max(1, shortest.steps().size() / 2); partSize > 0; partSize /= 2) {
+            for (int end = shortest.steps().size(); end > 0; end -= partSize) {
+                List<Scene.Step> fewer = new ArrayList<>(shortest.steps());
+                fewer.subList(Math.max(0, end - partSize), end).clear();
+                adopt(new Scene<>(shortest.setup(), shortest.faultsMs(), fewer));
             }
         }
     }
 
-    private void reduce(String point) {
-        int mostCount = shortest.getOrDefault(point, 0);
-        for (int count = 1; count < mostCount; count++) {
-            TreeMap<String, Integer> candidate = new TreeMap<>(shortest);
-            candidate.put(point, count);
-            if (isShorter(candidate)) {
+    private void shortenPauses() {
+        for (long pauseMs : PAUSES_MS) {
+            if (adopt(withPauses(pauseMs, pauseMs))) {
                 return;
             }
         }
+        adopt(withPauses(Long.MAX_VALUE, PAUSES_MS.get(1)));
+    }
+
+    /** No pause before a step is longer than {@code pauseMaxMs}, nor that before the end than {@code lastMaxMs}. */
+    private Scene<S> withPauses(long pauseMaxMs, long lastMaxMs) {
+        List<Scene.Step> steps = new ArrayList<>();
+        long oldMs = 0;
+        long newMs = 0;
+        for (Scene.Step step : shortest.steps()) {
+            if (step instanceof Scene.Timed timed) {
+                newMs += Math.min(pauseMaxMs, timed.atMs() - oldMs);
+                oldMs = timed.atMs();
+                steps.add(new Scene.Timed(newMs, timed.action()));
+            } else {
+                steps.add(step);
+            }
+        }
+        return new Scene<>(shortest.setup(), newMs + Math.min(lastMaxMs, shortest.faultsMs() - oldMs), steps);
     }
 }

@@ -5,6 +5,7 @@ import dev.steppe.fault.Nemesis;
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.fault.Swarm;
 import dev.steppe.raft.api.RaftConfig;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -44,9 +45,9 @@ public final class SimGroup {
         world.events.at(world.nowNs() + TimeUnit.MILLISECONDS.toNanos(delayMs), action);
     }
 
-    /** Runs events for {@code durationMs}, or until {@code isDone}, which is tested after each event. */
-    public void run(long durationMs, BooleanSupplier isDone) {
-        world.run(world.nowNs() + TimeUnit.MILLISECONDS.toNanos(durationMs), isDone);
+    /** Runs the events before {@code endNs}, or until {@code isDone}, which is tested after each event. */
+    public void runUntil(long endNs, BooleanSupplier isDone) {
+        world.run(endNs, isDone);
     }
 
     /** Wakes the agents of a member that has received something from outside the group. */
@@ -54,28 +55,16 @@ public final class SimGroup {
         world.member(memberId).wake(world.nowNs());
     }
 
-    /** Injects a fault into a running member, or into the network; {@code random} draws its details. */
-    public void strike(Nemesis nemesis, int memberId, SeededRandom random) {
-        if (world.member(memberId).isUp()) {
-            new FaultInjector(world, random).strike(nemesis, world.member(memberId));
-        }
+    /** Draws the details of a fault of a member or of the network; empty if the member is down. */
+    public Optional<Fault> draw(Nemesis nemesis, int memberId, SeededRandom random) {
+        return world.find(memberId)
+                .filter(SimMember::isUp)
+                .map(member -> new RandomFaults(world, random).draw(nemesis, member));
     }
 
-    /** Cuts a member off in both directions. A leader goes on appending entries that no other member receives. */
-    public void isolate(int memberId, long durationMs) {
-        world.isolate(world.member(memberId), durationMs);
-    }
-
-    /** Pauses the thread of the agent with this role. */
-    public void stall(int memberId, String roleName, long durationMs) {
-        SimMember member = world.member(memberId);
-        for (SimMember.Slot slot : member.slots) {
-            if (slot.agent.roleName().equals(roleName)) {
-                world.tell(member, "has a thread that hangs for " + durationMs + " ms: " + roleName);
-                slot.readyNs = Math.max(slot.readyNs, world.nowNs() + TimeUnit.MILLISECONDS.toNanos(durationMs));
-                slot.setAwake(true);
-            }
-        }
+    /** Executes a fault. */
+    public void inject(Fault fault) {
+        new FaultInjector(world).inject(fault);
     }
 
     /** Ends the faults of all machines and of the network, and starts the members that are down. */

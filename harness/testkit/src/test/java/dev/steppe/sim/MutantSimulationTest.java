@@ -1,12 +1,11 @@
 package dev.steppe.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.check.InvariantViolated;
 import dev.steppe.raft.core.RaftCore.Role;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,28 +18,35 @@ class MutantSimulationTest {
     @ParameterizedTest
     @CsvSource({
         // A leader counts entries that it has not forced itself (R8).
-        "M01d, R8, 60",
+        "M01d, R8",
         // A leader takes what a follower has stored for forced (R10).
-        "M01j, R10, 5",
+        "M01j, R10",
         // A restart discards forced entries after a snapshot, which R8 excuses only for a log that has diverged.
-        "M32c, R8, 5",
+        "M32c, R8",
         // A candidate requests votes before its own vote is forced (R13).
-        "M01e, R13, 5",
+        "M01e, R13",
         // Every member requests votes despite a live leader (U9).
-        "X20c, U9, 5",
+        "X20c, U9",
         // A former leader takes entries for committed that its successor has replaced (H1).
-        "X22a, H1, 60"
+        "X22a, H1"
     })
-    @Tag("campaign")
-    void detectsBrokenRule(String mutant, String rule, int seedCount) throws Exception {
-        List<String> told = new ArrayList<>();
-        try (MutantLoader loader = Mutants.open(mutant)) {
-            for (int seed = 1; seed <= seedCount && told.isEmpty(); seed++) {
-                loader.run(seed, 1, SAFETY_NS, null, told::add);
-                told.removeIf(line -> !line.contains("violates " + rule + " "));
-            }
+    @Tag("extended")
+    void detectsBrokenRule(String mutant, String rule) throws Exception {
+        assertEquals(rule, Mutants.violatedRule(mutant, Search.class, rule), "no seed shows " + mutant);
+    }
+
+    /** The seeds of {@link Simulation}, which would take longer to shrink a failure than to find it. */
+    static final class Search {
+        private static final int SEEDS_MAX = 500;
+
+        private Search() {}
+
+        static String violatedRule(String rule) {
+            boolean isFound = LongStream.rangeClosed(1, SEEDS_MAX)
+                    .mapToObj(seed -> RaftRun.WORLD.play(seed, 8_000).failure())
+                    .anyMatch(failure -> failure != null && failure.invariant().equals(rule));
+            return isFound ? rule : "";
         }
-        assertTrue(!told.isEmpty(), "no seed shows " + mutant);
     }
 
     /** The follower has forced as many entries as it acknowledges, but they are those of the former leader. */

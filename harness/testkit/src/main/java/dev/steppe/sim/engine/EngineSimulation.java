@@ -1,40 +1,81 @@
 package dev.steppe.sim.engine;
 
+import dev.steppe.command.Command;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.job.Resources;
+import dev.steppe.model.job.Task;
+import dev.steppe.model.job.TaskGroup;
+import dev.steppe.model.node.Node;
 import dev.steppe.sim.Course;
+import dev.steppe.sim.Fault;
+import dev.steppe.sim.Scene;
+import dev.steppe.sim.SceneFormat;
 import dev.steppe.sim.SeedOutcome;
-import dev.steppe.sim.SeedOutcome.Failure;
-import dev.steppe.sim.Shrinker;
 import dev.steppe.sim.Simulation;
+import dev.steppe.sim.World;
 import java.io.PrintWriter;
+import java.text.ParseException;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The world of one region's engine, for {@link Simulation}. Its {@link #run} plays the basic workload, whose histories
- * the regression seeds depend on.
+ * The world of one region's engine, for {@link Simulation}. Its {@link #run} plays the basic workload.
  *
- * <p>It has two workloads:
+ * <p>It has two workloads, whose scenes are alike:
  *
  * <ul>
  *   <li>The mixed workload runs on 6 to 17 nodes, which are shrunk until jobs contend for them. Jobs run for seconds,
  *       and periodic jobs launch every six. The operator also changes quotas, weights, reservations and single-writer
  *       volumes, and lets large and small jobs contend for one node. Clients send task states before their reports. Two
  *       in five seeds also have amounts, limits and dependencies, and hold jobs, shrink nodes and rebalance.
- *   <li>Only the basic workload has reserved cores, and regions that begin at an older apply level. The regression
- *       seeds play it.
+ *   <li>Only the basic workload has reserved cores, and regions that begin at an older apply level.
  * </ul>
  *
  * <p>A run that does not come to rest within 15 million events violates {@code LIVENESS}.
  */
-public final class EngineSimulation {
-    /** A run takes far longer than one of rollouts, so fewer are tried. */
-    private static final int SHRINKING_RUNS_MAX = 60;
+public final class EngineSimulation implements World<Setup> {
+    static final EngineSimulation BASIC = new EngineSimulation(false);
+    static final EngineSimulation MIXED = new EngineSimulation(true);
 
-    private EngineSimulation() {}
+    private static final Task TASK = Task.of("main", "exec", 100, 100);
+    private static final TaskGroup GROUP = TaskGroup.of("web", 1, TASK);
+
+    static final SceneFormat<Setup> FORMAT = new SceneFormat<>(
+            "engine",
+            Setup.class,
+            List.of(
+                    Action.class,
+                    Fault.class,
+                    Command.StopJob.class,
+                    Command.PurgeJob.class,
+                    Command.RevertJob.class,
+                    Command.EvaluateJob.class,
+                    Command.ScaleGroup.class,
+                    Command.SetSchedulerConfig.class,
+                    Command.PutNodePool.class,
+                    Command.PutVolume.class,
+                    Command.DropVolume.class,
+                    Command.WriteKeyValues.class),
+            List.of(
+                    Setup.CALM,
+                    TASK,
+                    GROUP,
+                    Job.of("job", GROUP),
+                    Node.of("node", "dc1", new Resources(4_000, 4_000, 8_000)),
+                    new Command.RevertJob(JobKey.of("job"), 0, Command.ANY_INDEX, 0),
+                    new Command.ScaleGroup(JobKey.of("job"), GROUP.name(), 1, Command.ANY_INDEX, 0),
+                    Command.WriteKeyValues.Write.put("", Opaque.NONE, Command.ANY_INDEX)),
+            EngineSimulation::objection);
+
+    private final boolean isMixed;
+
+    private EngineSimulation(boolean isMixed) {
+        this.isMixed = isMixed;
+    }
 
     /** The same world with the mixed workload. */
     public static final class Mixed {
@@ -43,46 +84,45 @@ public final class EngineSimulation {
         /** {@link Simulation#run} for this world. */
         public static Map<String, Object> run(
                 long firstSeed, long seedCount, long safetyNs, @Nullable PrintWriter lines, Consumer<String> narrator) {
-            return Simulation.run(
-                    (seed, seedLines) -> play(EngineRun::mixed, seed, safetyNs, seedLines),
-                    firstSeed,
-                    seedCount,
-                    lines,
-                    narrator);
+            return Simulation.run(List.of(MIXED), firstSeed, seedCount, safetyNs, lines, narrator);
         }
-    }
-
-    private interface Runs {
-        EngineRun create(long seed, Course course, @Nullable PrintWriter lines);
     }
 
     /** {@link Simulation#run} for this world. */
     public static Map<String, Object> run(
             long firstSeed, long seedCount, long safetyNs, @Nullable PrintWriter lines, Consumer<String> narrator) {
-        Runs basic = (seed, course, seedLines) -> new EngineRun(Setup.of(seed), course, seedLines);
-        return Simulation.run(
-                (seed, seedLines) -> play(basic, seed, safetyNs, seedLines), firstSeed, seedCount, lines, narrator);
+        return Simulation.run(List.of(BASIC), firstSeed, seedCount, safetyNs, lines, narrator);
     }
 
-    private static SeedOutcome play(Runs runs, long seed, long safetyNs, @Nullable PrintWriter lines) {
-        long faultsMs = TimeUnit.NANOSECONDS.toMillis(safetyNs);
-        Course course = Course.random(seed);
-        SeedOutcome outcome = runs.create(seed, course, lines).play(faultsMs);
-        Failure failure = outcome.failure();
-        if (failure == null) {
-            return outcome;
+    /** {@link Simulation#replay} for this world. */
+    public static Map<String, Object> replay(String scene, @Nullable PrintWriter lines, Consumer<String> narrator)
+            throws ParseException {
+        return Simulation.replay(List.of(BASIC), scene, lines, narrator);
+    }
+
+    private static String objection(Setup setup, Scene.Step step) {
+        if (step instanceof Scene.Given given) {
+            boolean prepares = given.action() instanceof Action.Join || given.action() instanceof Command;
+            return prepares ? "" : "only nodes and settings are given; this action needs a time";
         }
-        SortedMap<String, Integer> shortest =
-                Shrinker.shrink(course.deviations(), List.of(), SHRINKING_RUNS_MAX, candidate -> {
-                    Failure other = runs.create(seed, Course.of(candidate), null)
-                            .play(faultsMs)
-                            .failure();
-                    return other != null && other.invariant().equals(failure.invariant());
-                });
-        EngineRun shortRun = runs.create(seed, Course.of(shortest), null);
-        shortRun.play(faultsMs);
-        Failure withSteps = new Failure(failure.invariant(), failure.detail(), failure.atEvent(), shortRun.steps());
-        return new SeedOutcome(
-                seed, withSteps, outcome.traceHash(), outcome.eventCount(), outcome.virtualNs(), outcome.coverage());
+        boolean harmsServer = !(step instanceof Scene.Timed timed)
+                || timed.action() instanceof Fault
+                || timed.action() instanceof Action.HangPlanner;
+        return harmsServer && !setup.hasServerFaults() ? "this step needs hasServerFaults in the setup" : "";
+    }
+
+    @Override
+    public SceneFormat<Setup> format() {
+        return FORMAT;
+    }
+
+    @Override
+    public Setup drawSetup(Course course) {
+        return Setup.draw(course.seed(), isMixed);
+    }
+
+    @Override
+    public SeedOutcome play(Setup setup, Course course, long faultsMs, @Nullable PrintWriter lines) {
+        return new EngineRun(setup, course, lines).play(faultsMs);
     }
 }

@@ -46,7 +46,6 @@ final class EngineWorld {
             CoverageMark.POWER_LOST);
 
     private final Setup setup;
-    private final @Nullable MixedWork mixed;
     private final Course course;
     private final Trace trace;
     private final SimGroup group;
@@ -65,9 +64,8 @@ final class EngineWorld {
     private boolean isResting;
     private int restartLevel = ApplyRule.NEWEST_LEVEL;
 
-    EngineWorld(Setup setup, @Nullable MixedWork mixed, Course course, Trace trace) {
+    EngineWorld(Setup setup, Course course, Trace trace) {
         this.setup = setup;
-        this.mixed = mixed;
         this.course = course;
         this.trace = trace;
         random = new SeededRandom(setup.seed());
@@ -78,7 +76,7 @@ final class EngineWorld {
     }
 
     private EngineServer open(RaftConfig config, StorageDirectory directory, NodeWorld machine) throws OperatingFault {
-        int level = servers.containsKey(config.memberId()) ? restartLevel : setup.firstLevel();
+        int level = servers.containsKey(config.memberId()) ? restartLevel : setup.level();
         EngineServer server = new EngineServer(this, config, directory, machine, level);
         server.limitState(budgetBytes);
         servers.put(config.memberId(), server);
@@ -87,7 +85,7 @@ final class EngineWorld {
 
     /** No restart upgrades a server, so the region stays at its first level. */
     void holdLevel() {
-        restartLevel = setup.firstLevel();
+        restartLevel = setup.level();
     }
 
     /** Sets the budget of the state on all servers, also for their restarts. */
@@ -99,19 +97,26 @@ final class EngineWorld {
     /** Starts the servers, and runs until one of them leads. */
     void start() {
         group.start();
-        if (!run(600 * setup.swarm().pace().heartbeatMs(), () -> group.isFounded() && leader() != null)) {
-            throw new InvariantViolated("LIVENESS", "the new region elects no leader");
+        await(() -> group.isFounded() && leader() != null, "the new region elects no leader");
+    }
+
+    /** Runs until a healthy region has done something; otherwise {@code problem} violates its liveness. */
+    void await(BooleanSupplier isDone, String problem) {
+        if (!run(600 * setup.pace().heartbeatMs(), isDone)) {
+            throw new InvariantViolated("LIVENESS", problem);
         }
+    }
+
+    /** The region has refused what it must accept from a generator. */
+    void refused(String subject, GatewayMessage.Refused refusal) {
+        if (course.isDrawn()) {
+            throw new IllegalStateException("the simulation drew something invalid, " + subject + ": " + refusal);
+        }
+        tell("operator", subject + " is refused: " + refusal.refusal());
     }
 
     Setup setup() {
         return setup;
-    }
-
-    /** Null if the run has the basic workload. */
-    @Nullable
-    MixedWork mixed() {
-        return mixed;
     }
 
     Course course() {
@@ -189,7 +194,12 @@ final class EngineWorld {
 
     /** Runs events for {@code durationMs}, or until {@code isReached}; returns whether it was. */
     boolean run(long durationMs, BooleanSupplier isReached) {
-        group.run(durationMs, () -> --eventsLeft < 0 || findings.hasViolation() || isReached.getAsBoolean());
+        return runUntil(group.nowNs() + TimeUnit.MILLISECONDS.toNanos(durationMs), isReached);
+    }
+
+    /** The same for the events before {@code endNs}. */
+    boolean runUntil(long endNs, BooleanSupplier isReached) {
+        group.runUntil(endNs, () -> --eventsLeft < 0 || findings.hasViolation() || isReached.getAsBoolean());
         findings.check(eventsLeft >= 0, "LIVENESS", "the run does not end; milliseconds so far", nowMs());
         findings.throwViolation();
         return isReached.getAsBoolean();
@@ -242,17 +252,17 @@ final class EngineWorld {
     Failure failure(InvariantViolated thrown) {
         InvariantViolated violation = findings.violationOr(thrown);
         tell("world", "violates " + violation.invariant() + ": " + violation.detail());
-        return new Failure(violation.invariant(), violation.detail(), trace.eventCount());
+        return new Failure(violation.invariant(), violation.detail(), trace.eventCount(), steps, "");
     }
 
     /** Ends the run. */
     SeedOutcome outcome(@Nullable Failure failure) {
         group.conclude();
         SortedMap<String, Long> coverage = findings.coverage();
-        (mixed == null ? EngineMark.ONLY_MIXED : EngineMark.ONLY_BASIC)
+        (setup.isMixed() ? EngineMark.ONLY_BASIC : EngineMark.ONLY_MIXED)
                 .forEach(mark -> coverage.remove(Findings.label(mark)));
         MARKS_OF_LOG.forEach(
                 mark -> coverage.put(Findings.label(mark), group.coverage().count(mark)));
-        return new SeedOutcome(setup.seed(), failure, trace.hash(), trace.eventCount(), group.nowNs(), coverage);
+        return new SeedOutcome(failure, trace.hash(), trace.eventCount(), group.nowNs(), coverage);
     }
 }

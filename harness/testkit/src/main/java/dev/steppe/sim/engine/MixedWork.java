@@ -64,7 +64,7 @@ final class MixedWork {
         workload = Workload.of(seed, features);
     }
 
-    /** Whether the run has amounts, limits, dependencies and a {@link WorkOperator}. */
+    /** Whether the run has amounts, limits, dependencies and a {@link WorkGenerator}. */
     boolean isSteered() {
         return isSteered;
     }

@@ -68,7 +68,7 @@ final class RestPhase {
 
     void run() {
         world.endFaults();
-        if (!world.setup().isCalm()) {
+        if (world.setup().hasServerFaults()) {
             world.run(LAST_FAULTS_MS);
             world.group().heal();
             world.run(LAST_FAULTS_MS);
@@ -105,7 +105,7 @@ final class RestPhase {
 
     /** Evaluates every job once nothing has happened for a while. An upgrade may leave work for that evaluation. */
     void evaluateAll() {
-        if (world.setup().firstLevel() < ApplyRule.NEWEST_LEVEL) {
+        if (world.setup().level() < ApplyRule.NEWEST_LEVEL) {
             return;
         }
         long hash;

@@ -1,23 +1,26 @@
 package dev.steppe.sim.engine;
 
-import dev.steppe.fault.Nemesis;
-import dev.steppe.fault.SeededRandom;
+import dev.steppe.sim.Course;
+import dev.steppe.sim.Fault;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Injects the faults of servers: at random times, and into the leader right after a {@link Step}. */
+/** The faults of servers that only this world has: a hanging planner, and a leader that fails after a {@link Step}. */
 final class ServerFaults {
+    static final long STALL_MAX_MS = 1_500;
+
     /** Longer than any election. */
     private static final long ISOLATION_MS = 3_500;
-    /** Long enough for the others to remove the entries that a follower lacks. */
-    private static final long ABSENCE_MS = 30_000;
     /** Longer than a lease. */
     private static final long HANG_MS = 70_000;
 
-    private static final long STALL_MAX_MS = 1_500;
+    private static final List<Long> DOWNTIMES_MS = List.of(500L, 0L, 30L, 150L, 1_200L, 3_000L);
+    private static final List<Long> STALLS_MS = List.of(STALL_MAX_MS, 20L, 200L, 500L, 800L, 1_100L);
+    private static final List<Long> APPLIER_STALLS_MS = List.of(0L, 800L, 1_200L);
+    private static final List<Long> INTERIMS_MS = List.of(200L, 20L, 80L, 400L);
     private static final Map<Step, String> POINTS = Stream.of(Step.values()) // look-up only
             .collect(Collectors.toMap(step -> step, step -> "leader after " + Findings.label(step)));
 
@@ -35,74 +38,71 @@ final class ServerFaults {
     }
 
     private final EngineWorld world;
+    private int leaderPermille;
 
     ServerFaults(EngineWorld world) {
         this.world = world;
     }
 
-    /** Strikes a server, often the leader. */
-    void strike(SeededRandom random) {
-        EngineServer leader = world.leader();
-        int anyId = 1 + random.below(Setup.SERVER_COUNT);
-        int memberId = random.hits(600) && leader != null ? leader.memberId() : anyId;
-        int dice = random.below(20);
-        if (dice == 0) {
-            world.findings().met(EngineMark.PLANNER_HUNG);
-            world.leadership().leasesMayExpire();
-            stall(memberId, "planner-0", HANG_MS);
-        } else if (dice < 4 && leader != null) {
-            world.group().isolate(leader.memberId() % Setup.SERVER_COUNT + 1, ABSENCE_MS);
-        } else if (dice < 10) {
-            stall(memberId, anyAgent(random), 1 + random.skewed(STALL_MAX_MS));
-        } else {
-            Nemesis nemesis = random.of(world.setup().swarm().nemeses());
-            world.tell("server " + memberId, "suffers " + Findings.label(nemesis));
-            world.group().strike(nemesis, memberId, random);
-        }
+    /** Sets how often a course that is drawn lets the leader fail after a step. */
+    void failLeader(int permille) {
+        leaderPermille = permille;
     }
 
-    private String anyAgent(SeededRandom random) {
-        String planner = "planner-" + random.below(world.setup().scheduling().plannerCount());
-        return random.of(List.of("leader", "applier", "apply", planner));
+    /** The roles of the agents that schedule, with one of the planners. */
+    List<String> roles(int planner) {
+        return List.of("leader", "applier", "apply", "planner-" + planner);
     }
 
-    private void stall(int memberId, String roleName, long durationMs) {
-        world.tell("server " + memberId, "stalls its " + roleName + " for " + durationMs + " ms");
-        world.group().stall(memberId, roleName, durationMs);
+    void hangPlanner(int member) {
+        world.findings().met(EngineMark.PLANNER_HUNG);
+        world.leadership().leasesMayExpire();
+        world.group().inject(new Fault.Stall(member, "planner-0", HANG_MS));
     }
 
     /** The leader has taken a step; a fault strikes when the current duty cycle is over. */
     void reached(Step step, EngineServer leader) {
         String point = Objects.requireNonNull(POINTS.get(step));
-        int choice = world.course().choose(point, world.setup().rates().step(), LeaderFault.ALL.size());
-        if (choice > 0) {
-            LeaderFault fault = LeaderFault.ALL.get(choice);
+        LeaderFault fault = world.course().choose(point, leaderPermille, LeaderFault.ALL);
+        if (fault != LeaderFault.NONE) {
             world.findings().leaderFailedAfter(step);
             world.tell("server " + leader.memberId(), "suffers " + Findings.label(fault) + " as " + point);
-            world.after(0, () -> fail(leader, fault));
+            world.after(0, () -> fail(leader.memberId(), fault));
         }
     }
 
-    private void fail(EngineServer leader, LeaderFault fault) {
-        SeededRandom random = new SeededRandom(world.group().nowNs());
+    private void fail(int memberId, LeaderFault fault) {
         switch (fault) {
             case NONE -> {}
-            case ISOLATION -> world.group().isolate(leader.memberId(), ISOLATION_MS);
-            case KILL -> world.group().strike(Nemesis.KILL, leader.memberId(), random);
-            case POWER_LOSS -> world.group().strike(Nemesis.POWER_LOSS, leader.memberId(), random);
-            case REELECTION -> reelect(leader.memberId(), random);
+            case ISOLATION -> world.group().inject(new Fault.Isolate(memberId, ISOLATION_MS));
+            case KILL -> world.group().inject(new Fault.Kill(memberId, restart()));
+            case POWER_LOSS -> world.group().inject(new Fault.PowerLoss(memberId, restart()));
+            case REELECTION -> reelect(memberId);
         }
     }
 
-    private void reelect(int memberId, SeededRandom random) {
-        stall(memberId, anyAgent(random), random.between(1, STALL_MAX_MS));
-        if (random.hits(500)) {
+    private Fault.Restart restart() {
+        Course course = world.course();
+        return new Fault.Restart(course.draw("downtime in ms", DOWNTIMES_MS), course.choose("recovery crash", 100, 7));
+    }
+
+    private void reelect(int memberId) {
+        Course course = world.course();
+        int planner = course.draw("stalled planner", world.setup().scheduling().plannerCount());
+        stall(memberId, course.draw("stalled agent", roles(planner)), course.draw("stall in ms", STALLS_MS));
+        long applierMs = course.choose("applier's stall in ms", 500, APPLIER_STALLS_MS);
+        if (applierMs > 0) {
             // The applier learns of a new term from the apply agent, so it proposes in the name of the old term.
             stall(memberId, "apply", STALL_MAX_MS);
-            stall(memberId, "applier", random.between(STALL_MAX_MS / 2, STALL_MAX_MS));
+            stall(memberId, "applier", applierMs);
         }
         transferTo(memberId % Setup.SERVER_COUNT + 1);
-        world.after(random.between(20, 400), () -> transferTo(memberId));
+        world.after(course.draw("interim in ms", INTERIMS_MS), () -> transferTo(memberId));
+    }
+
+    private void stall(int memberId, String role, long durationMs) {
+        world.tell("server " + memberId, "stalls its " + role + " for " + durationMs + " ms");
+        world.group().inject(new Fault.Stall(memberId, role, durationMs));
     }
 
     private void transferTo(int memberId) {

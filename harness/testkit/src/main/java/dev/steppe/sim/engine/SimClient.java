@@ -46,7 +46,6 @@ final class SimClient {
 
     private static final long START_MAX_MS = 200;
     private static final long STOP_MAX_MS = 800;
-    private static final long MISJUDGEMENT_MAX_MS = 15_000;
 
     /** How the tasks of a release behave until the faults end. */
     enum Fate {
@@ -109,6 +108,7 @@ final class SimClient {
     }
 
     void start() {
+        register();
         world.after(1 + random.below((int) ttlMs), this::beat);
         watch(0);
     }
@@ -124,13 +124,10 @@ final class SimClient {
         change(node.withAmount(name, amount));
     }
 
-    /** Its probes fail for a while. Meanwhile an operator may confirm the loss. */
-    void misjudgeSize() {
-        int permille = (int) random.between(100, 900);
-        world.tell(node.id(), "seems to have " + permille + " permille of its size");
+    /** Its probes find only this share for a while. Meanwhile an operator may confirm the loss. */
+    void misjudge(int permille, long durationMs, boolean isConfirmed) {
         change(probes.missing(node, permille));
-        long durationMs = random.skewed(MISJUDGEMENT_MAX_MS);
-        if (random.hits(400)) {
+        if (isConfirmed) {
             world.after(durationMs / 2, () -> change(Probes.confirmed(node)));
         }
         world.after(durationMs, () -> change(probes.whole(node)));
@@ -279,7 +276,7 @@ final class SimClient {
     private void begin(Run run, Assignment assignment, Job job) {
         List<Task> tasks = job.group(assignment.slot().group()).orElseThrow().tasks();
         Map<String, String> env = tasks.get(0).env();
-        if (world.mixed() != null) {
+        if (world.setup().isMixed()) {
             long nowMs = world.wallClockMs();
             TaskEvent started = new TaskEvent("Started", nowMs, "Task started by client", new TreeMap<>());
             TaskState running = new TaskState(TaskState.Phase.RUNNING, false, 0, 0, nowMs, 0, List.of(started));
@@ -293,7 +290,7 @@ final class SimClient {
         if (fate == Fate.CRASHES) {
             later(run, START_MAX_MS, () -> end(run, ClientStatus.FAILED, false));
         } else if (job.type().runsToCompletion()) {
-            long runMs = Long.parseLong(Objects.requireNonNull(env.get(RandomJobs.RUN_MS)));
+            long runMs = Long.parseLong(env.getOrDefault(RandomJobs.RUN_MS, "0"));
             later(run, runMs, () -> end(run, ClientStatus.COMPLETE, true));
         } else {
             later(run, assignment.minHealthyTimeMs(), () -> {

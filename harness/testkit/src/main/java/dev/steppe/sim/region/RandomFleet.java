@@ -53,7 +53,7 @@ final class RandomFleet implements SimFleet {
 
     private static SimTask.Fate choose(SimRegion region, String subject, List<SimTask.Fate> fates) {
         RegionWorld world = region.world();
-        return fates.get(world.course()
-                .choose(subject + " in " + region.name(), world.rates().health(), fates.size()));
+        return world.course()
+                .choose(subject + " in " + region.name(), world.rates().health(), fates);
     }
 }

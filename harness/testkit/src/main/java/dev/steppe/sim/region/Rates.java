@@ -1,6 +1,7 @@
 package dev.steppe.sim.region;
 
 import dev.steppe.fault.SeededRandom;
+import dev.steppe.sim.Course;
 
 /**
  * How often something deviates, in a thousand cases. Some runs have hardly any faults, so that rollouts get far.
@@ -13,12 +14,15 @@ import dev.steppe.fault.SeededRandom;
  * @param machine workers, starts and writes of a client
  */
 record Rates(int message, int entry, int health, int fault, int node, int machine) {
-    /** For a course whose deviations are given. */
+    /** For a course whose steps are given. */
     static final Rates NONE = new Rates(0, 0, 0, 0, 0, 0);
 
-    /** The rates of a seed. */
-    static Rates of(long seed) {
-        SeededRandom random = new SeededRandom(seed).split();
+    /** The rates of a course. */
+    static Rates of(Course course) {
+        if (!course.isDrawn()) {
+            return NONE;
+        }
+        SeededRandom random = new SeededRandom(course.seed()).split();
         return new Rates(
                 (int) random.skewed(150),
                 (int) random.skewed(12),

@@ -2,6 +2,7 @@ package dev.steppe.sim.region;
 
 import dev.steppe.check.InvariantViolated;
 import dev.steppe.sim.Course;
+import dev.steppe.sim.Script;
 import dev.steppe.sim.Trace;
 import java.io.PrintWriter;
 import java.util.List;
@@ -20,6 +21,23 @@ final class RegionRun implements SimRun {
     private final RegionWorld world;
     private final SimOperator operator;
     private final long faultsMs;
+    private final Script script;
+
+    /** The actions of this world. */
+    sealed interface Action {
+        record InRegion(String region, SimEvent event) implements Action {}
+
+        record OnNode(String node, NodeEvent event) implements Action {}
+
+        /** Submits a new version of one of the {@link LocalJobs} to the last region. */
+        record SubmitLocal(int index) implements Action {
+            public SubmitLocal {
+                if (index < 0 || index >= LocalJobs.COUNT) {
+                    throw new IllegalArgumentException("index must be from 0 to " + (LocalJobs.COUNT - 1));
+                }
+            }
+        }
+    }
 
     /**
      * A run that follows {@code course}.
@@ -27,20 +45,13 @@ final class RegionRun implements SimRun {
      * @param faultsMs simulated duration of the phase with faults
      * @param lines receives a line for each event; null for none
      */
-    RegionRun(Course course, Rates rates, long faultsMs, @Nullable PrintWriter lines) {
-        this(course, rates, faultsMs, lines, SimPlugin.OWN);
-    }
-
-    /** The same with another rollout watcher. */
-    RegionRun(Course course, Rates rates, long faultsMs, @Nullable PrintWriter lines, SimPlugin plugin) {
+    RegionRun(Setting setting, Course course, long faultsMs, @Nullable PrintWriter lines, SimPlugin plugin) {
         trace = new Trace(lines);
         this.faultsMs = faultsMs;
-        course.calm(false);
-        Setting setting = Setting.of(course);
-        course.calm(true);
-        world = new RegionWorld(course, rates, setting, trace, plugin, new RandomFleet());
+        world = new RegionWorld(course, Rates.of(course), setting, trace, plugin, new RandomFleet());
         world.tell("all", setting.toString());
         operator = new SimOperator(world);
+        script = new Script(course, this::execute);
     }
 
     @Override
@@ -57,10 +68,11 @@ final class RegionRun implements SimRun {
     public void runPhases() {
         begin();
         world.course().calm(false);
-        happen();
-        troubleNodes(world.regions().get(world.regions().size() - 1));
-        operator.submit(world.regions().get(0), world.setting().regions());
-        world.run(faultsMs, () -> false);
+        world.play(script, faultsMs, () -> {
+            drawRegionEvent();
+            troubleNodes();
+            script.act(new Action.InRegion(world.regions().get(0).name(), SimEvent.SUBMIT));
+        });
         new RestPhase(world, operator).run();
     }
 
@@ -81,38 +93,55 @@ final class RegionRun implements SimRun {
         }
     }
 
+    private void execute(Record action) {
+        if (action instanceof Action.InRegion step) {
+            world.find(step.region()).ifPresent(region -> operator.happen(step.event(), region));
+        } else if (action instanceof Action.OnNode step) {
+            world.regions().stream()
+                    .flatMap(region -> region.nodes().stream())
+                    .filter(node -> node.name().equals(step.node()))
+                    .findFirst()
+                    .ifPresent(node -> operator.happen(step.event(), node));
+        } else {
+            operator.submitLocal(lastRegion(), ((Action.SubmitLocal) action).index());
+        }
+    }
+
+    private SimRegion lastRegion() {
+        return world.regions().get(world.regions().size() - 1);
+    }
+
     /**
      * Faults of nodes are confined to one region, so that they meet each other and the jobs that have rules on them.
      */
-    private void troubleNodes(SimRegion region) {
+    private void troubleNodes() {
         for (int index = 0; index < LocalJobs.COUNT; index++) {
-            if (world.course().choose("local job", LOCAL_JOB_PERMILLE, 2) == 1) {
-                operator.submitLocal(region, index);
+            if (world.course().roll(LOCAL_JOB_PERMILLE, 2) == 1) {
+                script.act(new Action.SubmitLocal(index));
             }
         }
-        world.after(NODE_GAPS_MS.get(0), () -> happenToNode(region));
+        script.after(NODE_GAPS_MS.get(0), this::drawNodeEvent);
     }
 
-    private void happenToNode(SimRegion region) {
-        int nodeCount = region.nodes().size();
-        int choice = world.course().choose("node event", world.rates().node(), 1 + NodeEvent.ALL.size() * nodeCount);
+    private void drawNodeEvent() {
+        List<SimNode> nodes = lastRegion().nodes();
+        int choice = world.course().roll(world.rates().node(), 1 + NodeEvent.ALL.size() * nodes.size());
         if (choice > 0) {
-            operator.happen(
-                    NodeEvent.ALL.get((choice - 1) / nodeCount), region.nodes().get((choice - 1) % nodeCount));
+            String node = nodes.get((choice - 1) % nodes.size()).name();
+            script.act(new Action.OnNode(node, NodeEvent.ALL.get((choice - 1) / nodes.size())));
         }
-        int gap = choice == 0 ? 0 : world.course().choose("node gap", 300, NODE_GAPS_MS.size());
-        world.after(NODE_GAPS_MS.get(gap), () -> happenToNode(region));
+        int gap = choice == 0 ? 0 : world.course().roll(300, NODE_GAPS_MS.size());
+        script.after(NODE_GAPS_MS.get(gap), this::drawNodeEvent);
     }
 
-    private void happen() {
-        int regionCount = world.regions().size();
-        int choice = world.course().choose("event", world.rates().fault(), 1 + SimEvent.ALL.size() * regionCount);
+    private void drawRegionEvent() {
+        List<String> regions = world.setting().regions();
+        int choice = world.course().roll(world.rates().fault(), 1 + SimEvent.ALL.size() * regions.size());
         if (choice > 0) {
-            operator.happen(
-                    SimEvent.ALL.get((choice - 1) / regionCount),
-                    world.regions().get((choice - 1) % regionCount));
+            String region = regions.get((choice - 1) % regions.size());
+            script.act(new Action.InRegion(region, SimEvent.ALL.get((choice - 1) / regions.size())));
         }
-        int gap = choice == 0 ? 0 : world.course().choose("gap", 400, EVENT_GAPS_MS.size());
-        world.after(EVENT_GAPS_MS.get(gap), this::happen);
+        int gap = choice == 0 ? 0 : world.course().roll(400, EVENT_GAPS_MS.size());
+        script.after(EVENT_GAPS_MS.get(gap), this::drawRegionEvent);
     }
 }

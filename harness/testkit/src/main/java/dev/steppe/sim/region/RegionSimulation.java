@@ -1,100 +1,99 @@
 package dev.steppe.sim.region;
 
 import dev.steppe.sim.Course;
+import dev.steppe.sim.Scene;
+import dev.steppe.sim.SceneFormat;
 import dev.steppe.sim.SeedOutcome;
-import dev.steppe.sim.SeedOutcome.Failure;
-import dev.steppe.sim.Shrinker;
 import dev.steppe.sim.Simulation;
+import dev.steppe.sim.World;
 import java.io.PrintWriter;
+import java.text.ParseException;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The world of several regions, for {@link Simulation}.
+ * The worlds of several regions, for {@link Simulation}. Each seed plays rollouts, and then replication.
  *
- * <p>It runs the engine's agents on a simplified log that commits in order.
+ * <p>They run the engine's agents on a simplified log that commits in order.
  */
 public final class RegionSimulation {
-    private static final int SHRINKING_RUNS_MAX = 200;
-
-    /** Creates the runs of one kind. */
-    interface Scenario {
-        SimRun create(Course course, Rates rates, long faultsMs, @Nullable PrintWriter lines);
-    }
+    static final World<Setting> ROLLOUTS = new Rollouts();
+    static final World<ReplicationRun.Setup> REPLICATION = new Replication();
+    static final List<World<?>> WORLDS = List.of(ROLLOUTS, REPLICATION);
 
     private RegionSimulation() {}
 
-    /** {@link Simulation#run} for this world. */
+    /** {@link Simulation#run} for these worlds. */
     public static Map<String, Object> run(
             long firstSeed, long seedCount, long safetyNs, @Nullable PrintWriter lines, Consumer<String> narrator) {
-        return Simulation.run(
-                (seed, seedLines) -> play(seed, safetyNs, seedLines), firstSeed, seedCount, lines, narrator);
+        return Simulation.run(WORLDS, firstSeed, seedCount, safetyNs, lines, narrator);
     }
 
-    /**
-     * Runs one seed: rollouts, and then replication in a world of its own.
-     *
-     * @param safetyNs simulated duration of the phase with faults
-     * @param lines receives a line for each event; null for none
-     */
-    static SeedOutcome play(long seed, long safetyNs, @Nullable PrintWriter lines) {
-        SeedOutcome rollouts = play(RegionRun::new, seed, safetyNs, lines);
-        if (rollouts.failure() != null) {
-            return rollouts;
+    /** {@link Simulation#replay} for these worlds. */
+    public static Map<String, Object> replay(String scene, @Nullable PrintWriter lines, Consumer<String> narrator)
+            throws ParseException {
+        return Simulation.replay(WORLDS, scene, lines, narrator);
+    }
+
+    private static String objection(Record setup, Scene.Step step) {
+        return step instanceof Scene.Given ? "this world has no given steps" : "";
+    }
+
+    private static final class Rollouts implements World<Setting> {
+        private final SceneFormat<Setting> format = new SceneFormat<>(
+                "region",
+                Setting.class,
+                List.of(RegionRun.Action.class),
+                List.of(Setting.calm(1)),
+                RegionSimulation::objection);
+
+        @Override
+        public SceneFormat<Setting> format() {
+            return format;
         }
-        SeedOutcome replication = play(ReplicationRun::new, seed, safetyNs, lines);
-        SortedMap<String, Long> coverage = new TreeMap<>(rollouts.coverage());
-        replication.coverage().forEach((mark, count) -> coverage.merge(mark, count, Long::sum));
-        return new SeedOutcome(
-                seed,
-                replication.failure(),
-                31 * rollouts.traceHash() + replication.traceHash(),
-                rollouts.eventCount() + replication.eventCount(),
-                rollouts.virtualNs() + replication.virtualNs(),
-                coverage);
-    }
 
-    /** Runs one seed of one scenario. */
-    static SeedOutcome play(Scenario scenario, long seed, long safetyNs, @Nullable PrintWriter lines) {
-        long faultsMs = TimeUnit.NANOSECONDS.toMillis(safetyNs);
-        Course course = Course.random(seed);
-        SimRun run = scenario.create(course, Rates.of(seed), faultsMs, lines);
-        Failure failure = run.play();
-        if (failure != null) {
-            failure = withSteps(scenario, failure, course.deviations(), faultsMs);
+        @Override
+        public Setting drawSetup(Course course) {
+            return Setting.draw(course);
         }
-        return new SeedOutcome(
-                seed,
-                failure,
-                run.trace().hash(),
-                run.trace().eventCount(),
-                run.world().nowNs(),
-                run.world().coverage());
+
+        @Override
+        public SeedOutcome play(Setting setup, Course course, long faultsMs, @Nullable PrintWriter lines) {
+            return new RegionRun(setup, course, faultsMs, lines, SimPlugin.OWN).play();
+        }
+
+        @Override
+        public List<Setting> smallerSetups(Setting setup) {
+            return IntStream.range(1, setup.regions().size())
+                    .mapToObj(setup::withFirstRegions)
+                    .toList();
+        }
     }
 
-    /** The failure with the steps of a shorter run that breaks the same rule. */
-    private static Failure withSteps(
-            Scenario scenario, Failure failure, SortedMap<String, Integer> deviations, long faultsMs) {
-        SortedMap<String, Integer> shortest =
-                Shrinker.shrink(deviations, List.of(Setting.REGIONS), SHRINKING_RUNS_MAX, candidate -> {
-                    Failure other = replay(scenario, candidate, faultsMs).play();
-                    return other != null && other.invariant().equals(failure.invariant());
-                });
-        SimRun run = replay(scenario, shortest, faultsMs);
-        run.play();
-        return new Failure(
-                failure.invariant(),
-                failure.detail(),
-                failure.atEvent(),
-                run.world().steps());
-    }
+    private static final class Replication implements World<ReplicationRun.Setup> {
+        private final SceneFormat<ReplicationRun.Setup> format = new SceneFormat<>(
+                "replication",
+                ReplicationRun.Setup.class,
+                List.of(ReplicationRun.Action.class),
+                List.of(),
+                RegionSimulation::objection);
 
-    private static SimRun replay(Scenario scenario, SortedMap<String, Integer> deviations, long faultsMs) {
-        return scenario.create(Course.of(deviations), Rates.NONE, faultsMs, null);
+        @Override
+        public SceneFormat<ReplicationRun.Setup> format() {
+            return format;
+        }
+
+        @Override
+        public ReplicationRun.Setup drawSetup(Course course) {
+            return new ReplicationRun.Setup();
+        }
+
+        @Override
+        public SeedOutcome play(ReplicationRun.Setup setup, Course course, long faultsMs, @Nullable PrintWriter lines) {
+            return new ReplicationRun(course, faultsMs, lines).play();
+        }
     }
 }

@@ -8,6 +8,7 @@ import dev.steppe.region.RegionMessage;
 import dev.steppe.region.RegionMessageCodec;
 import dev.steppe.sim.Course;
 import dev.steppe.sim.EventQueue;
+import dev.steppe.sim.Script;
 import dev.steppe.sim.Trace;
 import dev.steppe.state.StateView;
 import dev.steppe.transport.PeerIdentity;
@@ -17,6 +18,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -58,6 +60,7 @@ final class RegionWorld {
     private long nowNs;
     private long sentCount;
     private long uniqueCount;
+    private long countedSecond;
     private int eventsInSecond;
     private final long eventsMax;
 
@@ -127,6 +130,10 @@ final class RegionWorld {
         return regions.get(setting.regions().indexOf(name));
     }
 
+    Optional<SimRegion> find(String name) {
+        return regions.stream().filter(region -> region.name().equals(name)).findFirst();
+    }
+
     long nowMs() {
         return TimeUnit.NANOSECONDS.toMillis(nowNs);
     }
@@ -188,9 +195,26 @@ final class RegionWorld {
         events.at(nowNs + TimeUnit.MILLISECONDS.toNanos(delayMs), deed);
     }
 
+    /** Plays the timed steps of a script from now on. */
+    void play(Script script, long faultsMs, Runnable generator) {
+        long startNs = nowNs;
+        script.play(
+                faultsMs,
+                atMs -> {
+                    long atNs = startNs + TimeUnit.MILLISECONDS.toNanos(atMs);
+                    runUntil(atNs - 1, () -> false);
+                    nowNs = atNs;
+                },
+                generator);
+        run(0, () -> false);
+    }
+
     /** Runs events for {@code durationMs}, or until {@code isReached}; returns whether it was. */
     boolean run(long durationMs, BooleanSupplier isReached) {
-        long endNs = nowNs + TimeUnit.MILLISECONDS.toNanos(durationMs);
+        return runUntil(nowNs + TimeUnit.MILLISECONDS.toNanos(durationMs), isReached);
+    }
+
+    private boolean runUntil(long endNs, BooleanSupplier isReached) {
         long lookedNs = nowNs;
         while (events.nextNs() <= endNs) {
             if (events.nextNs() > lookedNs) {
@@ -199,9 +223,9 @@ final class RegionWorld {
                 }
                 lookedNs = events.nextNs();
             }
-            boolean isNextSecond =
-                    TimeUnit.NANOSECONDS.toSeconds(nowNs) != TimeUnit.NANOSECONDS.toSeconds(events.nextNs());
-            eventsInSecond = isNextSecond ? 0 : eventsInSecond + 1;
+            long second = TimeUnit.NANOSECONDS.toSeconds(events.nextNs());
+            eventsInSecond = second == countedSecond ? eventsInSecond + 1 : 0;
+            countedSecond = second;
             if (eventsInSecond > eventsMax) {
                 throw new InvariantViolated(
                         "L2", "the regions keep each other busy: more than " + eventsMax + " events in a second");
@@ -234,8 +258,7 @@ final class RegionWorld {
     void send(SimRegion from, int fromMemberId, String toName, int memberId, RegionMessage message) {
         SimRegion to = region(toName);
         String link = from.name() + " to " + toName;
-        MessageFate fate =
-                MessageFate.ALL.get(course.choose("message from " + link, rates.message(), MessageFate.ALL.size()));
+        MessageFate fate = course.choose("message from " + link, rates.message(), MessageFate.ALL);
         met(fate.mark());
         if (fate != MessageFate.DELIVERED) {
             tell(from.name(), what(message) + " to " + toName + " is " + fate.text());

@@ -144,8 +144,7 @@ public final class Rehearsal {
                 true,
                 false);
         fleet = new RehearsalFleet(job, nodes);
-        world = new RegionWorld(
-                Course.of(Collections.emptySortedMap()), Rates.NONE, setting, new Trace(null), SimPlugin.OWN, fleet);
+        world = new RegionWorld(Course.of(List.of()), Rates.NONE, setting, new Trace(null), SimPlugin.OWN, fleet);
         restMs = restMs(job, multiregion);
     }
 

@@ -17,7 +17,6 @@ import dev.steppe.model.config.NodePool;
 import dev.steppe.model.job.Opaque;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.replication.Authority;
-import dev.steppe.sim.Course;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -31,7 +30,6 @@ final class ReplicationOperator {
     static final String OWN_NAMESPACE = "name-0";
 
     private static final String LOCAL_ADMIN = new UUID(2, 0).toString();
-    private static final int NAME_COUNT = 3;
     private static final long ANY = Command.ANY_INDEX;
 
     private final RegionWorld world;
@@ -39,8 +37,7 @@ final class ReplicationOperator {
     private final SimRegion source;
     private long writeCount;
 
-    private enum Action {
-        NONE,
+    enum Verb {
         PUT_POLICY,
         DELETE_POLICY,
         PUT_ROLE,
@@ -60,7 +57,11 @@ final class ReplicationOperator {
         CREATE_LOCAL_TOKEN,
         CHANGE_COPY,
         USE_NAMESPACE,
-        RESUME
+        RESUME;
+
+        boolean isOfFollower() {
+            return compareTo(REVOKE) >= 0;
+        }
     }
 
     ReplicationOperator(RegionWorld world, ReplicationChecker checker) {
@@ -77,20 +78,13 @@ final class ReplicationOperator {
         }
     }
 
-    void act() {
-        Course course = world.course();
-        Action action = Action.values()[course.draw("action", Action.values().length)];
-        if (action == Action.NONE) {
+    /** Does nothing in a region of the wrong kind. */
+    void act(SimRegion region, Verb verb, String name) {
+        if (verb.isOfFollower() == region.name().equals(source.name())) {
             return;
         }
-        String name = "name-" + course.draw("name", NAME_COUNT);
-        SimRegion region = action.compareTo(Action.REVOKE) < 0
-                ? source
-                : world.regions()
-                        .get(1 + course.draw("follower", world.regions().size() - 1));
-        world.tell(region.name(), action + " " + name);
-        switch (action) {
-            case NONE -> {}
+        world.tell(region.name(), verb + " " + name);
+        switch (verb) {
             case PUT_POLICY, CHANGE_COPY -> write(region, policy(name));
             case DELETE_POLICY -> delete("policy " + name, AclTables.POLICIES.delete(name, ANY));
             case PUT_ROLE -> write(region, AclTables.ROLES.put(roleId(name), role(name), ANY));

@@ -3,6 +3,7 @@ package dev.steppe.sim.region;
 import dev.steppe.check.InvariantViolated;
 import dev.steppe.model.node.Node;
 import dev.steppe.sim.Course;
+import dev.steppe.sim.Script;
 import dev.steppe.sim.Trace;
 import java.io.PrintWriter;
 import java.util.Collections;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicationRun implements SimRun {
     private static final int REGION_COUNT = 3;
+    private static final int NAME_COUNT = 3;
     private static final List<Long> ACTION_GAPS_MS = List.of(400L, 5L, 60L);
     private static final long FAULT_GAP_MS = 1_500;
     /** Most runs must get along without a restore, which excuses some differences. */
@@ -29,10 +31,29 @@ final class ReplicationRun implements SimRun {
     private final ReplicationChecker checker;
     private final ReplicationOperator operator;
     private final long faultsMs;
-    private boolean isResting;
+    private final Script script;
 
-    private enum Fault {
-        NONE,
+    /** All runs have the same regions. */
+    record Setup() {}
+
+    /** The actions of this world. */
+    sealed interface Action {
+        /** {@code name} is that of the policy, role, quota, namespace or pool. */
+        record Operate(String region, ReplicationOperator.Verb verb, String name) implements Action {}
+
+        record Disturb(String region, Outage outage) implements Action {}
+
+        /** The authoritative region is restored from a backup that lacks the last quarters of its log. */
+        record Restore(int lostQuarters) implements Action {
+            public Restore {
+                if (lostQuarters < 1 || lostQuarters > 4) {
+                    throw new IllegalArgumentException("lostQuarters must be from 1 to 4");
+                }
+            }
+        }
+    }
+
+    enum Outage {
         LOSE_LEADER,
         CUT_OFF,
         GO_DOWN,
@@ -63,14 +84,16 @@ final class ReplicationRun implements SimRun {
     }
 
     /** The arguments are those of {@link RegionRun}. */
-    ReplicationRun(Course course, Rates rates, long faultsMs, @Nullable PrintWriter lines) {
+    ReplicationRun(Course course, long faultsMs, @Nullable PrintWriter lines) {
         trace = new Trace(lines);
         this.faultsMs = faultsMs;
-        world = new RegionWorld(course, rates, Setting.calm(REGION_COUNT), trace, SimPlugin.OWN, new NoNodes());
+        world = new RegionWorld(
+                course, Rates.of(course), Setting.calm(REGION_COUNT), trace, SimPlugin.OWN, new NoNodes());
         source = world.regions().get(0);
         checker = new ReplicationChecker(world);
         operator = new ReplicationOperator(world, checker);
         world.observe(checker::check);
+        script = new Script(course, this::execute);
     }
 
     @Override
@@ -92,41 +115,60 @@ final class ReplicationRun implements SimRun {
         world.tell("all", source.name() + " becomes authoritative");
         world.regions().forEach(region -> region.replicateFrom(source.name()));
         world.course().calm(false);
-        act();
-        fail();
-        world.run(faultsMs, () -> false);
+        world.play(script, faultsMs, () -> {
+            drawOperation();
+            drawOutage();
+        });
         rest();
     }
 
-    private void act() {
-        if (!isResting) {
-            operator.act();
-            world.after(ACTION_GAPS_MS.get(world.course().choose("action gap", 400, ACTION_GAPS_MS.size())), this::act);
+    private void drawOperation() {
+        Course course = world.course();
+        int choice = course.roll(1 + ReplicationOperator.Verb.values().length);
+        if (choice > 0) {
+            ReplicationOperator.Verb verb = ReplicationOperator.Verb.values()[choice - 1];
+            String name = "name-" + course.roll(NAME_COUNT);
+            SimRegion region = world.regions().get(verb.isOfFollower() ? 1 + course.roll(REGION_COUNT - 1) : 0);
+            script.act(new Action.Operate(region.name(), verb, name));
+        }
+        script.after(ACTION_GAPS_MS.get(course.roll(400, ACTION_GAPS_MS.size())), this::drawOperation);
+    }
+
+    private void drawOutage() {
+        Course course = world.course();
+        int choice = course.roll(world.rates().fault(), 1 + Outage.values().length);
+        if (choice > 0) {
+            String region = world.regions().get(course.roll(REGION_COUNT)).name();
+            script.act(new Action.Disturb(region, Outage.values()[choice - 1]));
+        }
+        int quarters = course.roll(RESTORE_PERMILLE, 5);
+        if (quarters > 0) {
+            script.act(new Action.Restore(quarters));
+        }
+        script.after(FAULT_GAP_MS, this::drawOutage);
+    }
+
+    private void execute(Record action) {
+        if (action instanceof Action.Operate step) {
+            world.find(step.region()).ifPresent(region -> operator.act(region, step.verb(), step.name()));
+        } else if (action instanceof Action.Disturb step) {
+            world.find(step.region()).ifPresent(region -> disturb(region, step.outage()));
+        } else {
+            int quarters = ((Action.Restore) action).lostQuarters();
+            checker.onRestore();
+            world.met(quarters == 4 ? RegionMark.AUTHORITY_EMPTIED : RegionMark.AUTHORITY_RESTORED);
+            source.restore(source.log().lastIndex() * (4 - quarters) / 4);
         }
     }
 
-    private void fail() {
-        if (isResting) {
-            return;
-        }
-        Course course = world.course();
-        Fault fault = Fault.values()[course.choose("fault", world.rates().fault(), Fault.values().length)];
-        SimRegion region = world.regions().get(fault == Fault.NONE ? 0 : course.draw("faulty region", REGION_COUNT));
-        switch (fault) {
-            case NONE -> {}
+    private void disturb(SimRegion region, Outage outage) {
+        switch (outage) {
             case LOSE_LEADER -> region.loseLeader();
             case CUT_OFF -> world.cutOff(region, true);
             case GO_DOWN -> region.goDown();
             case RECOVER -> recover(region);
             case RECOVER_ALL -> world.regions().forEach(this::recover);
         }
-        int quarters = course.choose("restore", RESTORE_PERMILLE, 5);
-        if (quarters > 0) {
-            checker.onRestore();
-            world.met(quarters == 4 ? RegionMark.AUTHORITY_EMPTIED : RegionMark.AUTHORITY_RESTORED);
-            source.restore(source.log().lastIndex() * (4 - quarters) / 4);
-        }
-        world.after(FAULT_GAP_MS, this::fail);
     }
 
     private void recover(SimRegion region) {
@@ -135,7 +177,6 @@ final class ReplicationRun implements SimRun {
     }
 
     private void rest() {
-        isResting = true;
         world.course().calm(true);
         world.regions().forEach(this::recover);
         world.run(5_000, () -> false); // Late messages and slow entries arrive.

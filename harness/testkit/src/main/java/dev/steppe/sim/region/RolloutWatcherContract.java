@@ -38,7 +38,7 @@ public final class RolloutWatcherContract {
         List<String> violations = new ArrayList<>();
         for (long seed = firstSeed; seed < firstSeed + seedCount; seed++) {
             RegionRun run = run(plugin, seed);
-            Failure failure = run.play();
+            Failure failure = run.play().failure();
             if (failure != null) {
                 violations.add("seed " + seed + ": " + failure.invariant() + ", " + failure.detail() + "\n"
                         + String.join("\n", run.world().steps()));
@@ -54,6 +54,7 @@ public final class RolloutWatcherContract {
     }
 
     private static RegionRun run(SimPlugin plugin, long seed) {
-        return new RegionRun(Course.random(seed), Rates.of(seed), FAULTS_MS, null, plugin);
+        Course course = Course.random(seed);
+        return new RegionRun(Setting.draw(course), course, FAULTS_MS, null, plugin);
     }
 }

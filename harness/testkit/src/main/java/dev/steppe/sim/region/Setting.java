@@ -5,8 +5,6 @@ import dev.steppe.model.job.RolloutStrategy;
 import dev.steppe.sim.Course;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * What stays the same during a run.
@@ -32,9 +30,6 @@ record Setting(
         long stallMs,
         boolean failsUnread,
         boolean isOneLostForGood) {
-    /** The point at which the number of regions is decided. */
-    static final String REGIONS = "regions 1";
-
     private static final List<String> NAMES =
             List.of("tokyo", "bangalore", "amsterdam", "sao-paulo", "cape-town", "denver");
     private static final List<OnFailure> POLICIES =
@@ -49,50 +44,75 @@ record Setting(
 
     /** Takes ordered copies. */
     Setting {
+        if (regions.isEmpty() || regions.stream().distinct().count() != regions.size()) {
+            throw new IllegalArgumentException("regions must have one name or more, and none twice");
+        }
+        if (counts.size() != regions.size()) {
+            throw new IllegalArgumentException("counts must have a number for each region");
+        }
+        if (isOneLostForGood && !failsUnread) {
+            throw new IllegalArgumentException("isOneLostForGood needs failsUnread, or the others wait for ever");
+        }
         regions = List.copyOf(regions);
         counts = List.copyOf(counts);
     }
 
-    /** The setting of a run. */
-    static Setting of(Course course) {
-        int regionCount = 1 + course.draw("regions", NAMES.size());
+    /** Draws the setting of a run. */
+    static Setting draw(Course course) {
+        return draw(course, 1 + course.roll(NAMES.size()));
+    }
+
+    private static Setting draw(Course course, int regionCount) {
         List<String> regions = NAMES.subList(0, regionCount);
         // On a calm day one region follows the other, with one allocation each.
         List<Integer> counts = new ArrayList<>();
-        for (String region : regions) {
-            counts.add((1 + course.draw("count in " + region, COUNT_MAX + 1)) % (COUNT_MAX + 1));
+        for (int i = 0; i < regionCount; i++) {
+            counts.add((1 + course.roll(COUNT_MAX + 1)) % (COUNT_MAX + 1));
         }
-        boolean isOneLostForGood = course.choose("lost for good", 100, 2) == 1;
+        boolean isOneLostForGood = course.roll(100, 2) == 1;
         return new Setting(
                 regions,
                 counts,
                 strategy(course, regionCount),
-                course.draw("auto_revert", 2) == 1,
-                course.draw("jitter", JITTERS),
-                course.draw("progress deadline", 2) == 1 ? 0 : 20_000,
-                course.choose("canaries", 150, 2),
+                course.roll(2) == 1,
+                course.roll(JITTERS),
+                course.roll(2) == 1 ? 0 : 20_000,
+                course.roll(150, 2),
                 12_000,
-                isOneLostForGood || course.draw("unread regions", 2) == 0,
+                isOneLostForGood || course.roll(2) == 0,
                 isOneLostForGood);
     }
 
     /** The setting of a calm day with {@code regionCount} regions. */
     static Setting calm(int regionCount) {
-        Course course = Course.of(new TreeMap<>(Map.of(REGIONS, regionCount - 1)));
-        course.calm(false);
-        return of(course);
+        return draw(Course.of(List.of()), regionCount);
+    }
+
+    /** The same with fewer regions. */
+    Setting withFirstRegions(int count) {
+        return new Setting(
+                regions.subList(0, count),
+                counts.subList(0, count),
+                strategy,
+                autoRevert,
+                jitterSeed,
+                progressDeadlineMs,
+                canaryCount,
+                stallMs,
+                failsUnread,
+                isOneLostForGood);
     }
 
     private static RolloutStrategy strategy(Course course, int regionCount) {
-        int maxParallel = (1 + course.draw("max_parallel", regionCount + 1)) % (regionCount + 1);
-        boolean isStrict = course.choose("commit", 200, 2) == 1;
-        OnFailure onFailure = POLICIES.get(course.draw("on_failure", POLICIES.size()));
+        int maxParallel = (1 + course.roll(regionCount + 1)) % (regionCount + 1);
+        boolean isStrict = course.roll(200, 2) == 1;
+        OnFailure onFailure = POLICIES.get(course.roll(POLICIES.size()));
         return new RolloutStrategy(
                 maxParallel,
                 isStrict ? OnFailure.FAIL_ALL : onFailure,
-                WAITING.get(course.draw("on_stall", WAITING.size())),
+                WAITING.get(course.roll(WAITING.size())),
                 RolloutStrategy.Waiting.DEFAULT,
-                BAKE_MS * course.choose("bake", 200, 2),
+                BAKE_MS * course.roll(200, 2),
                 RolloutStrategy.Approval.NONE,
                 isStrict ? RolloutStrategy.Commit.STRICT : RolloutStrategy.Commit.FAST);
     }

@@ -118,7 +118,7 @@ final class SimAgent implements ClientMachine {
 
     @Override
     public Executor workers() {
-        return work -> after(WORKER_DELAYS_MS.get(node.choose("worker", WORKER_DELAYS_MS.size())), work);
+        return work -> after(node.choose("worker's delay in ms", WORKER_DELAYS_MS), work);
     }
 
     @Override
@@ -216,7 +216,7 @@ final class SimAgent implements ClientMachine {
 
         @Override
         public void write(String folder, String file, byte[] content, boolean isForced) {
-            if (isAlive && node.chooseRarely("write")) {
+            if (isAlive && node.happensRarely("fault of a write")) {
                 node.killAgent("before it writes " + file + " of " + folder);
             }
             if (isAlive) {

@@ -62,7 +62,7 @@ final class SimDriver implements TaskDriver {
         }
         RegionWorld world = node.region().world();
         SimTask task = new SimTask(node, name, launch);
-        Start start = Start.ALL.get(node.choose("start", Start.ALL.size()));
+        Start start = node.choose("start", Start.ALL);
         if (start != Start.FAILS) {
             task.start();
         }

@@ -122,7 +122,7 @@ final class SimNode {
     /** What a look at the machine finds. */
     Resources probe() {
         Resources whole = declared.capacity();
-        if (choose("probe", 2) == 0) {
+        if (!happens("failed probe", world.rates().machine())) {
             return whole;
         }
         world.met(RegionMark.PROBE_FAILED);
@@ -130,22 +130,22 @@ final class SimNode {
         return new Resources(1, 1, whole.diskMb());
     }
 
-    /** How the machine deviates at this point; 0 = not at all. */
-    int choose(String point, int choiceCount) {
-        return world.course().choose(point + " on " + name, world.rates().machine(), choiceCount);
+    /** How the machine reacts at this point; the first choice is calm. */
+    <T> T choose(String point, List<T> choices) {
+        return world.course().choose(point + " on " + name, world.rates().machine(), choices);
     }
 
     /** Whether the machine deviates at a point that it passes often. */
-    boolean chooseRarely(String point) {
-        return world.course().choose(point + " on " + name, world.rates().machine() / RARITY, 2) == 1;
+    boolean happensRarely(String point) {
+        return happens(point, world.rates().machine() / RARITY);
     }
 
-    private int draw(String subject, int choiceCount) {
-        return world.course().draw(subject + " on " + name, choiceCount);
+    private boolean happens(String point, int permille) {
+        return world.course().happens(point + " on " + name, permille);
     }
 
     private long drawOutageMs() {
-        return OUTAGES_MS.get(draw("outage", OUTAGES_MS.size()));
+        return world.course().draw("outage in ms on " + name, OUTAGES_MS);
     }
 
     void cut() {
@@ -184,8 +184,8 @@ final class SimNode {
         hasContactSinceBoot = false;
         bootNs = world.nowNs();
         runningTasks().forEach(SimTask::vanish);
-        records.cutPower(world.nowMs() - FLUSH_MS, draw("torn files", 2) == 1);
-        if (draw("forgotten runs", 2) == 1) {
+        records.cutPower(world.nowMs() - FLUSH_MS, happens("torn files", 500));
+        if (happens("forgotten runs", 500)) {
             tasks.clear();
         }
     }
@@ -194,7 +194,7 @@ final class SimNode {
         killAgent("and its records are damaged");
         world.met(RegionMark.RECORDS_DAMAGED);
         region.taskChecker().losesRecords(this);
-        records.damage(() -> draw("damage", 2) == 1);
+        records.damage(() -> happens("damage", 500));
     }
 
     void wipe(boolean losesId) {
@@ -208,7 +208,7 @@ final class SimNode {
     }
 
     void setClock() {
-        boolean isAhead = draw("clock", 2) == 0;
+        boolean isAhead = !happens("clock set back", 500);
         clockOffsetMs += isAhead ? HOUR_MS : -HOUR_MS;
         world.met(RegionMark.CLOCK_SET);
         world.tell(name, "its clock is set an hour " + (isAhead ? "ahead" : "back"));
@@ -217,7 +217,9 @@ final class SimNode {
     /** One of the running tasks, if there is any. */
     Optional<SimTask> drawTask() {
         List<SimTask> running = runningTasks();
-        return running.isEmpty() ? Optional.empty() : Optional.of(running.get(draw("task", running.size())));
+        return running.isEmpty()
+                ? Optional.empty()
+                : Optional.of(running.get(world.course().draw("task on " + name, running.size())));
     }
 
     /** Ends all faults now. */

@@ -133,7 +133,7 @@ final class SimOperator {
             if (response instanceof Accepted) {
                 world.checker().stops().recorded(region, timeMs);
                 // The new release races with the delivery of the stop.
-                if (world.course().draw("submission after a stop", 2) == 1) {
+                if (world.course().happens("submission after a stop", 500)) {
                     submit(region, world.setting().regions());
                 }
             }

@@ -171,8 +171,8 @@ final class SimRegion {
     }
 
     void propose(DirectBuffer buffer, int offset, int length, ProposalListener<CommandOutcome> listener) {
-        int fate = world.course().choose("entry in " + name, world.rates().entry(), EntryFate.ALL.size());
-        EntryFate entryFate = EntryFate.ALL.get(fate);
+        EntryFate entryFate =
+                world.course().choose("entry in " + name, world.rates().entry(), EntryFate.ALL);
         long commitMs = entryFate == EntryFate.SLOW ? SLOW_COMMIT_MS : COMMIT_MS;
         log.propose(buffer, offset, length, term, world.nowMs() + commitMs, listener);
         long proposalTerm = term;
@@ -208,7 +208,7 @@ final class SimRegion {
         leader = null;
         int lostCount = world.course().choose("entries lost in " + name, PERMILLE / 2, log.inFlightCount() + 1);
         log.endTerm(lostCount, clockMs());
-        long unawareMs = 1_500L * world.course().choose("unaware leader in " + name, 300, 2);
+        long unawareMs = world.course().happens("unaware leader in " + name, 300) ? 1_500 : 0;
         if (unawareMs == 0) {
             old.follow(term, -1);
         } else {

@@ -3,9 +3,9 @@ package dev.steppe.sim.region;
 import dev.steppe.base.InvariantBroken;
 import dev.steppe.check.InvariantViolated;
 import dev.steppe.sim.QuietLog;
+import dev.steppe.sim.SeedOutcome;
 import dev.steppe.sim.SeedOutcome.Failure;
 import dev.steppe.sim.Trace;
-import org.jspecify.annotations.Nullable;
 
 /** One run in a {@link RegionWorld} of its own. */
 interface SimRun {
@@ -16,8 +16,8 @@ interface SimRun {
     /** Runs from empty logs to rest; throws {@link InvariantViolated}. */
     void runPhases();
 
-    /** Runs to the end; returns the broken rule, or null. */
-    default @Nullable Failure play() {
+    /** Runs to the end. */
+    default SeedOutcome play() {
         Failure failure = null;
         QuietLog quiet = new QuietLog();
         try {
@@ -36,7 +36,8 @@ interface SimRun {
         }
         if (failure != null) {
             world().tell("all", "violates " + failure.invariant() + ": " + failure.detail());
+            failure = new Failure(failure.invariant(), failure.detail(), failure.atEvent(), world().steps(), "");
         }
-        return failure;
+        return new SeedOutcome(failure, trace().hash(), trace().eventCount(), world().nowNs(), world().coverage());
     }
 }

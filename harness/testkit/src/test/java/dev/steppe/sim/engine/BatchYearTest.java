@@ -5,18 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.fault.SeededRandom;
 import dev.steppe.fault.Swarm;
-import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.retention.Retention;
-import dev.steppe.sim.Course;
 import dev.steppe.sim.SeedOutcome;
 import dev.steppe.transport.memory.PacketModel.Nature;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,12 +25,13 @@ class BatchYearTest {
     /** Slow heartbeats, or they would be nearly all events of the year. */
     private static final Setup SETUP = new Setup(
             1,
-            Setup.swarm(
-                    List.of(), Nature.healthy(200_000), new Swarm.Pace(15 * MINUTE_MS, 20_000, 500_000, 0), 64 << 10),
+            Nature.healthy(200_000),
+            new Swarm.Pace(15 * MINUTE_MS, 20_000, 500_000, 0),
+            64 << 10,
             new Setup.Scheduling(2, 4_096, 120 * MINUTE_MS, Retention.DEFAULT),
-            new Setup.Rates(0, 0, 0, 0),
-            3,
-            ApplyRule.NEWEST_LEVEL);
+            0,
+            false,
+            false);
 
     /** Less than one reference for each job on one server. */
     private static final long GROWTH_MAX_BYTES = 4L * 9 * MONTH_JOBS;
@@ -47,7 +45,7 @@ class BatchYearTest {
     @Test
     @Tag("extended")
     void heapStaysFlat() {
-        EngineRun run = new EngineRun(SETUP, Course.of(new TreeMap<>()), null);
+        EngineRun run = CalmRuns.of(SETUP, 3);
         List<Long> monthlyBytes = new ArrayList<>();
         List<Long> cachedBytes = new ArrayList<>();
         SeedOutcome outcome = run.play(() -> {

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.steppe.command.Command;
 import dev.steppe.fault.SeededRandom;
-import dev.steppe.fault.Swarm;
-import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.Task;
@@ -14,12 +12,9 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.job.policy.Update;
 import dev.steppe.model.node.DrainSpec;
 import dev.steppe.model.placement.Allocation;
-import dev.steppe.model.retention.Retention;
-import dev.steppe.sim.Course;
 import dev.steppe.sim.Mutants;
-import dev.steppe.sim.SeedOutcome;
 import dev.steppe.sim.SeedOutcome.Failure;
-import dev.steppe.transport.memory.PacketModel.Nature;
+import dev.steppe.sim.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,17 +31,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EngineMutantTest {
     private static final long FAULTS_MS = 40_000;
     private static final int SEEDS_MAX = 1_000;
-
-    /** A world without faults and random events. */
-    static Setup calm(int nodeCount) {
-        return new Setup(
-                1,
-                Setup.swarm(List.of(), Nature.healthy(200_000), new Swarm.Pace(150, 20_000, 500_000, 0), 0),
-                new Setup.Scheduling(1, 100, 1_000, Retention.DEFAULT),
-                new Setup.Rates(0, 0, 0, 0),
-                nodeCount,
-                ApplyRule.NEWEST_LEVEL);
-    }
 
     private static List<String> mutants() throws Exception {
         return Mutants.killedBy("sim.engine.EngineMutantTest.findsKnownMistakes");
@@ -65,13 +49,7 @@ class EngineMutantTest {
         private Search() {}
 
         static String violatedRule(String lastSeed) {
-            for (long seed = 1; seed <= Long.parseLong(lastSeed); seed++) {
-                SeedOutcome outcome = new EngineRun(Setup.of(seed), Course.random(seed), null).play(FAULTS_MS);
-                if (outcome.failure() != null) {
-                    return outcome.failure().invariant();
-                }
-            }
-            return "";
+            return Seeds.firstViolatedRule(List.of(EngineSimulation.BASIC), Long.parseLong(lastSeed), FAULTS_MS);
         }
     }
 
@@ -109,7 +87,7 @@ class EngineMutantTest {
 
     /** Scenes, since every change of the generator gives a seed another history. */
     static String violatedRule(String scene) {
-        EngineRun run = new EngineRun(calm(3), Course.of(new TreeMap<>()), null);
+        EngineRun run = CalmRuns.of(3);
         Failure failure = run.play(() -> play(run, scene)).failure();
         return failure == null ? "" : failure.invariant();
     }
@@ -132,7 +110,7 @@ class EngineMutantTest {
             Job stopped = service(100);
             run.jobs().submit(stopped);
             world.run(3_000);
-            new BudgetOperator(world).limit(world.view().sizeBytes() * 13 / 10);
+            run.execute(new Action.LimitState(130));
             world.run(100);
             world.propose(new Command.StopJob(stopped.key()));
             world.run(15_000);
@@ -141,7 +119,7 @@ class EngineMutantTest {
         if (scene.equals("join")) {
             run.jobs().submit(system(SimClient.Fate.WORKS.name()));
             world.run(3_000);
-            run.fleet().add();
+            run.fleet().add(CalmRuns.node("new"));
             world.run(12_000);
             return;
         }

@@ -9,11 +9,9 @@ import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobType;
 import dev.steppe.model.job.need.GroupNeeds;
 import dev.steppe.model.job.need.NetworkAsk;
-import dev.steppe.sim.Course;
 import dev.steppe.sim.Mutants;
 import dev.steppe.sim.SeedOutcome.Failure;
 import java.util.List;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,7 +28,7 @@ class EvictionCheckerTest {
 
     /** Runs in the program of a mutant too. */
     static String violatedRule(String scene) {
-        EngineRun run = new EngineRun(EngineMutantTest.calm(3), Course.of(new TreeMap<>()), null);
+        EngineRun run = CalmRuns.of(3);
         Failure failure = run.play(() -> play(run, scene)).failure();
         return failure == null ? "" : failure.invariant();
     }

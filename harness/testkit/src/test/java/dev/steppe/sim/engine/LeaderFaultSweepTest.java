@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.command.Command;
 import dev.steppe.fault.SeededRandom;
-import dev.steppe.fault.Swarm;
-import dev.steppe.model.config.ApplyRule;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.job.JobType;
@@ -21,11 +19,11 @@ import dev.steppe.model.placement.History;
 import dev.steppe.model.retention.Retention;
 import dev.steppe.raft.api.RaftStatus;
 import dev.steppe.sim.Course;
+import dev.steppe.sim.Fault;
+import dev.steppe.sim.Scene;
 import dev.steppe.sim.SeedOutcome;
-import dev.steppe.transport.memory.PacketModel.Nature;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -36,22 +34,24 @@ import org.junit.jupiter.api.Test;
 class LeaderFaultSweepTest {
     private static final Setup SETUP = new Setup(
             1,
-            Setup.swarm(List.of(), Nature.healthy(200_000), new Swarm.Pace(150, 20_000, 500_000, 0), 4 << 10),
+            Setup.CALM.network(),
+            Setup.CALM.pace(),
+            4 << 10,
             new Setup.Scheduling(2, 2, 1_000, Retention.DEFAULT),
-            new Setup.Rates(0, 0, 0, 1),
-            3,
-            ApplyRule.NEWEST_LEVEL);
+            0,
+            true,
+            false);
 
     @Test
     @Tag("extended")
     void updateSucceedsWhereverTheLeaderFails() {
-        Course calm = Course.of(new TreeMap<>());
+        EngineRun calm = CalmRuns.of(SETUP, 3);
         assertNull(play(calm).failure());
         SortedMap<String, Long> coverage = new TreeMap<>();
-        for (Course.Point point : calm.reached()) {
-            for (int fault = 1; fault < point.choiceCount(); fault++) {
-                SeedOutcome outcome = play(Course.of(new TreeMap<>(Map.of(point.name(), fault))));
-                assertNull(outcome.failure(), ServerFaults.LeaderFault.ALL.get(fault) + " of the " + point.name());
+        for (Course.Point point : calm.world().course().reached()) {
+            for (String fault : point.choices().subList(1, point.choices().size())) {
+                SeedOutcome outcome = play(CalmRuns.of(SETUP, 3, new Scene.Reaction(point.name(), fault)));
+                assertNull(outcome.failure(), fault + " of the " + point.name());
                 outcome.coverage().forEach((mark, count) -> coverage.merge(mark, count, Long::sum));
             }
         }
@@ -63,7 +63,7 @@ class LeaderFaultSweepTest {
 
     @Test
     void leaderThatMissedItsReelectionGivesNoNodeUp() {
-        EngineRun run = new EngineRun(SETUP, Course.of(new TreeMap<>()), null);
+        EngineRun run = CalmRuns.of(SETUP, 3);
         SeedOutcome outcome = run.play(() -> reelectUnnoticed(
                 run.world(), () -> run.fleet().clients().forEach(client -> client.fallSilent(6_000, false))));
         assertNull(outcome.failure());
@@ -72,7 +72,7 @@ class LeaderFaultSweepTest {
 
     @Test
     void leaderThatMissedItsReelectionEnforcesNoDeadline() {
-        EngineRun run = new EngineRun(SETUP, Course.of(new TreeMap<>()), null);
+        EngineRun run = CalmRuns.of(SETUP, 3);
         EngineWorld world = run.world();
         JobKey key = RandomJobs.key(JobType.BATCH, 0);
         SeedOutcome outcome = run.play(() -> {
@@ -91,11 +91,11 @@ class LeaderFaultSweepTest {
 
     @Test
     void leaderThatMissedItsReelectionCommitsNoPlanOfTheOldTerm() {
-        EngineRun run = new EngineRun(SETUP, Course.of(new TreeMap<>()), null);
+        EngineRun run = CalmRuns.of(SETUP, 3);
         EngineWorld world = run.world();
         SeedOutcome outcome = run.play(() -> {
             reelectUnnoticed(world, () -> {
-                world.group().stall(Objects.requireNonNull(world.leader()).memberId(), "applier", 2_000);
+                run.execute(new Fault.Stall(Fault.LEADER, "applier", 2_000));
                 run.jobs().submit(service(0));
             });
             world.run(3_000);
@@ -114,7 +114,7 @@ class LeaderFaultSweepTest {
         EngineServer first = Objects.requireNonNull(world.leader());
         prelude.run();
         world.run(1_200);
-        world.group().stall(first.memberId(), "apply", 5_000);
+        world.group().inject(new Fault.Stall(first.memberId(), "apply", 5_000));
         first.transferLeadership(first.memberId() % Setup.SERVER_COUNT + 1);
         world.run(300);
         Objects.requireNonNull(world.leader()).transferLeadership(first.memberId());
@@ -122,8 +122,7 @@ class LeaderFaultSweepTest {
         assertEquals(RaftStatus.Role.LEADER, first.node().status().role());
     }
 
-    private static SeedOutcome play(Course course) {
-        EngineRun run = new EngineRun(SETUP, course, null);
+    private static SeedOutcome play(EngineRun run) {
         return run.play(() -> {
             release(run, 0);
             release(run, 1);
@@ -142,7 +141,7 @@ class LeaderFaultSweepTest {
             world.run(1_000, () -> isStable(world, job));
         }
         JobVersion stable = world.view().stableVersion(job.key());
-        assertEquals(job, stable == null ? null : stable.spec(), () -> String.join("\n", run.steps()));
+        assertEquals(job, stable == null ? null : stable.spec(), () -> String.join("\n", world.steps()));
     }
 
     private static boolean isStable(EngineWorld world, Job job) {

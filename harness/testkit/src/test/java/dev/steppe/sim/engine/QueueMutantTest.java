@@ -30,7 +30,6 @@ import dev.steppe.model.placement.Allocation;
 import dev.steppe.model.quota.QuotaLimit;
 import dev.steppe.model.rollout.Deployment;
 import dev.steppe.model.volume.Volume;
-import dev.steppe.sim.Course;
 import dev.steppe.sim.Mutants;
 import dev.steppe.sim.SeedOutcome.Failure;
 import java.util.List;
@@ -81,7 +80,7 @@ class QueueMutantTest {
         private static final long LONG_MS = 600_000;
         private static final Update ROLLING = new Update(1, 500, 5_000, 60_000, false);
 
-        private final EngineRun run = new EngineRun(EngineMutantTest.calm(0), Course.of(new TreeMap<>()), null);
+        private final EngineRun run = CalmRuns.of(0);
         private final EngineWorld world = run.world();
 
         /** Ends with no jobs, so that only the scene itself can violate a rule. */

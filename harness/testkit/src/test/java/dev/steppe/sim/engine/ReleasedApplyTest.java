@@ -76,8 +76,7 @@ final class ReleasedApplyTest {
     }
 
     private static List<Logged> logOf(long seed, int level) {
-        Setup drawn = Setup.of(seed);
-        Setup setup = new Setup(seed, drawn.swarm(), drawn.scheduling(), drawn.rates(), drawn.nodeCount(), level);
+        Setup setup = Setup.draw(seed, false).atLevel(level);
         EngineRun run = new EngineRun(setup, Course.random(seed), null);
         List<Logged> log = new ArrayList<>();
         run.world().holdLevel();

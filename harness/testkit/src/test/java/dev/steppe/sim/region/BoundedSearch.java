@@ -1,32 +1,38 @@
 package dev.steppe.sim.region;
 
 import dev.steppe.sim.Course;
+import dev.steppe.sim.Scene;
 import dev.steppe.sim.SeedOutcome.Failure;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs everything that differs from one course in at most a given number of points: each message delivered late, lost
- * or twice, each entry slow or the last of its leader, each allocation unhealthy, each event at each moment. Those with
- * fewer deviations come first, so that the first failure is one of the shortest.
+ * Runs everything that differs from a calm rollout in at most a given number of steps: each message delivered late,
+ * lost or twice, each entry slow or the last of its leader, each allocation unhealthy, each event at each moment. Those
+ * with fewer steps come first, so that the first failure is one of the shortest.
  */
 final class BoundedSearch {
+    /** Stands for the points at which any {@link SimEvent} may happen in any region. */
+    static final String EVENTS = "event";
+
+    private static final long EVENT_GAP_MS = 900;
+
     /** A run that breaks a rule. */
-    record Found(SortedMap<String, Integer> deviations, Failure failure) {}
+    record Found(List<Scene.Step> steps, Failure failure) {}
 
-    /** A run, and where its next deviation may be. */
-    private record Branch(SortedMap<String, Integer> deviations, int nextPoint) {}
+    /** A run, and the first of its points at which it may deviate further. */
+    private record Branch(List<Scene.Step> steps, int nextPoint) {}
 
+    private final Setting setting;
     private final long faultsMs;
     private final Predicate<String> isTried;
     private long runCount;
 
     /** {@code isTried}: whether the search deviates at the point of this name. */
-    BoundedSearch(long faultsMs, Predicate<String> isTried) {
+    BoundedSearch(Setting setting, long faultsMs, Predicate<String> isTried) {
+        this.setting = setting;
         this.faultsMs = faultsMs;
         this.isTried = isTried;
     }
@@ -36,24 +42,24 @@ final class BoundedSearch {
         return runCount;
     }
 
-    /**
-     * The first run that fails, with at most {@code deviationsMax} deviations besides {@code base}; null if none does.
-     */
+    /** The first run that fails, with at most {@code stepsMax} steps besides the submission; null if none does. */
     @Nullable
-    Found search(SortedMap<String, Integer> base, int deviationsMax) {
-        List<Branch> branches = List.of(new Branch(base, 0));
-        for (int depth = 0; depth <= deviationsMax; depth++) {
+    Found search(int stepsMax) {
+        Scene.Step submission = event(0, setting.regions().get(0), SimEvent.SUBMIT);
+        List<Branch> branches = List.of(new Branch(List.of(submission), 0));
+        for (int depth = 0; depth <= stepsMax; depth++) {
             List<Branch> next = new ArrayList<>();
             for (Branch branch : branches) {
-                Course course = Course.of(branch.deviations());
-                RegionRun run = new RegionRun(course, Rates.NONE, faultsMs, null);
+                Course course = Course.of(branch.steps());
                 runCount++;
-                Failure failure = run.play();
+                Failure failure = RegionSimulation.ROLLOUTS
+                        .play(setting, course, faultsMs, null)
+                        .failure();
                 if (failure != null) {
-                    return new Found(branch.deviations(), failure);
+                    return new Found(branch.steps(), failure);
                 }
-                if (depth < deviationsMax) {
-                    addBranches(branch, course.reached(), next);
+                if (depth < stepsMax) {
+                    addBranches(branch, alternatives(course.reached()), next);
                 }
             }
             branches = next;
@@ -61,16 +67,39 @@ final class BoundedSearch {
         return null;
     }
 
-    private void addBranches(Branch branch, List<Course.Point> reached, List<Branch> next) {
-        for (int i = branch.nextPoint(); i < reached.size(); i++) {
-            Course.Point point = reached.get(i);
-            if (!isTried.test(point.name()) || branch.deviations().containsKey(point.name())) {
-                continue;
+    private static Scene.Step event(long atMs, String region, SimEvent event) {
+        return new Scene.Timed(atMs, new RegionRun.Action.InRegion(region, event));
+    }
+
+    /** For each point that is tried, the steps that deviate there. */
+    private List<List<Scene.Step>> alternatives(List<Course.Point> reached) {
+        List<List<Scene.Step>> points = new ArrayList<>();
+        for (long atMs = 0; atMs <= faultsMs && isTried.test(EVENTS); atMs += EVENT_GAP_MS) {
+            List<Scene.Step> events = new ArrayList<>();
+            for (String region : setting.regions()) {
+                for (SimEvent event : SimEvent.ALL) {
+                    events.add(event(atMs, region, event));
+                }
             }
-            for (int choice = 1; choice < point.choiceCount(); choice++) {
-                SortedMap<String, Integer> deviations = new TreeMap<>(branch.deviations());
-                deviations.put(point.name(), choice);
-                next.add(new Branch(deviations, i + 1));
+            points.add(events);
+        }
+        for (Course.Point point : reached) {
+            if (isTried.test(point.name())) {
+                points.add(point.choices().stream()
+                        .skip(1)
+                        .<Scene.Step>map(choice -> new Scene.Reaction(point.name(), choice))
+                        .toList());
+            }
+        }
+        return points;
+    }
+
+    private static void addBranches(Branch branch, List<List<Scene.Step>> points, List<Branch> next) {
+        for (int i = branch.nextPoint(); i < points.size(); i++) {
+            for (Scene.Step step : points.get(i)) {
+                List<Scene.Step> steps = new ArrayList<>(branch.steps());
+                steps.add(step);
+                next.add(new Branch(steps, i + 1));
             }
         }
     }

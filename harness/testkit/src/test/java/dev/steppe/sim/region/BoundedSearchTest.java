@@ -3,8 +3,9 @@ package dev.steppe.sim.region;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.SortedMap;
-import java.util.TreeMap;
+import dev.steppe.model.job.OnFailure;
+import dev.steppe.model.job.RolloutStrategy;
+import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,29 +19,26 @@ class BoundedSearchTest {
     }
 
     private static boolean isAny(String name) {
-        return isOfMessage(name) || name.matches("(entry|event|allocation|release) .*");
+        return isOfMessage(name) || name.equals(BoundedSearch.EVENTS) || name.matches("(entry|allocation|release) .*");
     }
 
-    /** The setting of one, two or three regions; the other choices are positions in {@link Setting}. */
-    private static SortedMap<String, Integer> setting(int regionCount, int maxParallel, int policy) {
-        SortedMap<String, Integer> base = new TreeMap<>();
-        base.put("regions 1", regionCount - 1);
-        base.put("max_parallel 1", (maxParallel + regionCount) % (regionCount + 1));
-        base.put("on_failure 1", policy);
-        base.put("auto_revert 1", 1);
-        return base;
+    /** One, two or three regions that revert a failed release. */
+    private static Setting setting(int regionCount, int maxParallel, OnFailure policy) {
+        Setting calm = Setting.calm(regionCount);
+        RolloutStrategy strategy = RolloutStrategy.of(maxParallel, policy);
+        return new Setting(calm.regions(), calm.counts(), strategy, true, 0, 20_000, 0, 12_000, true, false);
     }
 
-    private static long search(SortedMap<String, Integer> base, Predicate<String> isTried, int deviationsMax) {
-        BoundedSearch search = new BoundedSearch(FAULTS_MS, isTried);
-        assertNull(search.search(base, deviationsMax), base.toString());
+    private static long search(Setting setting, Predicate<String> isTried, int stepsMax) {
+        BoundedSearch search = new BoundedSearch(setting, FAULTS_MS, isTried);
+        assertNull(search.search(stepsMax), setting.toString());
         return search.runCount();
     }
 
     @Test
     void findsNothingOnACalmDay() {
         for (int regionCount = 1; regionCount <= 3; regionCount++) {
-            search(setting(regionCount, 1, 0), BoundedSearchTest::isAny, 0);
+            search(setting(regionCount, 1, OnFailure.DEFAULT), BoundedSearchTest::isAny, 0);
         }
     }
 
@@ -51,7 +49,7 @@ class BoundedSearchTest {
         long runCount = 0;
         for (int regionCount = 1; regionCount <= 3; regionCount++) {
             for (int maxParallel = 0; maxParallel <= regionCount; maxParallel++) {
-                for (int policy = 0; policy < 3; policy++) {
+                for (OnFailure policy : List.of(OnFailure.DEFAULT, OnFailure.FAIL_ALL, OnFailure.FAIL_LOCAL)) {
                     runCount += search(setting(regionCount, maxParallel, policy), BoundedSearchTest::isAny, 1);
                 }
             }
@@ -62,6 +60,6 @@ class BoundedSearchTest {
     @Test
     @Tag("extended")
     void keepsRulesWhateverTwoMessagesOfTwoRegionsAreLateLostOrTwice() {
-        assertTrue(search(setting(2, 1, 0), BoundedSearchTest::isOfMessage, 2) > 10_000);
+        assertTrue(search(setting(2, 1, OnFailure.DEFAULT), BoundedSearchTest::isOfMessage, 2) > 10_000);
     }
 }

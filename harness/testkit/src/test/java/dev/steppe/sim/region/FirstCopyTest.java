@@ -25,8 +25,6 @@ import dev.steppe.state.StateView;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,9 +32,8 @@ import org.junit.jupiter.api.Test;
 
 /** Until it has copied the authoritative region, a region cannot know whether the federation uses ACLs. */
 final class FirstCopyTest {
-    private final RegionWorld world = new RegionRun(
-                    Course.of(new TreeMap<>(Map.of(Setting.REGIONS, 1))), Rates.NONE, 0, null, SimPlugin.OWN)
-            .world();
+    private final RegionWorld world =
+            new RegionRun(Setting.calm(2), Course.of(List.of()), 0, null, SimPlugin.OWN).world();
     private final SimRegion source = world.regions().get(0);
     private final SimRegion follower = world.regions().get(1);
     private final Job rollout =

@@ -22,9 +22,8 @@ import org.junit.jupiter.api.Test;
 
 /** Permissions and the job are checked in the receiving region first: a refused request causes no message. */
 final class LocalRefusalTest {
-    private final RegionWorld world = new RegionRun(
-                    Course.of(new TreeMap<>(Map.of(Setting.REGIONS, 2))), Rates.NONE, 0, null, SimPlugin.OWN)
-            .world();
+    private final RegionWorld world =
+            new RegionRun(Setting.calm(3), Course.of(List.of()), 0, null, SimPlugin.OWN).world();
 
     private Answer send(GatewayMessage.Ask request) {
         List<Answer> responses = new ArrayList<>();

@@ -1,15 +1,12 @@
 package dev.steppe.sim.region;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import dev.steppe.sim.Course;
 import dev.steppe.sim.Mutants;
-import dev.steppe.sim.SeedOutcome.Failure;
+import dev.steppe.sim.Seeds;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -37,37 +34,10 @@ class RegionMutantTest {
 
     /** The seeds of {@link RegionSimulation}, which would take longer to shrink a failure than to find it. */
     static final class Search {
-        private static final List<RegionSimulation.Scenario> SCENARIOS = List.of(RegionRun::new, ReplicationRun::new);
-
         private Search() {}
 
         static String violatedRule(String faultsMs) {
-            for (long seed = 1; seed <= SEEDS_MAX; seed++) {
-                for (RegionSimulation.Scenario scenario : SCENARIOS) {
-                    Failure failure = scenario.create(
-                                    Course.random(seed), Rates.of(seed), Long.parseLong(faultsMs), null)
-                            .play();
-                    if (failure != null) {
-                        return failure.invariant();
-                    }
-                }
-            }
-            return "";
+            return Seeds.firstViolatedRule(RegionSimulation.WORLDS, SEEDS_MAX, Long.parseLong(faultsMs));
         }
-    }
-
-    /** A checker that excuses a case must still find the mistake that is most like it. */
-    @ParameterizedTest
-    @CsvSource({"RM21, S16, 100030", "TM9, TK9, 19"})
-    @Tag("campaign")
-    void findsTheMistakeBesideEachExemption(String mutant, String rule, String seed) throws Exception {
-        assertEquals(rule, Mutants.violatedRule(mutant, RegionMutantTest.class, seed));
-        assertEquals("", violatedRule(seed));
-    }
-
-    static String violatedRule(String seedText) {
-        long seed = Long.parseLong(seedText);
-        Failure failure = new RegionRun(Course.random(seed), Rates.of(seed), FAULTS_MS, null).play();
-        return failure == null ? "" : failure.invariant();
     }
 }

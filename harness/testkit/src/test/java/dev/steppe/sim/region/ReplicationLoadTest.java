@@ -26,7 +26,6 @@ import dev.steppe.sim.Course;
 import dev.steppe.state.StateView;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -40,7 +39,7 @@ final class ReplicationLoadTest {
     private static final String OTHER = new UUID(1, 1).toString();
     private static final String OWN = new UUID(1, 2).toString();
 
-    private final RegionWorld world = new ReplicationRun(Course.of(new TreeMap<>()), Rates.NONE, 0, null).world();
+    private final RegionWorld world = new ReplicationRun(Course.of(List.of()), 0, null).world();
     private final SimRegion source = world.regions().get(0);
     private final SimRegion follower = world.regions().get(1);
 
