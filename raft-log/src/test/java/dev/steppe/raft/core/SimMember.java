@@ -309,18 +309,19 @@ final class SimMember {
                 step(new RaftInput.ChunkStored(request.snapshotIndex(), 0), null, null);
             } else {
                 if (newestSnapshot() == null || newestSnapshot().index() < snapshot.index()) {
-                    keep(snapshot);
+                    snapshots.add(snapshot);
                 }
                 step(
                         new RaftInput.SnapshotReceived(snapshot.index(), snapshot.term(), snapshot.membership()),
                         null,
                         null);
+                removeOldSnapshot();
             }
         });
     }
 
-    private void keep(Snapshot snapshot) {
-        snapshots.add(snapshot);
+    /** As in a server, the core learns of a new snapshot before an old one goes. */
+    private void removeOldSnapshot() {
         if (snapshots.size() > SNAPSHOTS_KEPT) {
             step(new RaftInput.SnapshotUnavailable(snapshots.remove(0).index()), null, null);
         }
@@ -344,8 +345,9 @@ final class SimMember {
             if (newestSnapshot() != null && newestSnapshot().index() >= index) {
                 return;
             }
-            keep(taken);
+            snapshots.add(taken);
             step(new RaftInput.SnapshotTaken(index, taken.term(), totalBytes, taken.membership()), null, null);
+            removeOldSnapshot();
             compact(taken);
         });
     }
