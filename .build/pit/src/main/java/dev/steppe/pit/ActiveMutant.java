@@ -22,8 +22,8 @@ public final class ActiveMutant implements EnvironmentResetPlugin {
     }
 
     /**
-     * The JVM refuses to redefine some records a second time. The exception then ends this JVM before the next mutant has
-     * begun, and PIT goes on in a new JVM.
+     * The JVM refuses to redefine some records a second time. The exception then ends this JVM before the next mutant
+     * has begun, and PIT goes on in a new JVM.
      */
     private static void replaceBy(Mutant next) {
         Mutant former = active;
@@ -37,8 +37,8 @@ public final class ActiveMutant implements EnvironmentResetPlugin {
     }
 
     /**
-     * Whether a test that has just failed fails without the mutant too, by chance or by what an earlier mutant left in a
-     * static field. While PIT measures coverage there is no mutant, and a failure stands.
+     * Whether a test that has just failed fails without the mutant too, by chance or by what an earlier mutant left in
+     * a static field. While PIT measures coverage there is no mutant, and a failure stands.
      */
     static boolean failsAnyway(BooleanSupplier fails) {
         Mutant mutant = active;

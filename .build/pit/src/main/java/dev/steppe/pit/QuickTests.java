@@ -50,7 +50,10 @@ public final class QuickTests implements TestPluginFactory {
 
     @Override
     public Configuration createTestFrameworkConfiguration(
-            TestGroupConfig tags, ClassByteArraySource classes, Collection<String> runners, Collection<String> methods) {
+            TestGroupConfig tags,
+            ClassByteArraySource classes,
+            Collection<String> runners,
+            Collection<String> methods) {
         return new Finder(LauncherFactory.create(), tags.getExcludedGroups());
     }
 
@@ -67,11 +70,13 @@ public final class QuickTests implements TestPluginFactory {
     private record Finder(Launcher launcher, List<String> excludedTags) implements Configuration, TestUnitFinder {
         @Override
         public List<TestUnit> findTestUnits(Class<?> type, TestUnitExecutionListener unused) {
-            if (Modifier.isAbstract(type.getModifiers()) || !type.getNestHost().getName().endsWith("Test")) {
+            if (Modifier.isAbstract(type.getModifiers())
+                    || !type.getNestHost().getName().endsWith("Test")) {
                 return List.of();
             }
             List<TestUnit> tests = new ArrayList<>();
-            for (Method method : AnnotationSupport.findAnnotatedMethods(type, Testable.class, HierarchyTraversalMode.TOP_DOWN)) {
+            for (Method method :
+                    AnnotationSupport.findAnnotatedMethods(type, Testable.class, HierarchyTraversalMode.TOP_DOWN)) {
                 TestMethod test = new TestMethod(this, type, method);
                 FOUND.put(test.getDescription().getQualifiedName(), test);
                 tests.add(test);
@@ -92,7 +97,8 @@ public final class QuickTests implements TestPluginFactory {
 
         private static String engineOf(Method method) {
             boolean isJqwik = Arrays.stream(method.getAnnotations())
-                    .anyMatch(annotation -> annotation.annotationType().getName().startsWith("net.jqwik."));
+                    .anyMatch(
+                            annotation -> annotation.annotationType().getName().startsWith("net.jqwik."));
             return isJqwik ? "jqwik" : "junit-jupiter";
         }
 
