@@ -18,8 +18,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Gives each test a new {@link Page} of the one browser of this JVM, and the {@link Site} of its class, with the regions
- * east, west and north. A site ends with its class, since idle servers would take processor time from later tests.
+ * Gives each test a new {@link Page} of the one browser of this JVM, and the {@link Site} of its class, with the
+ * regions east, west and north. A site ends with its class, since idle servers take processor time from later tests.
  */
 final class PageRig implements BeforeAllCallback, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(PageRig.class);
