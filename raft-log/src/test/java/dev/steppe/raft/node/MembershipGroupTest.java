@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.steppe.base.OperatingFault;
 import dev.steppe.raft.api.ChangeWords;
+import dev.steppe.raft.api.Member;
 import dev.steppe.raft.api.MembershipChange;
 import dev.steppe.raft.api.ProposeVerdict;
 import dev.steppe.raft.api.RaftConfig;
@@ -102,6 +103,34 @@ class MembershipGroupTest {
         change(group, new MembershipChange.Promote(wiped.id));
         group.commit(10);
         group.agree();
+    }
+
+    /** In the memberships from before its leader was added, the member closes its link and stops dialling. */
+    @Test
+    void catchesUpThroughMembershipsThatLackItsLeader() {
+        InvokedGroup group = new InvokedGroup(3, 95, RaftConfig.Limits.TINY, Options.DEFAULT);
+        group.until(() -> group.leader().node.inspection().core().membershipIndex() > 0, "no membership is logged");
+        for (int i = 0; i < 1_000; i++) { // more than a leader sends without a reply
+            group.proposalRecord.propose(group.leader().node, 3_000);
+            group.round();
+        }
+        grow(group, 4);
+        group.leader().node.transferLeadership(4, new ChangeWords());
+        group.until(group.server(4)::leads, "the newest member does not lead");
+        Server wiped = group.server(1);
+        wiped.crash(PowerLossModel.LOSE_ALL);
+        change(group, new MembershipChange.Remove(wiped.id));
+        wiped.configure(group.servers.stream()
+                .map(server -> new Member(server.id, "server-" + server.id, 0))
+                .toList());
+        group.wipe(wiped);
+        group.commit(10); // Meanwhile it dials the leader, which then has no reason to dial.
+
+        long directoryId = wiped.identity().directoryId(); // A later entry that pins it would make the leader dial.
+        change(group, new MembershipChange.AddLearner(new Membership.Server(wiped.id, directoryId, "server-1", 0)));
+
+        group.agree();
+        assertTrue(group.server(4).leads());
     }
 
     @Test
