@@ -53,6 +53,7 @@ final class GroupReconciler extends GroupStep {
     private final List<Item> items = new ArrayList<>();
     private final List<Placement> places = new ArrayList<>();
     private int extraCount; // items that only the serving version's higher count requires
+    private int waitingCount; // lost allocations that are replaced once their clients must have stopped them
 
     private enum Cause {
         FRESH,
@@ -185,7 +186,7 @@ final class GroupReconciler extends GroupStep {
         if (context.active() == null || state == null || state.isComplete() || !isQuiet()) {
             return;
         }
-        int lackingCount = state.desiredTotal();
+        int lackingCount = state.desiredTotal() - waitingCount;
         List<Allocation> failed = new ArrayList<>();
         BitSet untainted = members.untainted;
         for (int position = untainted.nextSetBit(0); position >= 0; position = untainted.nextSetBit(position + 1)) {
@@ -280,14 +281,14 @@ final class GroupReconciler extends GroupStep {
             return;
         }
         NavigableMap<Integer, Allocation> predecessors = predecessors();
-        int waitingCount = 0;
         for (Allocation predecessor : predecessors.values()) {
             if (members.lostWaits.holdsName(predecessor)) {
                 members.slots.take(predecessor.slot().ordinal());
                 waitingCount++;
             }
         }
-        int repairCount = update.isHeld() && !update.isCanarying() ? wantedCount - heldCount - waitingCount : 0;
+        boolean areRepairsFirst = (update.isHeld() || waitingCount > 0) && !update.isCanarying();
+        int repairCount = areRepairsFirst ? wantedCount - heldCount : 0;
         for (int count = heldCount + waitingCount + addRepairs(predecessors, repairCount);
                 count < wantedCount;
                 count++) {
@@ -310,10 +311,14 @@ final class GroupReconciler extends GroupStep {
         }
     }
 
-    /** A version that is held gets only repairs, so lower free names must not use up its count. Returns how many. */
+    /**
+     * Adds the replacements that earlier plans left open, and returns how many. Their part of the count must go neither
+     * to lower free names, which a held version does not fill, nor to lost allocations that are still awaited.
+     */
     private int addRepairs(Map<Integer, Allocation> predecessors, int countMax) {
         List<Allocation> lost = predecessors.values().stream()
-                .filter(each -> isLeftUnreplaced(each) && !members.lostWaits.holdsName(each))
+                .filter(each -> isLeftUnreplaced(each)
+                        && !members.slots.isHeld(each.slot().ordinal()))
                 .filter(each ->
                         each.slot().ordinal() < group.count() || each.origin().isOf(job))
                 .limit(Math.max(0, countMax))

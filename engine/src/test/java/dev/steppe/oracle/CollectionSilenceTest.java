@@ -58,7 +58,7 @@ final class CollectionSilenceTest {
     void changesNoResponseOfAPlanner() throws OperatingFault {
         int regionCount = Effort.times(30);
         for (int i = 0; i < regionCount; i++) {
-            compareResponses(600 + i);
+            compareResponses(1_000_000 + i);
         }
         assertTrue(responseCount > 10L * regionCount, "answers " + responseCount);
         assertTrue(removedCount > 10L * regionCount, "removed rows " + removedCount);
