@@ -108,6 +108,8 @@ final class SnapshotReceiver {
             if (isFromCurrentLeader()) {
                 reply(fromMember, fromIncarnation, index, totalBytes, true, output);
             }
+            // The store keeps the file, and deletes older files and entries for it.
+            memberState.snapshotTaken(new StoredSnapshot(index, term, totalBytes, received.membership()));
             forget();
         } else {
             complete = new StoredSnapshot(index, term, totalBytes, received.membership());

@@ -336,6 +336,15 @@ class SnapshotRulesTest {
         }
 
         @Test
+        void compactsUpToAReceivedSnapshotThatItDidNotInstall() {
+            OneCore server = new OneCore(3, 6, 1).receives(offer(10, 5, 0, 100));
+            server.receives(withEntries(append(2, 6, 1, 1).after(1, 1, 12), 5, 11));
+            server.step(new RaftInput.SnapshotReceived(10, 5, voters(5)));
+            assertEquals(10, server.core.snapshotIndex());
+            assertEquals(10, server.step(new RaftInput.Compacted(10)).core.logTerms().baseIndex());
+        }
+
+        @Test
         void answersRoundsAndStoresNothingWhileTheLogIsReplaced() {
             OneCore server = received(new OneCore(3, 6, 1, 1));
             server.receives(withEntries(append(2, 6, 2, 1), 6, 1).round(9));
