@@ -110,8 +110,11 @@ class SimCommandTest {
 
     @Test
     void replaysAScene(@TempDir Path folder) throws IOException {
-        Path scene =
-                Files.writeString(folder.resolve("kill.scene"), "world raft\nat 0 kill {\"restart\":{}}\nend 100\n");
+        Path scene = Files.writeString(folder.resolve("kill.scene"), """
+            world raft
+            at 0 kill {"member":1,"restart":{}}
+            end 100
+            """);
         assertEquals(0, run("sim", "--scene", scene.toString(), "--json"), err::toString);
         JsonNode document = new ObjectMapper().readTree(out.toString());
         assertEquals("raft", document.get("world").asText());

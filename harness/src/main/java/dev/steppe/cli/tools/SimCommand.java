@@ -107,6 +107,9 @@ public final class SimCommand implements Callable<Integer> {
     private SeedOption seed = new SeedOption(null);
 
     @Option(names = "--world", paramLabel = "WORD", description = "What to simulate. Required without --scene.")
+    private @Nullable World worldOfSeeds;
+
+    /** That of the seeds or of the scene. */
     private World world = World.RAFT;
 
     @Option(
@@ -181,7 +184,9 @@ public final class SimCommand implements Callable<Integer> {
                 throw new ParameterException(spec.commandLine(), "a scene determines its whole run; omit " + option);
             }
         }
-        if (sceneFile == null && !given.hasMatchedOption("--world")) {
+        if (worldOfSeeds != null) {
+            world = worldOfSeeds;
+        } else if (sceneFile == null) {
             throw new ParameterException(spec.commandLine(), "name a --world to simulate, or a --scene to replay");
         }
         if (workload != null && world != World.ENGINE) {
