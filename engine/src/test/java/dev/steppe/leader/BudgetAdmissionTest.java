@@ -1,0 +1,104 @@
+package dev.steppe.leader;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.steppe.gateway.GatewayMessage.Accepted;
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.GatewayMessage.Busy;
+import dev.steppe.gateway.GatewayMessage.Refused;
+import dev.steppe.leader.retention.Growth;
+import dev.steppe.leader.retention.StateBudget;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.state.table.RowSize;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class BudgetAdmissionTest {
+    private static final long BUDGET_BYTES = 80 << 20;
+    private static final long MARK_BYTES = 70 << 20;
+
+    private final ManualLog log = new ManualLog();
+    private final StateBudget budget = new StateBudget(log);
+    private final List<Answer> responses = new ArrayList<>();
+    private int unplannedCount;
+    private final BudgetAdmission admission = new BudgetAdmission(budget, () -> unplannedCount);
+
+    @BeforeEach
+    void limit() {
+        budget.limit(BUDGET_BYTES);
+        log.register("n1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void leavesTheLastEighthToRunningWork(boolean isNewWork) {
+        long roomBytes = (isNewWork ? MARK_BYTES : BUDGET_BYTES) - log.view().sizeBytes();
+
+        assertNull(admission.refusal(new Growth(roomBytes, isNewWork), log.view()));
+        assertEquals(full(0, 80), admission.refusal(new Growth(roomBytes + 1, isNewWork), log.view()));
+        assertNull(admit(roomBytes + 1, isNewWork));
+        assertNotNull(admit(roomBytes, isNewWork));
+
+        assertEquals(List.of(new Refused(7, full(0, 80))), responses);
+        assertEquals(2, admission.refusedCount());
+    }
+
+    @Test
+    void passesWhatAddsNothingEvenBeyondTheBudget() {
+        budget.limit(1);
+
+        assertNull(admission.refusal(new Growth(0, true), log.view()));
+        assertNotNull(admit(0, true));
+    }
+
+    @Test
+    void countsACommandUntilItsResponse() {
+        Consumer<Answer> first = admit(40 << 20, true);
+        assertNull(admit(40 << 20, true));
+        assertNotNull(admission.refusal(new Growth(40 << 20, true), log.view()));
+
+        first.accept(new Accepted(6, 1, -1));
+
+        assertEquals(List.of(new Busy(7), new Accepted(6, 1, -1)), responses);
+        assertNotNull(admit(MARK_BYTES - log.view().sizeBytes(), true));
+    }
+
+    @Test
+    void keepsRoomForTheRowsOfUnplannedEvaluationsFromNewWorkOnly() {
+        unplannedCount = 10;
+        long roomBytes = MARK_BYTES - log.view().sizeBytes() - 10L * (RowSize.QUEUED_BYTES + RowSize.CLASS_VERDICT_BYTES);
+
+        assertNull(admit(roomBytes + 1, true));
+        admit(roomBytes, true).accept(new Accepted(7, 1, -1));
+        assertNotNull(admit(BUDGET_BYTES - log.view().sizeBytes(), false));
+    }
+
+    @Test
+    void asksForPatienceOnlyIfABacklogThatIsPlannedTakesMoreThanAnEighth() {
+        unplannedCount = 1_000_000;
+        long bytes = MARK_BYTES - log.view().sizeBytes() - BUDGET_BYTES / 8;
+
+        admit(bytes - 1, true);
+        admit(bytes, true);
+        log.pausePlanning(true);
+        admit(1, true);
+
+        assertEquals(List.of(new Busy(7), new Refused(7, full(0, 80)), new Refused(7, full(0, 80))), responses);
+    }
+
+    private static Refusal full(long sizeMiB, long budgetMiB) {
+        return Refusal.of(RefusalCode.STATE_FULL, sizeMiB, budgetMiB, 1);
+    }
+
+    private Consumer<Answer> admit(long bytes, boolean isNewWork) {
+        return admission.admit(new Growth(bytes, isNewWork), log.view(), 7, responses::add);
+    }
+}

@@ -1,0 +1,77 @@
+package dev.steppe.leader;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.steppe.command.Command;
+import dev.steppe.keyvalue.QueueSettings;
+import dev.steppe.keyvalue.Tables;
+import dev.steppe.model.config.ReservationConfig;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.server.ServerFixture;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class NewRegionSettingsTest {
+    private static final Command RESERVATION =
+            new Command.WriteKeyValues(List.of(QueueSettings.OF_REGION.put("", ReservationConfig.BY_PRIORITY, 0)));
+    private static final Command STRICT =
+            new Command.WriteKeyValues(List.of(Tables.STRICT_TEMPLATES.put("", Opaque.NONE, 0)));
+
+    private final ManualLog log = new ManualLog(0);
+    private final NewRegionSettings settings = new NewRegionSettings(log.proposals);
+
+    @Test
+    void storesBothSettingsOfANewRegionOnceItsLevelAllows() {
+        settings.presetStrictTemplates();
+        settings.lead(log.view(), 1);
+        assertEquals(List.of(), log.open());
+
+        assertEquals(2, settings.doWork(log.view(), 2));
+        assertEquals(0, settings.doWork(log.view(), 2));
+
+        assertEquals(List.of(RESERVATION, STRICT), log.open());
+    }
+
+    @Test
+    void storesNoRuleForTemplatesOnAServerWithoutVariables() {
+        settings.lead(log.view(), 2);
+
+        assertEquals(List.of(RESERVATION), log.open());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"level", "node", "job"})
+    void leavesAnOlderRegionAsItIs(String trace) {
+        switch (trace) {
+            case "level" -> log.write(new Command.RaiseLevel(1));
+            case "node" -> log.register("n1");
+            default -> log.submit(ServerFixture.job(JobKey.of("web"), 1));
+        }
+        settings.presetStrictTemplates();
+
+        settings.lead(log.view(), 2);
+        assertEquals(List.of(), log.open());
+
+        settings.preset(ReservationConfig.BY_PRIORITY);
+        settings.lead(log.view(), 2);
+        assertEquals(List.of(RESERVATION), log.open());
+    }
+
+    @Test
+    void proposesAgainInEachTermUntilTheRowsAreStored() {
+        settings.presetStrictTemplates();
+        settings.lead(log.view(), 2);
+        log.loseTrack();
+        log.loseTrack();
+        log.write(new Command.RaiseLevel(2));
+
+        settings.lead(log.view(), 2);
+        assertEquals(List.of(RESERVATION, STRICT), log.commit());
+
+        settings.lead(log.view(), 2);
+        assertEquals(List.of(), log.open());
+    }
+}

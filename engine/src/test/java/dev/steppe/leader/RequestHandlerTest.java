@@ -1,0 +1,444 @@
+package dev.steppe.leader;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.access.Principal;
+import dev.steppe.codec.CommandCodec;
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.ReportAllocations.Report;
+import dev.steppe.command.Command.WriteKeyValues.Write;
+import dev.steppe.fsm.CommandRules;
+import dev.steppe.gateway.GatewayMessage.Accepted;
+import dev.steppe.gateway.GatewayMessage.AllocationStates;
+import dev.steppe.gateway.GatewayMessage.Answer;
+import dev.steppe.gateway.GatewayMessage.Ask;
+import dev.steppe.gateway.GatewayMessage.Assigned;
+import dev.steppe.gateway.GatewayMessage.Beat;
+import dev.steppe.gateway.GatewayMessage.Busy;
+import dev.steppe.gateway.GatewayMessage.DeleteEvaluations;
+import dev.steppe.gateway.GatewayMessage.Disks;
+import dev.steppe.gateway.GatewayMessage.NotLeader;
+import dev.steppe.gateway.GatewayMessage.Predecessors;
+import dev.steppe.gateway.GatewayMessage.Propose;
+import dev.steppe.gateway.GatewayMessage.ReadAllocationStates;
+import dev.steppe.gateway.GatewayMessage.ReadDisks;
+import dev.steppe.gateway.GatewayMessage.ReadPredecessors;
+import dev.steppe.gateway.GatewayMessage.ReadShutdown;
+import dev.steppe.gateway.GatewayMessage.ReadSpec;
+import dev.steppe.gateway.GatewayMessage.Refused;
+import dev.steppe.gateway.GatewayMessage.Renew;
+import dev.steppe.gateway.GatewayMessage.Renewed;
+import dev.steppe.gateway.GatewayMessage.Shutdown;
+import dev.steppe.gateway.GatewayMessage.Spec;
+import dev.steppe.gateway.GatewayMessage.Steer;
+import dev.steppe.gateway.GatewayMessage.StopEverywhere;
+import dev.steppe.gateway.GatewayMessage.Submit;
+import dev.steppe.gateway.GatewayMessage.SubmitRollout;
+import dev.steppe.gateway.GatewayMessage.Sync;
+import dev.steppe.gateway.GatewayMessage.Unknown;
+import dev.steppe.gateway.GatewayMessage.WithToken;
+import dev.steppe.keyvalue.AclTables;
+import dev.steppe.metrics.StateUsage;
+import dev.steppe.model.acl.AclToken;
+import dev.steppe.model.acl.Secrets;
+import dev.steppe.model.config.ApplyRule;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.job.OnFailure;
+import dev.steppe.model.job.Opaque;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation;
+import dev.steppe.model.placement.AllocationId;
+import dev.steppe.model.placement.TaskStateKeys;
+import dev.steppe.model.refusal.Refusal;
+import dev.steppe.model.refusal.RefusalCode;
+import dev.steppe.model.rollout.RolloutMembership;
+import dev.steppe.model.rollout.RolloutVerb;
+import dev.steppe.model.rollout.StatusReason;
+import dev.steppe.region.RegionMessage;
+import dev.steppe.region.spi.RolloutIntent;
+import dev.steppe.server.ServerFixture;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.agrona.ExpandableArrayBuffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A leader whose planning is paused, so that its log has only the commands of requests. */
+final class RequestHandlerTest {
+    private static final JobKey WEB = JobKey.of("web");
+    private static final Job JOB = ServerFixture.job(WEB, 1);
+    private static final Opaque SOURCE = Opaque.of("job {}");
+    private static final Command REGISTER = new Command.RegisterNodes(List.of(ServerFixture.node("n2")));
+    private static final Command.DeregisterJob STOP = new Command.DeregisterJob(WEB, false, 0, false);
+
+    private ManualLog log;
+    private ManualServer server;
+
+    @BeforeEach
+    void open() {
+        open(ApplyRule.NEWEST_LEVEL);
+    }
+
+    private void open(int level) {
+        log = ManualLog.withNode(level);
+        log.pausePlanning(true);
+        server = new ManualServer(log).lead();
+    }
+
+    @Test
+    void acceptsTheHeartbeatsOfANodeWhileItsRegistrationIsPending() {
+        Answer unknown = new Refused(7, CommandRules.notRegistered(List.of("n2")));
+        assertEquals(unknown, server.ask(new Beat(7, List.of("n1", "n2"))));
+        assertEquals(new Renewed(7, 0, List.of("n2")), server.ask(new Renew(7, List.of("n1", "n2"))));
+
+        server.post(new Propose(6, REGISTER));
+        server.post(new Beat(7, List.of("n2")));
+        server.work();
+        assertTrue(server.agents.pendingRegistrations().has("n2"));
+        log.decline();
+        server.post(new Beat(7, List.of("n2")));
+        server.work();
+
+        assertEquals(List.of(new Accepted(7, 0, -1), new NotLeader(6, -1), unknown), server.responses);
+    }
+
+    @Test
+    void servesTheReadsOfClientsFromItsView() {
+        AllocationId id = log.place(JOB).get(0).id();
+
+        assertEquals(id, ((Assigned) server.ask(new Sync(7, List.of("n1")))).assignments().get(0).id());
+        assertEquals(id, ((AllocationStates) server.ask(new ReadAllocationStates(7, "n1"))).states().get(0).id());
+        assertEquals(new Shutdown(7, false), server.ask(new ReadShutdown(7, id)));
+        assertEquals(new Predecessors(7, List.of()), server.ask(new ReadPredecessors(7, id)));
+        assertEquals(new Disks(7, List.of(), List.of(), 0), server.ask(new ReadDisks(7, "n1", List.of(id))));
+        assertEquals(JOB, ((Spec) server.ask(new ReadSpec(7, id))).job());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, SubmitJob SubmitJob", "1, SubmitJobs", "2, SubmitJobsWithSources"})
+    void putsSubmissionsTogetherAsFarAsTheLevelAllows(int level, String entries) {
+        open(level);
+        server.post(new Submit(1, JOB, Command.ANY_INDEX, 0, SOURCE));
+        server.post(new Submit(2, ServerFixture.job(JobKey.of("db"), 1), Command.ANY_INDEX, 0));
+
+        assertEquals(level == 0 ? 2 : 4, server.leader.doWork());
+
+        assertEquals(entries, entries());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, SubmitJobsWithSources", "1, SubmitJob"})
+    void dropsASourceThatHasNoRoomInTheEntry(int excessBytes, String entries) {
+        int jobBytes =
+                new CommandCodec().encode(new Command.SubmitJob(JOB, Command.ANY_INDEX, 0), new ExpandableArrayBuffer(), 0);
+        Opaque source = Opaque.of(new byte[ManualServer.ENTRY_MAX_BYTES - jobBytes - 1_024 + excessBytes]);
+
+        server.post(new Submit(7, JOB, Command.ANY_INDEX, 0, source));
+
+        assertEquals(entries, entries());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "1, false"})
+    void stagesASourceOnlyIfThatHasRoomBesideThreeCopiesOfTheJob(int excessBytes, boolean isStaged) {
+        Job job = ServerFixture.twoRegionJob(WEB);
+        int jobBytes =
+                new CommandCodec().encode(new Command.SubmitJob(job, Command.ANY_INDEX, 0), new ExpandableArrayBuffer(), 0);
+        server.ask(new Submit(
+                7, job, Command.ANY_INDEX, 0, Opaque.of(new byte[ManualServer.ENTRY_MAX_BYTES - 3 * jobBytes - 1_024 + excessBytes])));
+        server.watcher.intents.offer(new RolloutIntent.Look(1, WEB, "", List.of("local")));
+        server.work();
+        log.reads.remove().onReadable(1);
+        var membership = new RolloutMembership("local-1-1", "local", List.of("local", "other"), 1, OnFailure.DEFAULT, 1, 1, 0);
+
+        server.watcher.intents.offer(new RolloutIntent.Stage(2, "local", job, 0, Command.ANY_INDEX, membership, 0));
+
+        assertEquals(isStaged ? "StageWithSource" : "StageJob", entries());
+    }
+
+    @Test
+    void keepsTheOrderOfJobsAndOtherCommands() {
+        server.post(new Submit(1, JOB, Command.ANY_INDEX, 0));
+        server.post(new Propose(2, new Command.StopJob(WEB)));
+
+        assertEquals("SubmitJob StopJob", entries());
+    }
+
+    @Test
+    void refusesInvalidRequestsWithoutAnEntry() {
+        Job invalid = ServerFixture.twoRegionJob(WEB).withPriority(-1);
+        JobKey endless = JobKey.of("x".repeat(70_000));
+
+        assertInstanceOf(Refused.class, server.ask(new Submit(7, JOB.withPriority(-1), Command.ANY_INDEX, 0)));
+        assertInstanceOf(Refused.class, server.ask(new SubmitRollout(7, invalid, new TreeMap<>(), false, 0)));
+        assertInstanceOf(Refused.class, server.propose(new Command.StopJob(endless)));
+        assertInstanceOf(
+                Refused.class, server.ask(new StopEverywhere(7, new Command.DeregisterJob(endless, false, 0, false), 0)));
+        assertInstanceOf(Refused.class, server.ask(Principal.LOCAL_CLIENT, new Propose(7, report("n".repeat(70_000)))));
+
+        assertEquals(List.of(), log.takeCommitted());
+    }
+
+    @Test
+    void refusesACommandThatIsTooLongForAnEntry() {
+        Write large = Write.put("a", Opaque.of(new byte[ManualServer.ENTRY_MAX_BYTES]), 0);
+
+        assertInstanceOf(Refused.class, server.propose(new Command.WriteKeyValues(List.of(large))));
+        assertEquals(List.of(), log.takeCommitted());
+    }
+
+    @Test
+    void refusesWhatItsLevelCannotStore() {
+        open(1);
+        Job later = JOB.withType(JobType.BATCH).afterSuccessOf("first");
+
+        assertEquals(
+                new Refused(7, Refusal.of(RefusalCode.LEVEL_TOO_LOW, "record a stop for other regions")),
+                server.ask(new StopEverywhere(7, STOP, 0)));
+        assertInstanceOf(Refused.class, server.ask(new Submit(7, later, Command.ANY_INDEX, 0)));
+        assertEquals(List.of(), log.takeCommitted());
+    }
+
+    @Test
+    void refusesNewWorkBeyondTheBudget() {
+        server.leader.limitState(1);
+        Command variable = new Command.WriteKeyValues(List.of(Write.put("a", SOURCE, 0)));
+
+        assertEquals(RefusalCode.STATE_FULL, code(server.ask(new Submit(7, JOB, Command.ANY_INDEX, 0))));
+        assertEquals(RefusalCode.STATE_FULL, code(server.propose(variable)));
+
+        assertEquals(List.of(), log.takeCommitted());
+        assertEquals(new StateUsage(log.view().sizeBytes(), 1, 1), server.meter.stateUsage());
+    }
+
+    @Test
+    void refusesACloneOfARegisteredNode() {
+        Function<String, Command> instance = name -> new Command.RegisterNodes(List.of(ServerFixture.node("n2").toBuilder()
+                .attributes(new TreeMap<>(Map.of(Node.INSTANCE_ATTRIBUTE, name)))
+                .build()));
+
+        assertInstanceOf(Accepted.class, server.propose(instance.apply("original")));
+        assertEquals(RefusalCode.NODE_ID_IN_USE, code(server.propose(instance.apply("copy"))));
+    }
+
+    @Test
+    void checksATokenBeforeAnythingElse() {
+        String id = "2b778dd9-f5f1-6f29-b4b4-9a5fa948757a";
+        String hash = Secrets.hash("secret");
+        log.enforce();
+        log.write(AclTables.TOKENS.put(id, new AclToken(id, hash, AclToken.Spec.management("").global(), 0, 0), 0));
+        var stop = new StopEverywhere(7, STOP, 0);
+
+        assertEquals(RefusalCode.PERMISSION_DENIED, code(server.ask(new WithToken("", stop))));
+        assertInstanceOf(Accepted.class, server.ask(new WithToken(hash, stop)));
+
+        assertEquals(hash, ((RegionMessage.JobRequest) server.regions.sent.get(0)).tokenHash());
+    }
+
+    @Test
+    void putsTheReportsThatArriveDuringACommitIntoOneEntry() {
+        log.register("n2", "n3");
+        server.post(new Propose(1, report("n1")));
+        assertEquals(4, server.leader.doWork(), "with the view of the nodes, as appended and as committed");
+        server.post(new Propose(2, report("n2")));
+        server.post(new Propose(3, report("n3")));
+        assertEquals("ReportAllocations", entries());
+        log.commit();
+        assertEquals("ReportNodes", entries());
+
+        log.write(new Command.SetNodeStatus(List.of("n3"), NodeStatus.DOWN));
+        log.write(new Command.PurgeNode("n3"));
+        server.settle();
+
+        assertEquals(new Accepted(2, log.view().index(), -1), server.responses.get(1));
+        assertEquals(new Refused(3, Refusal.of(RefusalCode.NODE_NOT_FOUND, "n3")), server.responses.get(2));
+    }
+
+    @Test
+    void givesEachReportItsOwnEntryAtLevelZero() {
+        open(0);
+        List.of(1, 2).forEach(id -> server.post(new Propose(id, report("n1"))));
+
+        assertEquals(4, server.leader.doWork());
+        assertEquals("ReportAllocations ReportAllocations", entries());
+    }
+
+    @Test
+    void putsOnlyAsManyReportsTogetherAsFitIntoHalfAnEntry() {
+        log.register("n".repeat(64));
+        Report row = new Report(new AllocationId(1, 1), Allocation.ClientStatus.RUNNING, Allocation.Health.UNKNOWN);
+        // A report counts as 64 bytes, 64 more for each row, and 3 for each character of its node.
+        Command quarter = new Command.ReportAllocations("n".repeat(64), Collections.nCopies(4_092, row));
+        List.of(quarter, quarter, report("n1")).forEach(command -> server.post(new Propose(7, command)));
+        server.work();
+
+        assertEquals(2, ((Command.ReportNodes) log.open().get(0)).reports().size());
+    }
+
+    @Test
+    void goesOnWithReportsAndTaskStatesAfterALoss() {
+        Command states = new Command.WriteKeyValues(
+                List.of(Write.put(TaskStateKeys.of(new AllocationId(1, 1)), Opaque.of("{}"), Command.ANY_INDEX)));
+        for (Command command : List.of(report("n1"), states)) {
+            server.post(new Propose(1, command));
+            assertEquals(2, server.leader.doWork());
+            server.post(new Propose(2, command));
+            server.work();
+            assertEquals(1, log.open().size());
+            log.loseTrack();
+            server.settle();
+
+            assertEquals(
+                    List.of(new Unknown(1, "no majority"), new Accepted(2, log.view().index(), -1)),
+                    ManualLog.take(server.responses));
+        }
+    }
+
+    @Test
+    void proposesAReportWithMessagesAfterTheEarlierReports() {
+        server.post(new Propose(1, report("n1")));
+        server.post(new Propose(2, new Command.ReportWithMessages(report("n1"), List.of())));
+
+        assertEquals("ReportAllocations ReportWithMessages", entries());
+    }
+
+    @Test
+    void isBusyWhileTooManyReportsWaitButTakesHeartbeats() {
+        var request = new LeaderMessage.Request(new Propose(7, report("n1")), true, server.responses::add);
+        IntStream.range(0, 16_384).forEach(i -> server.leader.onRequest(request));
+        assertEquals(List.of(), server.responses);
+
+        server.leader.onRequest(request);
+        server.leader.onRequest(new LeaderMessage.Request(new Beat(8, List.of("n1")), true, server.responses::add));
+
+        assertEquals(List.of(new Busy(7), new Accepted(8, 0, -1)), server.responses);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, DispatchNamed DispatchNamed", "2, DispatchJobs"})
+    void putsNamedDispatchesTogetherAsFarAsTheLevelAllows(int level, String entries) {
+        open(level);
+        List.of("a", "b").forEach(name -> server.post(new Propose(7, new Command.DispatchNamed(dispatch(), name))));
+
+        assertEquals(entries, entries());
+    }
+
+    @Test
+    void givesAnUnnamedDispatchItsOwnEntry() {
+        List.of("a", "b", "")
+                .forEach(name -> server.post(new Propose(7, new Command.DispatchWithPriority(dispatch(), name, 60))));
+
+        assertEquals("DispatchJobs DispatchWithPriority", entries());
+    }
+
+    @Test
+    void letsAnOperatorOnlyFailTheOpenDeploymentOfOneRegion() {
+        log.place(JOB);
+        long id = log.view().deploymentsOfJob(WEB).get(0).id();
+
+        assertEquals(RefusalCode.VERB_NOT_FOR_OPERATORS, code(server.ask(new Steer(7, WEB, RolloutVerb.UNBLOCK))));
+        assertEquals(RefusalCode.VERB_NOT_FOR_OPERATORS, code(server.ask(new Steer(7, WEB, RolloutVerb.DROP))));
+        assertInstanceOf(Accepted.class, server.ask(new Steer(7, WEB, RolloutVerb.FAIL)));
+        assertEquals(RefusalCode.NO_OPEN_DEPLOYMENT, code(server.ask(new Steer(7, WEB, RolloutVerb.FAIL))));
+
+        assertEquals(List.of(new Command.FailDeployment(id, StatusReason.OPERATOR, "")), log.takeCommitted());
+    }
+
+    @Test
+    void failsAPendingRolloutButDoesNotUnblockIt() {
+        log.write(FederationTasksTest.stage(WEB));
+
+        assertEquals(RefusalCode.NO_OPEN_DEPLOYMENT, code(server.ask(new Steer(7, WEB, RolloutVerb.UNBLOCK))));
+        server.ask(new Steer(7, WEB, RolloutVerb.FAIL));
+
+        assertEquals(
+                List.of(new Command.MoveRollout(RolloutVerb.FAIL, "other-1-1", WEB, 0, StatusReason.OPERATOR, "local")),
+                log.takeCommitted());
+    }
+
+    @Test
+    void saysWhyARunningRolloutIsNotUnblocked() {
+        log.write(FederationTasksTest.stage(WEB));
+        log.write(new Command.MoveRollout(RolloutVerb.RUN, "other-1-1", WEB, 0, StatusReason.NONE, "other"));
+
+        assertEquals(
+                new Refused(7, Refusal.of(RefusalCode.ROLLOUT_NOT_MOVED, "the deployment is running")),
+                server.ask(new Steer(7, WEB, RolloutVerb.UNBLOCK)));
+    }
+
+    @Test
+    void cancelsAnOpenEvaluationBeforeItDeletesIt() {
+        log.submit(JOB);
+        Ask delete = new DeleteEvaluations(7, List.of(log.newestEvaluation(WEB).id()));
+        server.post(delete);
+        assertEquals("ConcludeEvaluations", entries());
+        log.loseTrack();
+        assertEquals(new Unknown(7, "no majority"), server.response());
+
+        assertInstanceOf(Accepted.class, server.ask(delete));
+
+        assertEquals("ConcludeEvaluations Collect", names(log.takeCommitted()));
+        assertEquals(List.of(), log.view().evaluationsOfJob(WEB));
+    }
+
+    @Test
+    void deletesAnEndedEvaluationWithOneEntry() {
+        log.submit(JOB);
+        List<Long> ids = List.of(log.newestEvaluation(WEB).id());
+        log.write(EvaluationDeletion.cancellation(ids, 1, log.view()));
+
+        assertInstanceOf(Accepted.class, server.ask(new DeleteEvaluations(7, ids)));
+
+        assertEquals("Collect", names(log.takeCommitted()));
+    }
+
+    @Test
+    void saysWhyItDeletesNoEvaluation() {
+        log.place(JOB);
+        long used = log.newestEvaluation(WEB).id();
+
+        assertEquals(RefusalCode.EVALUATION_IN_USE, deletionRefusal(List.of(used)));
+        assertEquals(RefusalCode.EVALUATION_NOT_FOUND, deletionRefusal(Collections.nCopies(8_192, 1L)));
+        assertEquals(RefusalCode.TOO_MANY_EVALUATIONS, deletionRefusal(Collections.nCopies(8_193, 1L)));
+        log.pausePlanning(false);
+        assertEquals(RefusalCode.PLANNING_NOT_PAUSED, deletionRefusal(List.of(used)));
+    }
+
+    private RefusalCode deletionRefusal(List<Long> ids) {
+        return code(server.ask(new DeleteEvaluations(7, ids)));
+    }
+
+    private static RefusalCode code(Answer response) {
+        return assertInstanceOf(Refused.class, response).refusal().code();
+    }
+
+    private static Command.DispatchJob dispatch() {
+        return new Command.DispatchJob(WEB, new TreeMap<>(), Opaque.NONE, 0);
+    }
+
+    private static Command.ReportAllocations report(String nodeId) {
+        return new Command.ReportAllocations(nodeId, List.of());
+    }
+
+    /** The kinds of the entries that are open once the agents are idle. */
+    private String entries() {
+        server.work();
+        return names(log.open());
+    }
+
+    private static String names(List<Command> commands) {
+        return commands.stream().map(command -> command.getClass().getSimpleName()).collect(Collectors.joining(" "));
+    }
+}

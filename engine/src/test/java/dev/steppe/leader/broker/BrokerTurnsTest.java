@@ -1,0 +1,108 @@
+package dev.steppe.leader.broker;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.planner.Shortfall;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Who holds a job, and for how long. */
+final class BrokerTurnsTest implements BrokerOutput {
+    private static final JobKey JOB = JobKey.of("a");
+
+    private final EvalBroker broker = new EvalBroker(BrokerConfig.DEFAULT, this);
+    private final List<String> requests = new ArrayList<>();
+
+    @BeforeEach
+    void lead() {
+        broker.lead(EvalBrokerTest.emptyView(1), 0);
+    }
+
+    @Test
+    void plansAJobFromTheArrivalOfItsEvaluationToItsEnd() {
+        Evaluation row = EvalBrokerTest.pending(1, "a", 50);
+        assertFalse(broker.isPlanning(JOB));
+        broker.observe(EvalBrokerTest.delayed(2, "a", 9_000), 0);
+        assertFalse(broker.isPlanning(JOB));
+        broker.observe(row, 0);
+        assertTrue(broker.isPlanning(JOB));
+
+        broker.observe(EvalBrokerTest.answered(row, Evaluation.Status.COMPLETE, 1, 3), 0);
+
+        assertFalse(broker.isPlanning(JOB));
+        assertEquals(0, broker.readyCount());
+    }
+
+    @Test
+    void leasesAnEvaluationAtOnceWhoseTimeHasJustCome() {
+        broker.observe(EvalBrokerTest.delayed(1, "a", 500), 500);
+
+        assertEquals(1, broker.readyCount());
+    }
+
+    @Test
+    void givesTheLogALeaseTimeToShowAConclusion() {
+        broker.observe(EvalBrokerTest.pending(1, "a", 50), 0);
+        long token = broker.lease(0).token();
+
+        broker.response(new Conclusion(1, Evaluation.Status.COMPLETE, 1, List.of()), token, Shortfall.NONE, null, 700);
+
+        assertEquals(60_700, broker.nextDeadlineMs());
+    }
+
+    @Test
+    void reordersEvaluationsWhosePriorityHasChanged() {
+        List.of(1, 2, 3).forEach(id -> broker.observe(EvalBrokerTest.pending(id, "a", 50), 0));
+        broker.observe(EvalBrokerTest.pending(4, "b", 50), 0);
+
+        broker.observe(EvalBrokerTest.pending(4, "b", 60), 0);
+        broker.observe(EvalBrokerTest.pending(2, "a", 60), 0);
+        assertEquals(4, broker.lease(0).evaluation().id());
+        broker.observe(EvalBrokerTest.answered(broker.lease(0).evaluation(), Evaluation.Status.COMPLETE, 1, 5), 0);
+
+        assertEquals(2, broker.lease(0).evaluation().id());
+        assertEquals(List.of("CANCELED 3"), requests);
+    }
+
+    @Test
+    void followsAFailedEvaluationUpAfterItsWait() {
+        BrokerConfig config = new BrokerConfig(100, 1, 0, 0, 5_000, 0, 100);
+        EvalBroker strict = new EvalBroker(config, this);
+        strict.lead(EvalBrokerTest.emptyView(1), 0);
+        strict.observe(EvalBrokerTest.pending(1, "a", 50), 0);
+
+        strict.nack(1, strict.lease(0).token(), 70);
+
+        assertEquals(List.of("FAILED 1", "follow-up at 5070"), requests);
+    }
+
+    @Test
+    void forgetsEverythingWhenItFollows() {
+        broker.observe(EvalBrokerTest.pending(1, "a", 50), 0);
+        broker.observe(EvalBrokerTest.delayed(2, "b", 9_000), 0);
+        broker.observe(EvalBrokerTest.blocked(3, "c", 1, 3), 0);
+
+        broker.follow();
+
+        assertEquals(List.of(0, 0, 0), List.of(broker.trackedCount(), broker.readyCount(), broker.blockedCount()));
+        assertEquals(Long.MAX_VALUE, broker.nextDeadlineMs());
+        assertFalse(broker.isPlanning(JOB));
+    }
+
+    @Override
+    public void conclude(Evaluation evaluation, Evaluation.Status status) {
+        requests.add(status + " " + evaluation.id());
+    }
+
+    @Override
+    public void followUp(JobKey job, Evaluation.Trigger trigger, long waitUntilMs) {
+        requests.add("follow-up at " + waitUntilMs);
+    }
+}

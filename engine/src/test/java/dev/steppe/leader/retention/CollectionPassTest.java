@@ -1,0 +1,224 @@
+package dev.steppe.leader.retention;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+
+import dev.steppe.command.Command;
+import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
+import dev.steppe.command.CommandOutcome;
+import dev.steppe.model.job.Job;
+import dev.steppe.model.job.JobKey;
+import dev.steppe.model.job.JobType;
+import dev.steppe.model.node.Node;
+import dev.steppe.model.node.NodeStatus;
+import dev.steppe.model.placement.Allocation.ClientStatus;
+import dev.steppe.model.placement.Allocation.Health;
+import dev.steppe.model.placement.Evaluation;
+import dev.steppe.model.placement.Plan;
+import dev.steppe.model.retention.Retention;
+import dev.steppe.planner.EngineWorld;
+import dev.steppe.planner.Planner;
+import dev.steppe.planner.PlannerConfig;
+import dev.steppe.state.StateSamples;
+import dev.steppe.state.StateView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The steps of one pass, with a pass every five minutes. */
+final class CollectionPassTest {
+    private final EngineWorld world = new EngineWorld();
+    private final Planner planner = new Planner(PlannerConfig.DEFAULT);
+    private final List<Command> proposals = new ArrayList<>();
+    private long budgetBytes = StateBudget.UNLIMITED;
+    private final GarbageCollector collector = new GarbageCollector(Retention.DEFAULT, () -> budgetBytes);
+
+    @BeforeEach
+    void register() {
+        world.nodes(EngineWorld.node("n1", 1_000));
+    }
+
+    @Test
+    void recordsTheTimeEveryFiveMinutesIfThereAreNewEntriesWhoeverLeads() {
+        collector.start(world.view(), 0);
+        assertEquals(300_000, collector.nextDeadlineMs());
+        world.pass(300_000);
+        runPass();
+        assertEquals(1, proposals.size());
+        long markMs = world.view().logTimeMs();
+
+        collector.start(world.view(), world.nowMs() + 7);
+        assertEquals(markMs + 300_000, collector.nextDeadlineMs());
+        world.pass(300_000);
+        runPass();
+
+        assertEquals(1, proposals.size());
+        assertEquals(world.nowMs() + 300_000, collector.nextDeadlineMs());
+        assertEquals(0, collector.forcedIndex());
+    }
+
+    @Test
+    void collectsOnlyOnRequestWithoutAnIntervalAndOnlyWhileItLeads() {
+        GarbageCollector idle = new GarbageCollector(Retention.forever(), () -> 1);
+        idle.force(5);
+        assertEquals(Long.MAX_VALUE, idle.nextDeadlineMs());
+        idle.start(world.view(), 0);
+        idle.onCycle(9_000);
+        assertEquals(Long.MAX_VALUE, idle.nextDeadlineMs());
+
+        for (long forcedIndex : List.of(1, 2)) {
+            idle.force(forcedIndex * 10_000);
+            IntStream.range(0, 6).forEach(table -> idle.onTime(forcedIndex * 10_000, proposals::add));
+            assertEquals(forcedIndex, idle.forcedIndex());
+            assertEquals(Long.MAX_VALUE, idle.nextDeadlineMs());
+        }
+    }
+
+    @Test
+    void scans512RowsACycleAndWaitsFiveSecondsForACommandOf1024() {
+        List<String> ids = IntStream.range(0, 1_025).mapToObj(i -> "down-" + i).toList();
+        world.nodes(ids.stream().map(id -> EngineWorld.node(id, 1)).toArray(Node[]::new));
+        world.status(NodeStatus.DOWN, ids.toArray(String[]::new));
+        collector.start(world.view(), 100);
+        collector.force(100);
+
+        IntStream.range(0, 5).forEach(cycle -> collector.onTime(100, proposals::add));
+        assertEquals(List.of(), proposals, "four empty tables and 512 nodes");
+        collector.onTime(100, proposals::add);
+        collector.onTime(5_099, proposals::add);
+        assertEquals(1, proposals.size());
+        collector.onTime(5_100, proposals::add);
+
+        assertEquals(
+                List.of(1_024, 1),
+                proposals.stream().map(command -> ((Command.Collect) command).nodes().size()).toList());
+    }
+
+    @Test
+    void forgetsAnUnfinishedPassWithTheLeadership() {
+        collector.start(world.view(), 0);
+        collector.force(0);
+
+        collector.start(world.view(), 0);
+        world.pass(300_000);
+        runPass();
+
+        assertEquals(0, collector.forcedIndex());
+    }
+
+    @Test
+    void takesEarlyOnlyJobsThatHaveSucceededOnceAndThatNobodyNeeds() {
+        budgetBytes = 1;
+        run(batch("before-the-budget"), ClientStatus.COMPLETE);
+        collector.start(world.view(), world.nowMs());
+        collector.onCycle(world.nowMs());
+        run(batch("done"), ClientStatus.COMPLETE);
+        run(batch("needed"), ClientStatus.COMPLETE);
+        run(batch("waiter").afterSuccessOf("needed"), ClientStatus.RUNNING);
+        run(batch("first"), ClientStatus.COMPLETE);
+        run(batch("second").afterSuccessOf("first"), ClientStatus.COMPLETE);
+        run(batch("stopped"), ClientStatus.COMPLETE);
+        conclude(world.apply(new Command.StopJob(JobKey.of("stopped"))));
+
+        collectEarly();
+
+        List<String> kept = new ArrayList<>();
+        world.view().forEachJob(job -> kept.add(job.key().id()));
+        assertEquals(Set.of("before-the-budget", "needed", "waiter", "stopped"), Set.copyOf(kept));
+        assertEquals(1, world.view().allocationCountOf(JobKey.of("stopped")));
+    }
+
+    @Test
+    void takesEarlyTheEndedRowsOfAServiceUnlessTheStateWasFoundFullWithThem() {
+        budgetBytes = 1;
+        runAndStop("old");
+        collector.start(world.view(), world.nowMs());
+        collector.onCycle(world.nowMs());
+        runAndStop("new");
+
+        collectEarly();
+
+        assertEquals(List.of(1, 2, 1), rowCounts("old"));
+        assertEquals(0, rowCounts("new").get(0));
+        assertNotNull(world.view().job(JobKey.of("new")));
+    }
+
+    @Test
+    void takesAfterAPurgeOnlyTheRowsOfPurgedJobs() {
+        runAndStop("kept");
+        runAndStop("purged");
+        conclude(world.apply(new Command.PurgeJob(JobKey.of("purged"), 0)));
+        budgetBytes = 4 * world.view().sizeBytes();
+        collector.start(world.view(), world.nowMs());
+
+        collector.onPurge(world.nowMs());
+        collectEarly();
+
+        assertEquals(List.of(1, 2, 1), rowCounts("kept"));
+        assertEquals(List.of(0, 0, 0), rowCounts("purged"));
+    }
+
+    /** Allocations, evaluations and deployments. */
+    private List<Integer> rowCounts(String id) {
+        JobKey job = JobKey.of(id);
+        StateView view = world.view();
+        return List.of(
+                view.allocationCountOf(job),
+                view.evaluationsOfJob(job).size(),
+                view.deploymentsOfJob(job).size());
+    }
+
+    private void collectEarly() {
+        for (int second = 0; second < 20; second++) {
+            world.pass(1_000);
+            collector.published(world.view());
+            collector.onCycle(world.nowMs());
+            runPass();
+        }
+    }
+
+    private void runPass() {
+        for (int cycle = 0; cycle < 20; cycle++) {
+            collector.published(world.view());
+            collector.onTime(world.nowMs(), command -> {
+                proposals.add(command);
+                world.apply(command);
+            });
+        }
+    }
+
+    private void runAndStop(String id) {
+        Job job = StateSamples.job(id, 1, 10);
+        run(job, ClientStatus.RUNNING);
+        conclude(world.apply(new Command.StopJob(job.key())));
+        world.report(world.view().allocationsOfJob(job.key()).get(0), ClientStatus.COMPLETE, Health.UNKNOWN);
+    }
+
+    private void run(Job job, ClientStatus client) {
+        conclude(world.apply(new Command.SubmitJob(job, Command.ANY_INDEX, 0)));
+        world.report(world.live(job.key()).get(0), client, Health.UNKNOWN);
+    }
+
+    /** Plans and concludes the evaluations of an entry. */
+    private void conclude(CommandOutcome outcome) {
+        assertFalse(outcome instanceof CommandOutcome.Refused, outcome::toString);
+        List<Evaluation> open = new ArrayList<>();
+        world.view().forEachOpenEvaluation(open::add);
+        for (Evaluation evaluation : open) {
+            Plan plan = planner.attempt(evaluation, world.view()).plan();
+            if (plan != null) {
+                world.commit(plan);
+            }
+            Conclusion done = new Conclusion(evaluation.id(), Evaluation.Status.COMPLETE, world.view().index(), List.of());
+            world.apply(new Command.ConcludeEvaluations(EngineWorld.TERM, List.of(done)));
+        }
+    }
+
+    private static Job batch(String id) {
+        return StateSamples.job(id, 1, 10).withType(JobType.BATCH);
+    }
+}
