@@ -13,6 +13,7 @@ import dev.steppe.model.job.TaskGroup;
 import dev.steppe.model.placement.Evaluation;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -175,6 +176,31 @@ final class EvaluationDispatcherTest {
         server.pass(1);
 
         assertTrue(server.meter.sweptRowCount() > 0);
+    }
+
+    @Test
+    void movesAnUnstartedLeaseFromAPlannerThatHangsToAnIdleOne() {
+        server.hanging.add("planner-0");
+        List.of("a", "b", "c").forEach(id -> log.submit(job(id, 1, 100)));
+
+        server.settle();
+
+        assertEquals(
+                List.of(0, 1, 1),
+                Stream.of("a", "b", "c")
+                        .map(id -> log.view().allocationCountOf(JobKey.of(id)))
+                        .toList());
+    }
+
+    @Test
+    void sweepsOnlyInACycleWithoutOtherWorkAndCountsEachStep() {
+        log.place(job("web", 1, 100));
+        log.nowMs += 2_000;
+
+        assertEquals(4, server.leader.doWork(), "two views, each as appended and as committed");
+        assertEquals(1, server.leader.doWork());
+        assertEquals(2, server.work(server.agent("planner-1")));
+        assertEquals(2, server.leader.doWork());
     }
 
     private static Job job(String id, int groupCount, int cpuMhz) {

@@ -8,6 +8,8 @@ import dev.steppe.command.Command.ConcludeEvaluations.Conclusion;
 import dev.steppe.model.job.JobKey;
 import dev.steppe.model.placement.Evaluation;
 import dev.steppe.planner.Shortfall;
+import dev.steppe.state.StateSamples;
+import dev.steppe.state.StateStore;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -94,6 +96,42 @@ final class BrokerTurnsTest implements BrokerOutput {
         assertEquals(List.of(0, 0, 0), List.of(broker.trackedCount(), broker.readyCount(), broker.blockedCount()));
         assertEquals(Long.MAX_VALUE, broker.nextDeadlineMs());
         assertFalse(broker.isPlanning(JOB));
+    }
+
+    @Test
+    void beginsWithTheOpenEvaluationsOfItsView() {
+        StateStore store = new StateStore();
+        store.tx().putEvaluation(StateSamples.evaluation(1, 0, JOB));
+
+        broker.lead(store.commit(1, 0), 0);
+
+        assertEquals(1, broker.readyCount());
+    }
+
+    @Test
+    void keepsDeadlinesInOrderAlsoEqualOnes() {
+        broker.observe(EvalBrokerTest.delayed(1, "a", 900), 0);
+        broker.observe(EvalBrokerTest.delayed(2, "b", 500), 0);
+        broker.observe(EvalBrokerTest.delayed(3, "c", 500), 0);
+
+        broker.advance(500);
+
+        assertEquals(2, broker.readyCount());
+        assertEquals(900, broker.nextDeadlineMs());
+    }
+
+    @Test
+    void dropsAWokenEvaluationFromTheQueueWhenItFails() {
+        EvalBroker strict = new EvalBroker(new BrokerConfig(100, 1, 0, 0, 0, 0, 100), this);
+        strict.lead(EvalBrokerTest.emptyView(1), 0);
+        strict.observe(EvalBrokerTest.blocked(1, "a", 1, 1), 0);
+        strict.wake(1);
+        strict.nack(1, strict.lease(0).token(), 0);
+        requests.clear();
+
+        strict.observe(EvalBrokerTest.blocked(2, "a", 2, 2), 0);
+
+        assertEquals(List.of(), requests, "the failed one is not cancelled as well");
     }
 
     @Override

@@ -208,6 +208,40 @@ final class DeploymentStepsTest {
         assertEquals(dueMs, watcher.nextDeadlineMs());
     }
 
+    @Test
+    void findsADeploymentThatBeganInAMissedView() {
+        store.tx().putDeployment(running(group(0, 0)));
+        store.commit(++index, 0);
+
+        publish(20);
+
+        assertEquals(600_000, watcher.nextDeadlineMs());
+    }
+
+    @Test
+    void judgesNoDeploymentAgainForAViewThatDoesNotNameIt() {
+        publish(running(group(0, 0)), 10);
+        long visitedCount = watcher.visitedCount();
+
+        publish(20);
+
+        assertEquals(visitedCount, watcher.visitedCount());
+    }
+
+    @Test
+    void forgetsTheDeploymentsOfAnEarlierLeadership() {
+        store.tx().putJob(StateSamples.version(JOB.withType(JobType.SYSTEM), 0, 1));
+        publish(running(group(0, 0)), 10);
+        watcher.stop();
+        assertEquals(Long.MAX_VALUE, watcher.nextDeadlineMs());
+        store.tx().putDeployment(with(DeploymentStatus.CANCELLED, running(group(0, 0))));
+        watcher.start(store.commit(++index, 0), 20, proposals::add);
+
+        store.tx().putNode(StateSamples.node("n1", 1_000), NodeStatus.DOWN, index + 1);
+
+        assertEquals(List.of(), publish(30));
+    }
+
     private void allocation(int sequence, Health health) {
         var status = new Allocation.Status(DesiredStatus.RUN, ClientStatus.RUNNING, health, "");
         store.tx().putAllocation(StateSamples.allocation(new AllocationId(1, sequence), JOB, sequence, "n1", 1)

@@ -23,6 +23,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is stored about the launches of a job that is due every minute and was submitted at time 0. */
 final class PeriodicJobsTest implements PeriodicJobs.Proposer {
@@ -165,6 +167,32 @@ final class PeriodicJobsTest implements PeriodicJobs.Proposer {
         apply(new Command.PurgeJob(KEY, 0));
 
         assertEquals(Map.of(), jobs.skipped());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60000, 0", "59999, 1"})
+    void followsAClockThatIsSetBackOnlyByMoreThanAMinute(long setBackToMs, int launchCount) {
+        submit(KEY, "UTC");
+        runAt(120_000);
+        proposed.clear();
+
+        runAt(setBackToMs);
+        runAt(119_999);
+
+        assertEquals(
+                launchCount,
+                proposed.stream().filter(Command.LaunchPeriodic.class::isInstance).count());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60000, 1", "60001, 0"})
+    void trustsASubmitTimeThatIsAtMostAMinuteBehind(long nowMs, int launchCount) {
+        runAt(nowMs);
+        submit(KEY, "UTC");
+
+        runAt(nowMs);
+
+        assertEquals(launchCount, proposed.size());
     }
 
     @Override

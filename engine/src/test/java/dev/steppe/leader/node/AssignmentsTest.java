@@ -9,8 +9,10 @@ import dev.steppe.gateway.GatewayMessage.Assigned;
 import dev.steppe.gateway.GatewayMessage.Assignment;
 import dev.steppe.gateway.GatewayMessage.ReadAllocationStates;
 import dev.steppe.gateway.GatewayMessage.ReadShutdown;
+import dev.steppe.gateway.GatewayMessage.ReadSpec;
 import dev.steppe.gateway.GatewayMessage.Refused;
 import dev.steppe.gateway.GatewayMessage.Shutdown;
+import dev.steppe.gateway.GatewayMessage.Spec;
 import dev.steppe.model.job.Job;
 import dev.steppe.model.job.JobVersion;
 import dev.steppe.model.job.Opaque;
@@ -76,6 +78,14 @@ final class AssignmentsTest {
         assertEquals(
                 new AllocationStates(7, states, List.of(NodeRows.id(3)), false),
                 Assignments.states(new ReadAllocationStates(7, "n1"), view));
+    }
+
+    @Test
+    void namesTheDeploymentOfACanary() {
+        Job job = rows.job(StateSamples.job("web", 1, 10));
+        rows.put(1, job, "n1", row -> row.origin(new Allocation.Origin(1, 0, 4, true)));
+
+        assertEquals(new Spec(7, 0, 4, job, true), Assignments.spec(new ReadSpec(7, NodeRows.id(1)), rows.commit()));
     }
 
     @Test
