@@ -20,6 +20,8 @@
     <steppe.test.poll.max.ms>40</steppe.test.poll.max.ms>
     <!-- Whether child JVMs get a class archive. The few children of the quick tests would not repay its making. -->
     <steppe.test.archive>false</steppe.test.archive>
+    <!-- Replaying what fuzzers found is a campaign, so other runs save its JVM. -->
+    <steppe.fuzz.phase>none</steppe.fuzz.phase>
     <!-- The version that cron-utils uses. -->
     <slf4j.version>2.0.7</slf4j.version>
     <nomad-sdk.version>0.11.3.0</nomad-sdk.version>
@@ -235,6 +237,7 @@
           <execution>
             <!-- In a JVM of its own, since the fuzzer instruments every class loaded after it. -->
             <id>fuzz-corpus</id>
+            <phase>${steppe.fuzz.phase}</phase>
             <goals>
               <goal>test</goal>
             </goals>
@@ -334,8 +337,15 @@
       </properties>
     </profile>
     <profile>
+      <id>campaigns</id>
+      <properties>
+        <steppe.fuzz.phase>test</steppe.fuzz.phase>
+      </properties>
+    </profile>
+    <profile>
       <id>extended</id>
       <properties>
+        <steppe.fuzz.phase>test</steppe.fuzz.phase>
         <steppe.test.archive>true</steppe.test.archive>
       </properties>
     </profile>
