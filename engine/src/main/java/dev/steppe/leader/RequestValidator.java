@@ -4,7 +4,6 @@ import dev.steppe.codec.CommandCodec;
 import dev.steppe.codec.MalformedBytes;
 import dev.steppe.codec.WireWriter;
 import dev.steppe.command.Command;
-import dev.steppe.fsm.CommandRules;
 import dev.steppe.fsm.CommandTable;
 import dev.steppe.fsm.ValidationContext;
 import dev.steppe.leader.node.PendingRegistrations;
@@ -14,7 +13,6 @@ import dev.steppe.model.job.ValidJobs;
 import dev.steppe.model.refusal.Refusal;
 import dev.steppe.model.refusal.RefusalCode;
 import dev.steppe.state.StateView;
-import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -81,17 +79,6 @@ final class RequestValidator {
     @Nullable
     Refusal violation(Command command, StateView view, PendingRegistrations registrations) {
         return CommandTable.of(command).validate(command, new LeaderContext(view, registrations, valid));
-    }
-
-    /**
-     * Why the heartbeat of these nodes, at least one, is refused.
-     *
-     * @deprecated {@link CommandRules#notRegistered} has a code as well
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    static String notRegistered(List<String> nodeIds) {
-        return CommandRules.notRegistered(nodeIds).message();
     }
 
     private @Nullable Refusal encodingRefusal(Command command) {
